@@ -40,7 +40,7 @@ public abstract sealed class ChatException extends RuntimeException {
           error.code().orElse(ErrorCode.INTERNAL),
           error.message(),
           outcomeUnknown,
-          error.pause(Duration.ZERO));
+          error.retryDelay(Duration.ZERO));
     }
 
     /// How long the server will go on refusing, if it said so; else zero.

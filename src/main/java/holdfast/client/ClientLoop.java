@@ -363,7 +363,7 @@ final class ClientLoop {
 
   private void onTemporaryRefusal(
       ServerConnection link, PendingRequest<?> request, ServerFrame.Error error, long now) {
-    long wait = error.pause(Duration.ZERO).toNanos();
+    long wait = error.retryDelay(Duration.ZERO).toNanos();
     // A user who is told to wait knows why; one whose login hangs does not.
     boolean tooLong = request.kind == PendingRequest.Kind.LOGIN && wait > LOGIN_PAUSE_MAX.toNanos();
     if (tooLong || now + wait - request.deadline >= 0) {

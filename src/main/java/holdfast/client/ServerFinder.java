@@ -238,7 +238,7 @@ final class ServerFinder {
           onLoginRefused(link, attempt, error.message(), mayUsePassword, now);
         } else {
           drop(link, now);
-          link.target().notBefore(now + error.pause(Duration.ZERO).toNanos());
+          link.target().notBefore(now + error.retryDelay(Duration.ZERO).toNanos());
           boolean refusesPlain = error.code().equals(Optional.of(ErrorCode.TLS_REQUIRED));
           if (refusesPlain && !trust.encryptFromNowOn(link.target().address().toString())) {
             reportRefusal(error.message());

@@ -59,7 +59,7 @@ final class DownCommand extends ConfiguredCommand {
       try {
         running(config, member.id()).ifPresent(process -> running.put(member.id(), process));
       } catch (IOException e) {
-        complain("server " + member.id() + " is not stopped: " + FileOwner.sentence(e));
+        complain("server " + member.id() + " is not stopped: " + FileOwner.describe(e));
         worst = ExitStatus.FAILED;
       }
     }

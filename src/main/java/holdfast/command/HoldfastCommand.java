@@ -115,7 +115,7 @@ public final class HoldfastCommand implements Runnable {
       LogFile.limitSize();
     } catch (IOException e) {
       System.err.println(
-          "holdfast: warning: the size of the log is not limited: " + FileOwner.sentence(e));
+          "holdfast: warning: the size of the log is not limited: " + FileOwner.describe(e));
     }
     System.exit(StandardOutput.exitStatus(commandLine(arguments).execute(arguments)));
   }
@@ -288,7 +288,7 @@ public final class HoldfastCommand implements Runnable {
         yield ExitStatus.FAILED;
       }
       case IOException e -> {
-        say(command, FileOwner.sentence(e));
+        say(command, FileOwner.describe(e));
         yield ExitStatus.FAILED;
       }
       default -> {

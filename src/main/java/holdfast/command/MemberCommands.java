@@ -19,7 +19,7 @@ import holdfast.replication.log.Timeline;
 import holdfast.replication.member.MemberChange;
 import holdfast.server.JoinClient;
 import holdfast.util.FileOwner;
-import holdfast.util.OwnHost;
+import holdfast.util.LocalHost;
 import holdfast.util.TextFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -141,7 +141,7 @@ final class MemberCommands {
             .getOut()
             .printf("%s has %s now: copy it to all machines.%n", config.file(), change);
       } catch (IOException e) {
-        sayNotWritten(config, change, FileOwner.sentence(e));
+        sayNotWritten(config, change, FileOwner.describe(e));
       } catch (ConfigException e) {
         sayNotWritten(config, change, e.getMessage());
       }
@@ -320,7 +320,7 @@ final class MemberCommands {
       say("server %s now has the address %s.".formatted(subject, MemberReader.text(there)));
       String file = write(config, there, Optional.empty());
       dnsAdvice(config, subject, DnsChange.MOVE).ifPresent(this::say);
-      if (!OwnHost.has(there.host())) {
+      if (!LocalHost.matches(there.host())) {
         say(
             "Take its data directory to that machine, as data/server-%s there, and delete the old copy. Then run this line there. It has the cluster's secret: show it to nobody."
                 .formatted(subject));

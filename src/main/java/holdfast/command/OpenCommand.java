@@ -19,7 +19,7 @@ import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.server.acme.AcmeState;
 import holdfast.storage.sqlite.DirectoryUser;
-import holdfast.util.OwnHost;
+import holdfast.util.LocalHost;
 import io.nayuki.qrcodegen.QrCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -148,7 +148,7 @@ final class OpenCommand extends ConfiguredCommand {
     if (isNamed(config)) {
       return config.web().url().orElseThrow();
     }
-    String host = MemberReader.isLoopback(own.host()) ? OwnHost.onNetwork() : own.host();
+    String host = MemberReader.isLoopback(own.host()) ? LocalHost.networkAddress() : own.host();
     int port = config.web().address().orElseThrow().portFor(own.clientPort());
     return "https://%s:%d".formatted(host.contains(":") ? "[" + host + "]" : host, port);
   }

@@ -62,7 +62,7 @@ final class StatusCommand extends ConfiguredCommand {
   }
 
   private int watch(ServerConfig config) throws IOException, InterruptedException {
-    StandardOutput.endWhenCut();
+    StandardOutput.exitOnFailure();
     try (RefreshingOutput screen = RefreshingOutput.open(spec.commandLine().getOut(), json)) {
       StatusStory story = new StatusStory();
       while (true) {

@@ -81,7 +81,7 @@ final class UpCommand extends ConfiguredCommand {
           start(config, member).ifPresent(started -> servers.put(member, Optional.of(started)));
         }
       } catch (IOException e) {
-        complain("server " + member.id() + " failed to start: " + FileOwner.sentence(e));
+        complain("server " + member.id() + " failed to start: " + FileOwner.describe(e));
         worst = ExitStatus.FAILED;
       }
     }

@@ -255,7 +255,7 @@ final class UserCommand extends ConfiguredCommand {
       throws Exception {
     PrintWriter out = spec.commandLine().getOut();
     if (file.isEmpty()) {
-      StandardOutput.endWhenCut();
+      StandardOutput.exitOnFailure();
       export(account(name), out);
     } else {
       long messages = exportTo(file.get(), account(name));

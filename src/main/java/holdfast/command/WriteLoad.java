@@ -151,7 +151,7 @@ final class WriteLoad {
         if (!error.retry()) {
           throw new IOException("a server refused: " + error.name() + ": " + error.message());
         }
-        Thread.sleep(error.pause(BACKOFF));
+        Thread.sleep(error.retryDelay(BACKOFF));
         yield Line.REFUSED;
       }
       case ServerFrame.Pushed _, ServerFrame.Unknown _ -> Line.EVENT;

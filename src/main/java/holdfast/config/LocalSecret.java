@@ -57,7 +57,7 @@ public final class LocalSecret {
           file
               + " does not exist: the first server to start makes it, and the command needs it; check data.dir, or start a server once");
     } catch (IOException e) {
-      throw new ConfigException("the command needs the cluster's secret: " + FileOwner.sentence(e));
+      throw new ConfigException("the command needs the cluster's secret: " + FileOwner.describe(e));
     }
   }
 

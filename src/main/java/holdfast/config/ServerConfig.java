@@ -4,7 +4,7 @@ import holdfast.replication.PrimaryPreference;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.util.FileOwner;
-import holdfast.util.OwnHost;
+import holdfast.util.LocalHost;
 import holdfast.util.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -127,7 +127,7 @@ public record ServerConfig(
   public boolean isLocal(Member server) {
     return local
         .map(own -> own.id().equals(server.id()))
-        .orElseGet(() -> OwnHost.has(server.host()));
+        .orElseGet(() -> LocalHost.matches(server.host()));
   }
 
   /// Returns `server` with the address at which it listens. Behind NAT that differs from the
@@ -508,7 +508,7 @@ public record ServerConfig(
       return entry.refused(
           e instanceof TextFile.NotTextException
               ? e.getMessage()
-              : "cannot be read: " + FileOwner.sentence(e));
+              : "cannot be read: " + FileOwner.describe(e));
     }
 
     /// The exception's message never contains the secret.

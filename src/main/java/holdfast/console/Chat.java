@@ -15,7 +15,7 @@ import holdfast.console.Output.PrintedMessage;
 import holdfast.console.SavedSessions.Saved;
 import holdfast.console.SavedSessions.Unsent;
 import holdfast.util.Emoji;
-import holdfast.wire.ErrorSentences;
+import holdfast.wire.ErrorMessages;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -308,7 +308,7 @@ final class Chat {
     } catch (Arguments.BadLineException e) {
       out.error(e.getMessage());
     } catch (InvalidRequestException e) {
-      out.error(ErrorSentences.of(e));
+      out.error(ErrorMessages.of(e));
     }
   }
 

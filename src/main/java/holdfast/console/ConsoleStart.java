@@ -93,7 +93,7 @@ public final class ConsoleStart {
       return Console.USAGE_ERROR;
     }
     PrintWriter out = TerminalWriter.of(new PrintWriter(System.out, false, StandardCharsets.UTF_8));
-    StandardOutput.endWhenCut();
+    StandardOutput.exitOnFailure();
     return new Script(settings, CONNECT_PATIENCE, in, out, err, options.json(), !options.batch())
         .run(options.user(), password.get());
   }

@@ -5,7 +5,7 @@ import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
 import holdfast.client.ChatException;
 import holdfast.client.Notice;
-import holdfast.wire.ErrorSentences;
+import holdfast.wire.ErrorMessages;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,7 +37,7 @@ public final class ConsoleTexts {
           case NOT_A_MEMBER -> " Type /join and its name.";
           default -> "";
         };
-    return ErrorSentences.of(code, message, wait) + hint;
+    return ErrorMessages.of(code, message, wait) + hint;
   }
 
   /// Returns the line to show for a notice, if any.

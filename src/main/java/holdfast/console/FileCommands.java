@@ -6,7 +6,7 @@ import holdfast.api.OkPayload.FileInfo;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
 import holdfast.console.Arguments.BadLineException;
-import holdfast.util.UserFolders;
+import holdfast.util.UserDirectories;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -38,7 +38,9 @@ final class FileCommands {
     try {
       return Stream.of(typed, unquoted)
           .map(path ->
-              path.startsWith("~/") ? UserFolders.home().resolve(path.substring(2)) : Path.of(path))
+              path.startsWith("~/")
+                  ? UserDirectories.home().resolve(path.substring(2))
+                  : Path.of(path))
           .filter(Files::isRegularFile)
           .findFirst()
           .orElseThrow(() -> new BadLineException("Not sent: there is no file " + typed + "."));

@@ -9,7 +9,7 @@ import holdfast.client.ChatException;
 import holdfast.client.FileSender;
 import holdfast.console.SavedSessions.Unsent;
 import holdfast.util.Emoji;
-import holdfast.wire.ErrorSentences;
+import holdfast.wire.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -112,7 +112,7 @@ final class Outbox {
     } catch (ChatException e) {
       chat.error("Cannot send " + what + ". " + ConsoleTexts.failure(e));
     } catch (InvalidRequestException e) {
-      chat.error("Cannot send " + what + ". " + ErrorSentences.of(e));
+      chat.error("Cannot send " + what + ". " + ErrorMessages.of(e));
     } catch (IOException e) {
       chat.error("Cannot send " + what + ": " + e.getMessage());
     } catch (InterruptedException e) {

@@ -7,7 +7,7 @@ import holdfast.console.SavedSessions.Saved;
 import holdfast.console.SavedSessions.Unsent;
 import holdfast.util.OwnerOnly;
 import holdfast.util.TextFile;
-import holdfast.util.UserFolders;
+import holdfast.util.UserDirectories;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -133,7 +133,7 @@ final class SavedSessions {
   /// The sessions of the user who runs this: in `$XDG_STATE_HOME/holdfast`, by default below
   /// `~/.local/state`.
   static SavedSessions ofUser(Map<String, String> environment, List<HostPort> servers) {
-    return new SavedSessions(UserFolders.state(environment), servers);
+    return new SavedSessions(UserDirectories.state(environment), servers);
   }
 
   private Path file(String username) {

@@ -1,6 +1,6 @@
 package holdfast.console;
 
-import holdfast.util.UserFolders;
+import holdfast.util.UserDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -283,7 +283,7 @@ final class TerminalScreen implements Screen {
     }
 
     private void readInputrc() {
-      Path file = UserFolders.home().resolve(".inputrc");
+      Path file = UserDirectories.home().resolve(".inputrc");
       if (Files.isReadable(file)) {
         try {
           InputRC.configure(this, file.toUri().toURL());

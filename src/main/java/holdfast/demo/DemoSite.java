@@ -2,7 +2,7 @@ package holdfast.demo;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import holdfast.util.PageLibraries;
+import holdfast.util.WebLibraries;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -163,8 +163,8 @@ final class DemoSite implements AutoCloseable {
   }
 
   private static Optional<byte[]> read(String name) throws IOException {
-    if (PageLibraries.paths().contains("/" + name)) {
-      return Optional.of(PageLibraries.read("/" + name));
+    if (WebLibraries.paths().contains("/" + name)) {
+      return Optional.of(WebLibraries.read("/" + name));
     }
     for (String folder : FOLDERS) {
       try (InputStream content =

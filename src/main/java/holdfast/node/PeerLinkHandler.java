@@ -270,14 +270,14 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     Optional<String> shown = join.identity().clusterId();
     if (own.isEmpty()) {
       return CompletableFuture.completedFuture(
-          new HandshakeFrame.JoinRefused(
+          new HandshakeFrame.JoinRejected(
               NOT_FOUNDED,
               "server %s belongs to no cluster yet: name a server that does, see `status`"
                   .formatted(self)));
     }
     if (shown.isPresent() && !shown.equals(own)) {
       return CompletableFuture.completedFuture(
-          new HandshakeFrame.JoinRefused(
+          new HandshakeFrame.JoinRejected(
               OTHER_CLUSTER,
               "this data directory belongs to %s, but server %s to %s"
                   .formatted(join.identity().clusterText(), self, identity.get().clusterText())));
@@ -285,7 +285,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     Optional<PeerLinks.Refusal> tooOld = versionRefusal(newcomer, join.identity());
     if (tooOld.isPresent()) {
       return CompletableFuture.completedFuture(
-          new HandshakeFrame.JoinRefused(VERSION, tooOld.get().sentence()));
+          new HandshakeFrame.JoinRejected(VERSION, tooOld.get().sentence()));
     }
     Member member =
         new Member(
@@ -312,9 +312,9 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
             (known.member(member.id()).isPresent() ? known : known.with(member)).members());
       }
       case ChangeResult.Refused(String sentence) ->
-          new HandshakeFrame.JoinRefused(REFUSED, sentence);
+          new HandshakeFrame.JoinRejected(REFUSED, sentence);
       case ChangeResult.Unknown(String sentence) ->
-          new HandshakeFrame.JoinRefused(UNKNOWN, sentence);
+          new HandshakeFrame.JoinRejected(UNKNOWN, sentence);
     };
   }
 }

@@ -345,10 +345,10 @@ public final class ReplicaDriver {
     boolean newTerm = route.term() != replica.term();
     if (replica.role() == Role.PRIMARY && (newTerm || role != Role.PRIMARY)) {
       clock.onNewestEntry(applier.newestTime(replica));
-      clock.follow(replica.membership().voters(), replica.solo(), applier.isHeld(replica));
+      clock.follow(replica.membership().voters(), replica.isSolo(), applier.isHeld(replica));
     }
-    if (effects.foundingWanted()) {
-      events.add(new Event.Founded(founding.entry(clock.stamp())));
+    if (effects.bootstrapNeeded()) {
+      events.add(new Event.BootstrapProposed(founding.entry(clock.stamp())));
     }
     if (newTerm || role != replica.role() || !route.primary().equals(replica.primary())) {
       onRoleChanged();
@@ -386,7 +386,8 @@ public final class ReplicaDriver {
     }
     requests.writes().sendHeld();
     clients.flushPresence();
-    boolean mayReplay = applier.appliedIndex() >= rescuedIndex && replica.superseded().isEmpty();
+    boolean mayReplay =
+        applier.appliedIndex() >= rescuedIndex && replica.higherTimelinePrimary().isEmpty();
     if (rescueReplayer.isIdle() && route.isOpen() && mayReplay) {
       rescueReplayer.submitNext(nanoTime.getAsLong());
     }
@@ -447,7 +448,7 @@ public final class ReplicaDriver {
 
   private void onTime(long now) {
     if (role == Role.PRIMARY) {
-      clock.follow(replica.membership().voters(), replica.solo(), applier.isHeld(replica));
+      clock.follow(replica.membership().voters(), replica.isSolo(), applier.isHeld(replica));
     } else {
       clock.onNewestEntry(applier.newestTime(replica));
     }
@@ -471,7 +472,9 @@ public final class ReplicaDriver {
         && replica.membership().members().stream()
             .map(Member::id)
             .allMatch(id ->
-                id.equals(self) || databaseLost.contains(id) || replica.lacking().contains(id))) {
+                id.equals(self)
+                    || databaseLost.contains(id)
+                    || replica.membersNeedingSnapshot().contains(id))) {
       host.onDatabaseLost();
     }
   }
@@ -484,7 +487,7 @@ public final class ReplicaDriver {
 
   /// Handles a frame from `from`, whose link showed `memberKey`.
   public void onFrame(ServerId from, String memberKey, PeerFrame frame) {
-    if (!replica.hears(from, memberKey)) {
+    if (!replica.acceptsMessagesFrom(from, memberKey)) {
       return;
     }
     peerConditions().onHeard(from);

@@ -51,7 +51,7 @@ public final class ReplicaExecutor {
         new SessionRegistry(settings.self(), store, peers, clients, task -> tasks.add(task, 0));
     this.loop = new ReplicaLoop(settings, store, peers, sessions, host, tasks::runUntil);
     this.driver = loop.driver();
-    this.thread = ProcessEnd.vitalThread("replica").unstarted(() -> runUntilDamage(store, host));
+    this.thread = ProcessEnd.criticalThread("replica").unstarted(() -> runUntilDamage(store, host));
   }
 
   // ---- tasks

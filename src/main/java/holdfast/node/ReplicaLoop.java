@@ -4,11 +4,11 @@ import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.log.Applier;
 import holdfast.node.pending.RequestRouter;
-import holdfast.replication.Answer;
 import holdfast.replication.Effects;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.Event;
 import holdfast.replication.Replica;
+import holdfast.replication.ReplicaResponse;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.session.AppliedEntry;
@@ -174,7 +174,7 @@ public final class ReplicaLoop {
     if (lateNanos >= LATE_NANOS) {
       log.warn(
           "this server stood still for {}: its process or machine was paused, or its disk was slow",
-          Durations.text(lateNanos));
+          Durations.format(lateNanos));
     }
   }
 
@@ -232,7 +232,7 @@ public final class ReplicaLoop {
       }
       send(effects.sendAfterSync());
     }
-    for (Answer answer : effects.answers()) {
+    for (ReplicaResponse answer : effects.responses()) {
       requests.onAnswer(answer);
     }
     requests.slowWrites().onPersisted(effects, applier.appliedIndex());
@@ -279,7 +279,7 @@ public final class ReplicaLoop {
       if (hasRows) {
         driver.writeRows();
       }
-      if (!replica.isInDoubt()) {
+      if (!replica.mayHaveLostEntries()) {
         store.endDoubt(); // only now that the entry which ended it is on disk
       }
     } catch (DiskFullException e) {

@@ -106,7 +106,7 @@ final class StatusPublisher {
     if (!store.hasState()) {
       warnings.add(new Condition.DatabaseLost(self));
     }
-    if (replica.isInDoubt()) {
+    if (replica.mayHaveLostEntries()) {
       warnings.add(new Condition.LogInDoubt(self));
     }
     warnings.addAll(

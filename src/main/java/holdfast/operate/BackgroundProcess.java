@@ -100,7 +100,7 @@ public final class BackgroundProcess {
 
   private static Started start(
       ServerConfig config, ServerId id, List<String> words, List<String> sets) throws IOException {
-    Optional<String> refusal = FileOwner.refusal(config.directory(id));
+    Optional<String> refusal = FileOwner.accessProblem(config.directory(id));
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());
     }

@@ -4,7 +4,7 @@ import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.util.OwnHost;
+import holdfast.util.LocalHost;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -45,7 +45,7 @@ public final class LocalAddresses {
 
   /// Returns the members whose host name cannot be resolved.
   static List<Member> unknown(List<Member> members) {
-    return members.stream().filter(member -> OwnHost.addresses(member.host()).isEmpty()).toList();
+    return members.stream().filter(member -> LocalHost.addresses(member.host()).isEmpty()).toList();
   }
 
   /// Explains why none of `members` belongs to this machine.

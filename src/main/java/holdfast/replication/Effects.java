@@ -14,23 +14,23 @@ import java.util.Optional;
 /// no claim about its own disk. It is empty if the step changes the hard state.
 ///
 /// @param entries the entries to append, in order. If the log on disk already contains the first
-///     entry's index, it must be truncated there first.
+///   entry's index, it must be truncated there first.
 /// @param commitIndex the highest committed index; never decreases
 /// @param bootstrapNeeded whether this server was elected with an empty log, and needs
-///     `Event.BootstrapProposed`
+///   `Event.BootstrapProposed`
 public record Effects(
     List<Effects.Envelope> sendBeforeSync,
     Optional<HardState> hardState,
     List<LogEntry> entries,
     List<Effects.Envelope> sendAfterSync,
     long commitIndex,
-    List<Answer> answers,
-    boolean foundingWanted) {
+    List<ReplicaResponse> responses,
+    boolean bootstrapNeeded) {
   public Effects {
     sendBeforeSync = List.copyOf(sendBeforeSync);
     entries = List.copyOf(entries);
     sendAfterSync = List.copyOf(sendAfterSync);
-    answers = List.copyOf(answers);
+    responses = List.copyOf(responses);
   }
 
   /// Returns whether an fsync is needed before `sendAfterSync` may be sent.

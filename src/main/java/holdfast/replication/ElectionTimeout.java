@@ -18,7 +18,7 @@ import java.util.TreeMap;
 final class ElectionTimeout {
   /// The maximum timeout, as a multiple of the configured one. A slow disk also delays responses,
   /// and must not keep the backups from detecting a failed primary.
-  static final int RISE_MAX = 5;
+  static final int FACTOR_MAX = 5;
 
   /// The timeout is this many round trips plus `HEARTBEATS` heartbeat intervals. TCP retransmits a
   /// lost packet after a round trip plus 200 ms, and after twice that if it is lost again.
@@ -28,27 +28,27 @@ final class ElectionTimeout {
 
   /// The number of samples, about one per heartbeat, from which the median is taken. A pause
   /// affects only a few samples, whereas higher network latency affects all of them.
-  private static final int ANSWERS_KEPT = 10;
+  private static final int SAMPLES_MAX = 10;
 
   private final ReplicaSettings settings;
-  private final TreeMap<ServerId, Answers> measured = new TreeMap<>();
+  private final TreeMap<ServerId, Samples> measured = new TreeMap<>();
   private int timeoutTicks;
   private int roundTripTicks;
   private int rank;
 
   /// The most recent round-trip times to one peer.
-  private static final class Answers {
-    private final ArrayDeque<Long> tookTicks = new ArrayDeque<>();
+  private static final class Samples {
+    private final ArrayDeque<Long> roundTrips = new ArrayDeque<>();
     private long lastTick;
 
     private int median() {
-      List<Long> sorted = tookTicks.stream().sorted().toList();
+      List<Long> sorted = roundTrips.stream().sorted().toList();
       return (int) (long) sorted.get(sorted.size() / 2);
     }
   }
 
   /// @param rank the number of voters that start an election before this server, until a primary
-  ///     announces a rank
+  ///   announces a rank
   ElectionTimeout(ReplicaSettings settings, int rank) {
     this.settings = settings;
     this.timeoutTicks = settings.electionTicksMin();
@@ -79,14 +79,14 @@ final class ElectionTimeout {
 
   /// Returns how long this server delays its election, so that vote requests from voters with a
   /// lower rank can arrive first. Returns 0 if a round trip takes less than a tick.
-  int turnTicks() {
-    return roundTripTicks == 0 ? 0 : rank * (roundTripTicks + settings.diedTicksMax());
+  int rankDelayTicks() {
+    return roundTripTicks == 0 ? 0 : rank * (roundTripTicks + settings.failoverTicksMax());
   }
 
   /// Returns the median of the recent round-trip times to `peer`, or empty if none was measured.
   OptionalInt roundTripTo(ServerId peer) {
-    Answers answers = measured.get(peer);
-    return answers == null ? OptionalInt.empty() : OptionalInt.of(answers.median());
+    Samples samples = measured.get(peer);
+    return samples == null ? OptionalInt.empty() : OptionalInt.of(samples.median());
   }
 
   /// Discards all samples. Called when this server starts an election, because latencies may have
@@ -98,29 +98,31 @@ final class ElectionTimeout {
   /// Records that a voter responded at `tick` to a request sent at `requestTick`. Responses that
   /// arrive in a burst count as one sample. Bursts occur after a pause, and when reads start extra
   /// heartbeat rounds.
-  void onAnswer(ServerId peer, long askedTick, long tick) {
-    Answers answers = measured.computeIfAbsent(peer, _ -> new Answers());
-    if (!answers.tookTicks.isEmpty() && 2 * (tick - answers.lastTick) < settings.heartbeatTicks()) {
+  void onResponse(ServerId peer, long requestTick, long tick) {
+    Samples samples = measured.computeIfAbsent(peer, _ -> new Samples());
+    if (!samples.roundTrips.isEmpty()
+        && 2 * (tick - samples.lastTick) < settings.heartbeatTicks()) {
       return;
     }
-    if (answers.tookTicks.size() == ANSWERS_KEPT) {
-      answers.tookTicks.removeFirst();
+    if (samples.roundTrips.size() == SAMPLES_MAX) {
+      samples.roundTrips.removeFirst();
     }
-    answers.tookTicks.addLast(Math.min(tick - askedTick, maxTicks()));
-    answers.lastTick = tick;
+    samples.roundTrips.addLast(Math.min(tick - requestTick, maxTicks()));
+    samples.lastTick = tick;
   }
 
   /// Records the round-trip time of a vote request, and raises the timeout to cover it. Otherwise
   /// every attempt on a slow network would time out before its votes arrive, and no server would
   /// ever be elected.
-  void onVote(ServerId peer, long askedTick, long tick) {
-    onAnswer(peer, askedTick, tick);
-    long wanted = (long) HEARTBEATS * settings.heartbeatTicks() + ROUND_TRIPS * (tick - askedTick);
+  void onVote(ServerId peer, long requestTick, long tick) {
+    onResponse(peer, requestTick, tick);
+    long wanted =
+        (long) HEARTBEATS * settings.heartbeatTicks() + ROUND_TRIPS * (tick - requestTick);
     timeoutTicks = (int) Math.max(timeoutTicks, Math.min(wanted, maxTicks()));
   }
 
   private int maxTicks() {
-    return RISE_MAX * settings.electionTicksMin();
+    return FACTOR_MAX * settings.electionTicksMin();
   }
 
   /// Recomputes the timeout. A primary calls this before each heartbeat. The timeout stays
@@ -128,10 +130,10 @@ final class ElectionTimeout {
   ///
   /// @param responsive the other voters that are responsive
   /// @param needed how many of them form a quorum together with the primary
-  void update(Collection<ServerId> answering, int needed) {
+  void update(Collection<ServerId> responsive, int needed) {
     rank = 0;
     int[] trips =
-        answering.stream().flatMapToInt(voter -> roundTripTo(voter).stream()).sorted().toArray();
+        responsive.stream().flatMapToInt(voter -> roundTripTo(voter).stream()).sorted().toArray();
     if (trips.length >= needed) {
       int toQuorum = needed == 0 ? 0 : trips[needed - 1];
       int wanted = HEARTBEATS * settings.heartbeatTicks() + ROUND_TRIPS * toQuorum;
@@ -141,16 +143,16 @@ final class ElectionTimeout {
   }
 
   /// Returns the timing that the primary announces to the backup with the given election rank.
-  ElectionTiming told(int before) {
-    return new ElectionTiming(timeoutTicks, roundTripTicks, before);
+  ElectionTiming timingFor(int backupRank) {
+    return new ElectionTiming(timeoutTicks, roundTripTicks, backupRank);
   }
 
   /// Adopts the timing that the primary announced. The timeout never drops below the configured
   /// one.
-  void follow(ElectionTiming told) {
-    int wanted = Math.min(told.timeoutTicks(), maxTicks());
+  void adopt(ElectionTiming timing) {
+    int wanted = Math.min(timing.timeoutTicks(), maxTicks());
     timeoutTicks = Math.max(settings.electionTicksMin(), wanted);
-    roundTripTicks = Math.min(told.roundTripTicks(), timeoutTicks);
-    rank = told.rank();
+    roundTripTicks = Math.min(timing.roundTripTicks(), timeoutTicks);
+    rank = timing.rank();
   }
 }

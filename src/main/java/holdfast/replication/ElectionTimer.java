@@ -23,7 +23,7 @@ final class ElectionTimer {
 
   /// Sets an extra delay for all future deadlines, which lets preferred servers start their
   /// elections first.
-  void leaveHeadStart(IntSupplier ticks) {
+  void setPreferenceDelay(IntSupplier ticks) {
     headStart = ticks;
   }
 
@@ -40,7 +40,7 @@ final class ElectionTimer {
   }
 
   /// Returns the number of ticks until the timer expires, at least 1.
-  int left() {
+  int remainingTicks() {
     return (int) Math.max(1, deadline - now);
   }
 
@@ -68,18 +68,18 @@ final class ElectionTimer {
 
   /// Postpones the deadline after granting a pre-vote, so that the candidate can finish its
   /// election. Its vote request will arrive after one round trip.
-  void giveWay() {
+  void yieldToCandidate() {
     int trip = timeout.roundTripTicks();
     deadline = Math.max(deadline, now + trip + trip / 2);
   }
 
   private int headStart() {
-    return headStart.getAsInt() + timeout.turnTicks();
+    return headStart.getAsInt() + timeout.rankDelayTicks();
   }
 
   private int shortDelay() {
-    long most = (long) settings.diedTicksMax() << Math.min(attempts, Integer.SIZE - 2);
-    return 1 + random.nextInt((int) Math.min(most, timeout.max()));
+    long limit = (long) settings.failoverTicksMax() << Math.min(attempts, Integer.SIZE - 2);
+    return 1 + random.nextInt((int) Math.min(limit, timeout.max()));
   }
 
   /// Records an election attempt.

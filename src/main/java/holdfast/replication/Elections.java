@@ -27,12 +27,12 @@ import java.util.function.Predicate;
 final class Elections {
   /// The number of maximum election timeouts that a server without a database waits before it
   /// starts an election, once it has rejected a candidate whose log is behind.
-  private static final int REFUSED_TIMEOUTS = 2;
+  private static final int TIMEOUTS_AFTER_REJECTION = 2;
 
   /// The number of maximum election timeouts that a server without a database waits if it gets no
   /// vote request. It must start an election eventually, because only a learner may have a
   /// database.
-  private static final int SILENT_TIMEOUTS = 20;
+  private static final int TIMEOUTS_WITHOUT_CANDIDATE = 20;
 
   private final ServerId self;
   private final ReplicaSettings settings;
@@ -49,7 +49,7 @@ final class Elections {
 
   /// The primary that this server followed most recently, or empty once this server is primary
   /// itself. During an election, this is usually the server that has failed.
-  private Optional<ServerId> followed = Optional.empty();
+  private Optional<ServerId> previousPrimary = Optional.empty();
 
   private final HardStateTracker hardState;
 
@@ -58,7 +58,7 @@ final class Elections {
   /// The term and tick of this server's most recent vote request.
   private Optional<Candidacy> candidacy = Optional.empty();
 
-  private record Candidacy(long term, long askedTick) {}
+  private record Candidacy(long term, long requestTick) {}
 
   private PrimaryPreference preference = PrimaryPreference.NONE;
 
@@ -66,7 +66,7 @@ final class Elections {
   private long lastResortTick;
 
   /// Whether the last tick prohibited this server from starting an election.
-  private boolean heldBack;
+  private boolean campaignBlocked;
 
   /// Starts as a backup without a known primary, regardless of the server's previous role. It
   /// grants no vote for `electionTicksMin`, because it may have acknowledged a heartbeat just
@@ -89,7 +89,7 @@ final class Elections {
     this.timer = timer;
     this.timeout = timer.timeout();
     this.filter = filter;
-    this.lastResortTick = afterTimeouts(SILENT_TIMEOUTS);
+    this.lastResortTick = afterTimeouts(TIMEOUTS_WITHOUT_CANDIDATE);
     this.hardState = new HardStateTracker(hardState);
     this.state =
         hardState.equals(HardState.INITIAL)
@@ -109,14 +109,14 @@ final class Elections {
   /// preferred to it.
   void prefer(PrimaryPreference wanted) {
     preference = wanted;
-    timer.leaveHeadStart(this::headStart);
+    timer.setPreferenceDelay(this::preferenceDelay);
   }
 
   /// Returns this server's extra election delay in ticks. For each preferred voter that may be
   /// alive, it waits longer than the maximum random delay after a primary's crash.
-  private int headStart() {
+  private int preferenceDelay() {
     return preference.preferredTo(self, membership().voters(), dead)
-        * (settings.diedTicksMax() + 1);
+        * (settings.failoverTicksMax() + 1);
   }
 
   RoleState state() {
@@ -129,13 +129,13 @@ final class Elections {
 
   /// Returns the primary of the current term, or empty if it is unknown or known to be dead.
   Optional<ServerId> primary() {
-    if (filter.superior().isPresent()) {
+    if (filter.higherPrimary().isPresent()) {
       return Optional.empty();
     }
     return switch (state) {
       case Backup backup -> backup.primary().filter(id -> !dead.contains(id));
-      case PreCandidate asking -> Optional.empty();
-      case Candidate asking -> Optional.empty();
+      case PreCandidate candidate -> Optional.empty();
+      case Candidate candidate -> Optional.empty();
       case Primary primary -> Optional.of(self);
     };
   }
@@ -153,26 +153,30 @@ final class Elections {
   void onTick(Event.Tick tick) {
     int elapsed = tick.elapsed();
     int listened = tick.listened();
-    Check.that(1 <= listened && listened <= elapsed, "invalid tick: %d elapsed, %d listened", elapsed, listened);
+    Check.that(
+        1 <= listened && listened <= elapsed,
+        "invalid tick: %d elapsed, %d listened",
+        elapsed,
+        listened);
     filter.onTick(listened);
-    if (!tick.mayStand() || filter.superior().isPresent()) {
+    if (!tick.mayCampaign() || filter.higherPrimary().isPresent()) {
       stepDown();
       timer.advance(listened);
       timer.restart(); // keep a full timeout until elections are allowed again
-      heldBack = !tick.mayStand();
+      campaignBlocked = !tick.mayCampaign();
       return;
     }
-    if (heldBack) {
+    if (campaignBlocked) {
       // Bootstrap the cluster as soon as that is allowed: there is no primary to wait for.
-      heldBack = false;
+      campaignBlocked = false;
       timer.shorten();
     }
     if (state instanceof Primary primary) {
       timer.advance(elapsed);
-      if (primary.members().hearsQuorum(timer.now()) && !primary.hasLeft()) {
+      if (primary.members().isQuorumActive(timer.now()) && !primary.isRemoved()) {
         primary.onTick(timer.now());
       } else {
-        standSoon(hardState.term());
+        campaignSoon(hardState.term());
       }
       return;
     }
@@ -189,19 +193,19 @@ final class Elections {
     if (state instanceof Primary primary) {
       return primary.ticksToTimer(timer.now());
     }
-    return winsAlone() ? 1 : timer.left();
+    return winsAlone() ? 1 : timer.remainingTicks();
   }
 
   private boolean winsAlone() {
-    return !log.isInDoubt() && Quorum.reached(membership(), self::equals);
+    return !log.mayHaveLostEntries() && Quorum.reached(membership(), self::equals);
   }
 
   /// Starts a pre-vote. A server that does not count as a voter keeps waiting, since it could not
   /// win. A removed server still starts elections until it knows that its removal is committed,
   /// because it may be the only server that has the new membership in its log (thesis §4.2.2).
   private void onElectionTimeout() {
-    boolean counts = membership().counts(self) || log.memberships().views().before().counts(self);
-    if (counts && !log.isInDoubt() && (log.hasState() || isLastResort())) {
+    boolean counts = membership().counts(self) || log.memberships().joint().before().counts(self);
+    if (counts && !log.mayHaveLostEntries() && (log.hasState() || isLastResort())) {
       becomePreCandidate();
     } else {
       becomeBackup(hardState.term(), Backup.WITHOUT_PRIMARY);
@@ -228,19 +232,19 @@ final class Elections {
           timer.restartSoonAfter(0);
         }
       }
-      case PreCandidate asking -> {
-        if (asking.before().primary().equals(Optional.of(peer))) {
+      case PreCandidate candidate -> {
+        if (candidate.before().primary().equals(Optional.of(peer))) {
           timer.restartSoonAfter(0);
         }
         countVotes();
       }
-      case Candidate asking -> countVotes();
+      case Candidate candidate -> countVotes();
       case Primary primary -> primary.onPeerDied(peer);
     }
   }
 
   void onPeerAlive(ServerId peer) {
-    filter.onHeard(peer);
+    filter.onContact(peer);
     boolean wasDead = dead.remove(peer);
     switch (state) {
       case Backup backup -> {
@@ -248,12 +252,12 @@ final class Elections {
           followAgain(backup);
         }
       }
-      case PreCandidate asking -> {
-        if (wasDead && asking.before().primary().equals(Optional.of(peer))) {
-          followAgain(asking.before());
+      case PreCandidate candidate -> {
+        if (wasDead && candidate.before().primary().equals(Optional.of(peer))) {
+          followAgain(candidate.before());
         }
       }
-      case Candidate asking -> {}
+      case Candidate candidate -> {}
       case Primary primary -> primary.onPeerAlive(peer);
     }
   }
@@ -263,8 +267,8 @@ final class Elections {
   /// trip.
   private void followAgain(Backup backup) {
     int ticks = 2 * settings.heartbeatTicks() + timeout.roundTripTicks();
-    long heardUntil = Math.min(backup.heardUntil(), timer.now() + ticks);
-    becomeBackup(hardState.term(), new Backup(backup.primary(), heardUntil));
+    long aliveUntil = Math.min(backup.aliveUntil(), timer.now() + ticks);
+    becomeBackup(hardState.term(), new Backup(backup.primary(), aliveUntil));
     timer.restartSoonAfter(ticks);
   }
 
@@ -274,15 +278,15 @@ final class Elections {
     Optional<VoteDenial> denial = voteRules().denialOf(from, request);
     boolean granted = denial.isEmpty();
     if (denial.equals(Optional.of(VoteDenial.LOG_BEHIND))) {
-      lastResortTick = Math.min(lastResortTick, afterTimeouts(REFUSED_TIMEOUTS));
+      lastResortTick = Math.min(lastResortTick, afterTimeouts(TIMEOUTS_AFTER_REJECTION));
     }
     if (request.preVote()) {
       long term = granted ? request.term() : hardState.term();
       outbox.sendAfterSync(from, new PeerMessage.VoteResponse(term, true, denial));
       if (granted && state instanceof Backup) {
-        timer.giveWay();
+        timer.yieldToCandidate();
       }
-      standSoonInPlaceOf(denial);
+      campaignSoonIfCandidateCannotWin(denial);
       return;
     }
     // A candidate that would depose a live primary does not change this server's term.
@@ -303,11 +307,11 @@ final class Elections {
   /// Starts an election soon after rejecting a candidate whose log is behind, if that candidate
   /// cannot reach a quorum without this server and the silent primary. There is no point in waiting
   /// for a candidate that cannot win.
-  private void standSoonInPlaceOf(Optional<VoteDenial> denial) {
+  private void campaignSoonIfCandidateCannotWin(Optional<VoteDenial> denial) {
     if (denial.equals(Optional.of(VoteDenial.LOG_BEHIND)) && state instanceof Backup) {
-      Set<ServerId> notWith = silent();
-      notWith.add(self);
-      if (!Quorum.reached(membership(), voter -> !notWith.contains(voter))) {
+      Set<ServerId> unavailable = silent();
+      unavailable.add(self);
+      if (!Quorum.reached(membership(), voter -> !unavailable.contains(voter))) {
         timer.shorten();
       }
     }
@@ -317,12 +321,14 @@ final class Elections {
     LogPosition last = log.lastPossible();
     return switch (state) {
       case Backup backup -> {
-        boolean alive = timer.now() < backup.heardUntil();
-        Optional<ServerId> heard = backup.primary().filter(id -> alive && !dead.contains(id));
-        yield new VoteRules(hardState.current(), last, heard, alive && backup.primary().isEmpty());
+        boolean alive = timer.now() < backup.aliveUntil();
+        Optional<ServerId> livePrimary = backup.primary().filter(id -> alive && !dead.contains(id));
+        yield new VoteRules(
+            hardState.current(), last, livePrimary, alive && backup.primary().isEmpty());
       }
-      case PreCandidate asking -> new VoteRules(hardState.current(), last, Optional.empty(), false);
-      case Candidate asking -> new VoteRules(hardState.current(), last, Optional.empty(), false);
+      case PreCandidate candidate ->
+          new VoteRules(hardState.current(), last, Optional.empty(), false);
+      case Candidate candidate -> new VoteRules(hardState.current(), last, Optional.empty(), false);
       case Primary primary -> new VoteRules(hardState.current(), last, Optional.of(self), false);
     };
   }
@@ -336,9 +342,9 @@ final class Elections {
     // Only real votes give reliable round-trip times: they are requested once per term, whereas
     // pre-votes are repeated.
     candidacy
-        .filter(asked -> !response.preVote() && response.term() == asked.term())
+        .filter(request -> !response.preVote() && response.term() == request.term())
         .filter(_ -> state instanceof Candidate || state instanceof PreCandidate)
-        .ifPresent(asked -> timeout.onVote(from, asked.askedTick(), timer.now()));
+        .ifPresent(request -> timeout.onVote(from, request.requestTick(), timer.now()));
     if (!response.granted() && response.term() > hardState.term()) {
       learnTerm(response.term());
       return;
@@ -360,13 +366,13 @@ final class Elections {
   }
 
   private void record(
-      Votes votes, ServerId from, PeerMessage.VoteResponse response, long termAskedFor) {
+      Votes votes, ServerId from, PeerMessage.VoteResponse response, long requestedTerm) {
     if (response.denial().isPresent()) {
       // STALE_TERM without a higher term is the response to a request from an earlier term.
       if (response.denial().get() != VoteDenial.STALE_TERM) {
         votes.denied(from, response.denial().get());
       }
-    } else if (response.term() == termAskedFor) {
+    } else if (response.term() == requestedTerm) {
       votes.granted(from);
     }
     countVotes();
@@ -385,8 +391,8 @@ final class Elections {
         switch (votes.outcome(membership(), dead)) {
           case WON -> becomePrimary();
           // Usually a split vote. The voters that responded have no primary.
-          case LOST -> endCandidacy(Backup.WITHOUT_PRIMARY, !votes.refusedForTheLog());
-          case OPEN -> standAgainSoonIfSplit(votes);
+          case LOST -> endCandidacy(Backup.WITHOUT_PRIMARY, !votes.deniedForLog());
+          case OPEN -> retrySoonIfSplit(votes);
         }
       }
       case Backup backup -> {}
@@ -398,9 +404,9 @@ final class Elections {
   /// it as alive. If the pre-vote failed because too many voters are dead, the primary has lost its
   /// quorum too, and clients must learn that there is no primary.
   private void endPreVote(Votes votes, Backup before) {
-    boolean lives = votes.refusedFor(VoteDenial.PRIMARY_ALIVE);
-    boolean soon = (!lives || isDead(before.primary())) && !votes.refusedForTheLog();
-    endCandidacy(lives ? before : Backup.WITHOUT_PRIMARY, soon);
+    boolean primaryAlive = votes.deniedFor(VoteDenial.PRIMARY_ALIVE);
+    boolean soon = (!primaryAlive || isDead(before.primary())) && !votes.deniedForLog();
+    endCandidacy(primaryAlive ? before : Backup.WITHOUT_PRIMARY, soon);
   }
 
   private void endCandidacy(Backup backup, boolean againSoon) {
@@ -412,9 +418,9 @@ final class Elections {
 
   /// Schedules an early new election if the votes are split and only the silent primary could still
   /// break the tie. If its vote arrives in the meantime, it still counts.
-  private void standAgainSoonIfSplit(Votes votes) {
-    if (votes.refusedFor(VoteDenial.ALREADY_VOTED)
-        && !votes.refusedForTheLog()
+  private void retrySoonIfSplit(Votes votes) {
+    if (votes.deniedFor(VoteDenial.ALREADY_VOTED)
+        && !votes.deniedForLog()
         && votes.outcome(membership(), silent()) == Votes.Outcome.LOST) {
       timer.restartSoonAfter(0);
     }
@@ -423,7 +429,7 @@ final class Elections {
   /// Returns the servers from which no vote is expected: the dead ones and the previous primary.
   private Set<ServerId> silent() {
     Set<ServerId> silent = new TreeSet<>(dead);
-    followed.ifPresent(silent::add);
+    previousPrimary.ifPresent(silent::add);
     return silent;
   }
 
@@ -435,13 +441,13 @@ final class Elections {
   /// with the higher term can then take part in the next election. If this server is primary, it
   /// steps down, at the cost of one election.
   void learnTerm(long term) {
-    if (voteRules().heardPrimary().filter(id -> !id.equals(self)).isEmpty()) {
-      standSoon(term);
+    if (voteRules().livePrimary().filter(id -> !id.equals(self)).isEmpty()) {
+      campaignSoon(term);
     }
   }
 
   /// Becomes a backup without a primary in `term`, and starts an election after a short timeout.
-  private void standSoon(long term) {
+  private void campaignSoon(long term) {
     becomeBackup(term, Backup.WITHOUT_PRIMARY);
     timer.restartSoonAfter(0);
   }
@@ -451,7 +457,7 @@ final class Elections {
         && primary().equals(Optional.of(from))
         && !from.equals(self)
         && log.hasState()
-        && !log.isInDoubt()
+        && !log.mayHaveLostEntries()
         && membership().counts(self)) {
       becomeCandidate(true);
     }
@@ -461,7 +467,7 @@ final class Elections {
 
   /// Follows `from` as the primary of `term`. Returns false if the term is stale. The sender need
   /// not be in this server's membership, which may be outdated (thesis §4.1).
-  boolean follows(ServerId from, long term) {
+  boolean tryFollow(ServerId from, long term) {
     if (term < hardState.term()) {
       return false;
     }
@@ -472,8 +478,8 @@ final class Elections {
     becomeBackup(term, new Backup(Optional.of(from), timer.now() + timeout.min()));
     timer.restart();
     timer.onPrimary();
-    followed = Optional.of(from);
-    lastResortTick = afterTimeouts(SILENT_TIMEOUTS);
+    previousPrimary = Optional.of(from);
+    lastResortTick = afterTimeouts(TIMEOUTS_WITHOUT_CANDIDATE);
     return true;
   }
 
@@ -481,9 +487,9 @@ final class Elections {
   /// is stale.
   boolean onHeartbeat(ServerId from, PeerMessage.Heartbeat heartbeat) {
     if (heartbeat.term() >= hardState.term()) {
-      timeout.follow(heartbeat.timing());
+      timeout.adopt(heartbeat.timing());
     }
-    return follows(from, heartbeat.term());
+    return tryFollow(from, heartbeat.term());
   }
 
   // ---- changes of role
@@ -492,10 +498,10 @@ final class Elections {
     hardState.enter(term);
     switch (state) {
       case Backup already -> {}
-      case PreCandidate asking -> timer.restart();
-      case Candidate asking -> timer.restart();
+      case PreCandidate candidate -> timer.restart();
+      case Candidate candidate -> timer.restart();
       case Primary primary -> {
-        primary.refuseReads();
+        primary.rejectReads();
         timer.restart();
       }
     }
@@ -508,7 +514,8 @@ final class Elections {
           case Backup backup -> backup;
           case PreCandidate again -> again.before();
           case Candidate lost -> Backup.WITHOUT_PRIMARY;
-          case Primary primary -> throw new IllegalStateException("a primary must not request votes");
+          case Primary primary ->
+              throw new IllegalStateException("a primary must not request votes");
         };
     timer.onAttempt();
     timer.restart();
@@ -518,7 +525,7 @@ final class Elections {
     Votes votes = new Votes();
     votes.granted(self);
     state = new PreCandidate(votes, before);
-    askForVotes(Timeline.termAfter(hardState.term()), true, false);
+    requestVotes(Timeline.termAfter(hardState.term()), true, false);
   }
 
   private void becomeCandidate(boolean takeOver) {
@@ -529,10 +536,10 @@ final class Elections {
     Votes votes = new Votes();
     votes.granted(self);
     state = new Candidate(votes);
-    askForVotes(hardState.term(), false, takeOver);
+    requestVotes(hardState.term(), false, takeOver);
   }
 
-  private void askForVotes(long term, boolean preVote, boolean takeOver) {
+  private void requestVotes(long term, boolean preVote, boolean takeOver) {
     for (ServerId voter : membership().voters()) {
       if (!voter.equals(self)) {
         outbox.sendAfterSync(
@@ -548,10 +555,10 @@ final class Elections {
 
   private void becomePrimary() {
     timer.onPrimary();
-    followed = Optional.empty();
+    previousPrimary = Optional.empty();
     Primary primary = newPrimary();
     state = primary;
-    if (!primary.foundingWanted()) {
+    if (!primary.bootstrapNeeded()) {
       primary.append(noop);
     }
   }
@@ -566,54 +573,56 @@ final class Elections {
     }
   }
 
-  Optional<Membership> foundable(boolean forced) {
+  Optional<Membership> soloMembership(boolean forced) {
     return forced
-        ? foundingRules(filter::isSilent).flatMap(FoundingRules::foundableByForce)
-        : foundable(filter::isSilent);
+        ? soloRules(filter::isSilent).flatMap(SoloRules::forcedMembership)
+        : soloMembership(filter::isSilent);
   }
 
   /// Returns whether this server could safely create a timeline once the other voter has been
   /// silent for long enough.
-  boolean foundableOnceSilent() {
-    return foundable(voter -> true).isPresent();
+  boolean canGoSoloOnceSilent() {
+    return soloMembership(voter -> true).isPresent();
   }
 
-  private Optional<Membership> foundable(Predicate<ServerId> silent) {
-    return filter.superior().isPresent() || log.isInDoubt()
+  private Optional<Membership> soloMembership(Predicate<ServerId> silent) {
+    return filter.higherPrimary().isPresent() || log.mayHaveLostEntries()
         ? Optional.empty()
-        : foundingRules(silent).flatMap(FoundingRules::foundable);
+        : soloRules(silent).flatMap(SoloRules::safeMembership);
   }
 
-  private Optional<FoundingRules> foundingRules(Predicate<ServerId> silent) {
+  private Optional<SoloRules> soloRules(Predicate<ServerId> silent) {
     return settings.survivorTicks() == 0 || primary().isPresent() || !log.hasState()
         ? Optional.empty()
         : Optional.of(
-            new FoundingRules(
+            new SoloRules(
                 self, Timeline.of(hardState.term()), membership(), log.appliedIndex(), silent));
   }
 
   /// Creates a timeline, if that is still allowed (survivor rule 4). The term, the vote and the
   /// entry are made durable together, before any message is sent. Entries after the applied index
   /// are kept, and are committed together with the timeline's first entry.
-  void onTimelineFounded(MembershipReader memberships, Event.TimelineFounded founded) {
+  void onTimelineProposed(MembershipReader memberships, Event.TimelineProposed event) {
     int highest = Math.max(Timeline.of(hardState.term()).number(), filter.highestNumber());
     long term = new Timeline(highest + 1, self.value()).firstTerm();
-    LogEntry entry = new LogEntry(log.last().index() + 1, term, founded.command());
-    Optional<Membership> stated = memberships.membershipOf(entry);
-    Optional<Membership> wanted = foundable(founded.forced());
-    if (stated.isPresent() && wanted.map(stated.get()::statesSame).orElse(false)) {
+    LogEntry entry = new LogEntry(log.last().index() + 1, term, event.command());
+    Optional<Membership> proposed = memberships.membershipOf(entry);
+    Optional<Membership> wanted = soloMembership(event.forced());
+    if (proposed.isPresent() && wanted.map(proposed.get()::hasSameMembers).orElse(false)) {
       hardState.vote(term, self);
-      filter.onFounded();
+      filter.onTimelineCreated();
       timer.onPrimary();
-      followed = Optional.empty();
+      previousPrimary = Optional.empty();
       Primary primary = newPrimary();
       state = primary;
-      primary.append(founded.command());
+      primary.append(event.command());
     }
   }
 
-  Optional<Membership> ownChange() {
-    return state instanceof Primary primary ? primary.ownChange(dead::contains) : Optional.empty();
+  Optional<Membership> automaticChange() {
+    return state instanceof Primary primary
+        ? primary.automaticChange(dead::contains)
+        : Optional.empty();
   }
 
   // ---- the end of a step
@@ -637,7 +646,7 @@ final class Elections {
   /// @param latest the latest membership in its log
   /// @param appliedIndex the index up to which this server durably knows entries to be committed
   /// @param silent tests whether a server has been silent for `ReplicaSettings.survivorTicks`
-  private record FoundingRules(
+  private record SoloRules(
       ServerId self,
       Timeline own,
       Membership latest,
@@ -647,25 +656,25 @@ final class Elections {
     /// timeline has committed or can still commit. That requires exactly two voters, so that every
     /// commit needs both of them. Their membership must be committed, and must be the latest one in
     /// the log.
-    Optional<Membership> foundable() {
-      boolean both =
+    Optional<Membership> safeMembership() {
+      boolean isSafe =
           latest.voters().size() == 2
               && latest.counts(self)
-              && latest.founded()
+              && latest.isBootstrapped()
               // Otherwise this log, which was copied or received, may end before the first entry of
               // its own timeline (survivor rule 7b).
               && Timeline.of(latest.term()).equals(own)
               && latest.index() <= appliedIndex;
-      return both && latest.voters().stream().allMatch(id -> id.equals(self) || silent.test(id))
+      return isSafe && latest.voters().stream().allMatch(id -> id.equals(self) || silent.test(id))
           ? Optional.of(alone())
           : Optional.empty();
     }
 
     /// Returns the membership for a new timeline that an operator forces. Committed entries may be
     /// lost.
-    Optional<Membership> foundableByForce() {
+    Optional<Membership> forcedMembership() {
       boolean known = latest.member(self).flatMap(Member::key).isPresent();
-      return latest.founded() && known ? Optional.of(alone()) : Optional.empty();
+      return latest.isBootstrapped() && known ? Optional.of(alone()) : Optional.empty();
     }
 
     /// Returns the membership with this server as the only voter and all others as learners.

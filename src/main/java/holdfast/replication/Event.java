@@ -12,10 +12,10 @@ public sealed interface Event {
   /// receive messages.
   ///
   /// @param listened the number of elapsed ticks in which this server was waiting for input, at
-  ///     least 1. It was paused or busy during the others.
+  ///   least 1. It was paused or busy during the others.
   /// @param mayCampaign whether this server may start an election now. It votes as usual in either
-  ///     case.
-  record Tick(int elapsed, int listened, boolean mayStand) implements Event {
+  ///   case.
+  record Tick(int elapsed, int listened, boolean mayCampaign) implements Event {
     public Tick(int elapsed) {
       this(elapsed, 1, true);
     }
@@ -34,16 +34,16 @@ public sealed interface Event {
 
   /// Supplies the command of the bootstrap entry, as requested by `Effects.bootstrapNeeded`.
   /// Ignored if it is no longer needed.
-  record Founded(byte[] command) implements Event {}
+  record BootstrapProposed(byte[] command) implements Event {}
 
   /// Proposes a new membership. A primary appends it unless `Replica.denialOf` returns a reason.
   /// There is no response: the caller checks the membership and retries.
   record ChangeProposed(byte[] command) implements Event {}
 
   /// Proposes the first entry of a new timeline. Its membership must be that of
-  /// `Replica.soloMembership` or, if `forced`, of `Replica.forcedSoloMembership`. Ignored
-  /// if going solo is no longer allowed.
-  record TimelineFounded(byte[] command, boolean forced) implements Event {}
+  /// `Replica.soloMembership` or, if `forced`, of `Replica.forcedSoloMembership`. Ignored if going
+  /// solo is no longer allowed.
+  record TimelineProposed(byte[] command, boolean forced) implements Event {}
 
   /// An operator accepts the loss of any entries that this server may have lost (see
   /// `Replica.mayHaveLostEntries`).

@@ -12,7 +12,7 @@ import java.util.Optional;
 final class Outbox {
   private final List<Envelope> beforeSync = new ArrayList<>();
   private final List<Envelope> afterSync = new ArrayList<>();
-  private final List<Answer> answers = new ArrayList<>();
+  private final List<ReplicaResponse> responses = new ArrayList<>();
 
   /// Queues a message that may be sent before the fsync. Only for a primary's REPLICATE, COMMIT,
   /// HEARTBEAT and TAKE_OVER, which make no claim about its own disk (thesis §10.2.1).
@@ -24,8 +24,8 @@ final class Outbox {
     afterSync.add(new Envelope(to, message));
   }
 
-  void answer(Answer answer) {
-    answers.add(answer);
+  void respond(ReplicaResponse response) {
+    responses.add(response);
   }
 
   /// Returns everything collected, and clears the outbox. If the hard state has changed, all
@@ -35,16 +35,17 @@ final class Outbox {
       Optional<HardState> changed,
       List<LogEntry> entries,
       long commitIndex,
-      boolean foundingWanted) {
+      boolean bootstrapNeeded) {
     if (changed.isPresent()) {
       afterSync.addAll(0, beforeSync);
       beforeSync.clear();
     }
     Effects effects =
-        new Effects(beforeSync, changed, entries, afterSync, commitIndex, answers, foundingWanted);
+        new Effects(
+            beforeSync, changed, entries, afterSync, commitIndex, responses, bootstrapNeeded);
     beforeSync.clear();
     afterSync.clear();
-    answers.clear();
+    responses.clear();
     return effects;
   }
 }

@@ -86,7 +86,7 @@ public sealed interface PeerMessage {
   ///
   /// @param prevIndex the `prev` index of the rejected REPLICATE
   /// @param conflict the conflicting term and its first index in the sender's log. If that log is
-  ///     too short, the term is 0 and the index is one past its end.
+  ///   too short, the term is 0 and the index is one past its end.
   record ReplicateConflict(long term, long prevIndex, LogPosition conflict) implements PeerMessage {
     @Override
     public String toString() {
@@ -176,7 +176,7 @@ public sealed interface PeerMessage {
   /// @param timeoutTicks the effective minimum election timeout, or 0 to use the configured one
   /// @param roundTripTicks the round-trip time to the farthest responsive voter
   /// @param rank the number of voters that start an election before the receiver if the primary
-  ///     fails
+  ///   fails
   record ElectionTiming(int timeoutTicks, int roundTripTicks, int rank) {
     /// The timing to use before anything is measured.
     public static final ElectionTiming UNKNOWN = new ElectionTiming(0, 0, 0);

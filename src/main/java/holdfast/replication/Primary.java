@@ -27,7 +27,7 @@ final class Primary implements RoleState {
   /// A planned hand-over (thesis §3.10).
   ///
   /// @param requestTick when TAKE_OVER was last sent
-  private record HandOver(ServerId target, long sinceTick, Optional<Long> askedTick) {}
+  private record HandOver(ServerId target, long sinceTick, Optional<Long> requestTick) {}
 
   private record Uncommitted(long lastIndex, long bytes) {}
 
@@ -77,8 +77,8 @@ final class Primary implements RoleState {
   /// Returns whether this primary was elected with an empty log and no membership, so that its
   /// first entry must bootstrap the cluster. An empty log may start at a later index if the cluster
   /// is bootstrapped from a restored database.
-  boolean foundingWanted() {
-    return !membership().founded() && log.last().equals(log.compacted());
+  boolean bootstrapNeeded() {
+    return !membership().isBootstrapped() && log.last().equals(log.compactedPosition());
   }
 
   boolean committedInOwnTerm() {
@@ -102,19 +102,19 @@ final class Primary implements RoleState {
     log.append(new LogEntry(index, term, command));
     uncommitted.addLast(new Uncommitted(index, command.length));
     uncommittedBytes += command.length;
-    members.followMembership();
+    members.updateMembers();
   }
 
   /// Appends the bootstrap entry, unless it is no longer needed or could never be committed. It
   /// must contain the keys of a quorum, because votes and acknowledgements count only from members
   /// with a key.
-  void onFounded(MembershipReader memberships, byte[] command) {
-    if (!foundingWanted()) {
+  void onBootstrapProposed(MembershipReader memberships, byte[] command) {
+    if (!bootstrapNeeded()) {
       return;
     }
-    Optional<Membership> stated =
+    Optional<Membership> proposed =
         memberships.membershipOf(new LogEntry(log.last().index() + 1, term, command));
-    if (stated.isPresent() && Quorum.reached(stated.get(), id -> true)) {
+    if (proposed.isPresent() && Quorum.reached(proposed.get(), id -> true)) {
       append(command);
     }
   }
@@ -122,26 +122,26 @@ final class Primary implements RoleState {
   /// Appends proposals in order. Once one is rejected, all later ones are rejected too, so that
   /// they cannot be reordered.
   void onProposed(List<Event.Proposal> proposals) {
-    Optional<Answer.Reason> refusal = Optional.empty();
+    Optional<ReplicaResponse.Reason> rejection = Optional.empty();
     for (Event.Proposal proposal : proposals) {
-      refusal = refusal.or(() -> refusalOf(proposal.command().length));
-      if (refusal.isPresent()) {
-        outbox.answer(new Answer.Refused(proposal.proposalId(), refusal.get()));
+      rejection = rejection.or(() -> rejectionOf(proposal.command().length));
+      if (rejection.isPresent()) {
+        outbox.respond(new ReplicaResponse.Rejected(proposal.proposalId(), rejection.get()));
       } else {
         append(proposal.command());
-        outbox.answer(new Answer.Appended(proposal.proposalId(), log.last()));
+        outbox.respond(new ReplicaResponse.Appended(proposal.proposalId(), log.last()));
       }
     }
   }
 
-  private Optional<Answer.Reason> refusalOf(int bytes) {
+  private Optional<ReplicaResponse.Reason> rejectionOf(int bytes) {
     if (handingOver()) {
-      return Optional.of(Answer.Reason.HANDING_OVER);
+      return Optional.of(ReplicaResponse.Reason.HANDING_OVER);
     }
     boolean full =
         uncommittedBytes > 0 && uncommittedBytes + bytes > settings.uncommittedBytesMax();
     // Before the bootstrap entry, there is no cluster that could commit a command.
-    return full || foundingWanted() ? Optional.of(Answer.Reason.BUSY) : Optional.empty();
+    return full || bootstrapNeeded() ? Optional.of(ReplicaResponse.Reason.BUSY) : Optional.empty();
   }
 
   // ---- the membership
@@ -163,7 +163,7 @@ final class Primary implements RoleState {
   /// membership is committed only after it has committed an entry of its own term (thesis §4.1, and
   /// its erratum). Only one change may be pending at a time.
   private Optional<ChangeDenial> notReady() {
-    if (!committedInOwnTerm() || !membership().founded() || hasLeft()) {
+    if (!committedInOwnTerm() || !membership().isBootstrapped() || isRemoved()) {
       return Optional.of(ChangeDenial.NOT_READY);
     }
     if (membership().index() > log.commitIndex()) {
@@ -176,7 +176,7 @@ final class Primary implements RoleState {
     return new MemberRules(
         self,
         membership(),
-        members::answers,
+        members::isResponsive,
         members::isInSync,
         members::hasStayedInSync,
         settings.survivorTicks() > 0);
@@ -184,16 +184,16 @@ final class Primary implements RoleState {
 
   /// Returns whether a committed membership no longer has this server as a voter, so that it must
   /// step down (thesis §4.2.2).
-  boolean hasLeft() {
-    return membership().founded()
-        && !log.memberships().views().pending()
+  boolean isRemoved() {
+    return membership().isBootstrapped()
+        && !log.memberships().joint().pending()
         && !membership().isVoter(self);
   }
 
-  ChangeStep toward(MemberChange change) {
+  ChangeStep nextStep(MemberChange change) {
     Optional<ChangeDenial> notReady = notReady();
     if (notReady.isEmpty()) {
-      return rules().toward(change);
+      return rules().nextStep(change);
     }
     if (notReady.equals(Optional.of(ChangeDenial.CHANGE_PENDING))) {
       return new ChangeStep.Later(
@@ -208,7 +208,7 @@ final class Primary implements RoleState {
   /// See `Replica.automaticChange`.
   ///
   /// @param dead tests whether a server's process is known to have died
-  Optional<Membership> ownChange(Predicate<ServerId> dead) {
+  Optional<Membership> automaticChange(Predicate<ServerId> dead) {
     if (notReady().isPresent()) {
       return Optional.empty();
     }
@@ -238,7 +238,7 @@ final class Primary implements RoleState {
   /// earlier.
   int ticksToTimer(long tick) {
     long toHeartbeat = heartbeatTick + settings.heartbeatTicks() - tick;
-    return toHeartbeat > 1 && handOver.isEmpty() && members.hearsQuorum(tick + toHeartbeat)
+    return toHeartbeat > 1 && handOver.isEmpty() && members.isQuorumActive(tick + toHeartbeat)
         ? (int) toHeartbeat
         : 1;
   }
@@ -248,9 +248,9 @@ final class Primary implements RoleState {
     heartbeatTick = now;
     members.forEach((peer, progress) -> {
       long known = Math.min(log.commitIndex(), progress.match());
-      int before = successors.contains(peer) ? successors.indexOf(peer) : successors.size();
+      int rank = successors.contains(peer) ? successors.indexOf(peer) : successors.size();
       outbox.sendBeforeSync(
-          peer, new PeerMessage.Heartbeat(term, known, round, timeout.told(before)));
+          peer, new PeerMessage.Heartbeat(term, known, round, timeout.timingFor(rank)));
       progress.commitSent(known);
       progress.onHeartbeatSent(round);
     });
@@ -268,24 +268,24 @@ final class Primary implements RoleState {
     members.progress(from).ifPresent(progress -> progress.onAck(ack.matchIndex(), now));
   }
 
-  void onReplicateConflict(ServerId from, PeerMessage.ReplicateConflict refusal) {
+  void onReplicateConflict(ServerId from, PeerMessage.ReplicateConflict rejection) {
     members
         .progress(from)
-        .ifPresent(progress -> progress.onConflict(refusal.prevIndex(), retryNext(refusal)));
+        .ifPresent(progress -> progress.onConflict(rejection.prevIndex(), retryNext(rejection)));
   }
 
   /// Returns the next index to probe after a conflict. If this log has entries of the conflicting
   /// term, the logs may match up to the last of them. Otherwise all the backup's entries of that
   /// term will be replaced (thesis §3.5). The member needs a snapshot only if the logs still differ
   /// at the compaction point.
-  private long retryNext(PeerMessage.ReplicateConflict refusal) {
-    LogPosition conflict = refusal.conflict();
+  private long retryNext(PeerMessage.ReplicateConflict rejection) {
+    LogPosition conflict = rejection.conflict();
     long next =
         log.lastIndexOf(conflict.term())
             .map(index -> Math.max(index + 1, conflict.index()))
             .orElse(conflict.index());
-    long begin = log.compacted().index();
-    boolean mayReachBegin = conflict.term() > 0 && refusal.prevIndex() > begin;
+    long begin = log.compactedPosition().index();
+    boolean mayReachBegin = conflict.term() > 0 && rejection.prevIndex() > begin;
     return mayReachBegin ? Math.max(next, begin + 1) : next;
   }
 
@@ -298,7 +298,7 @@ final class Primary implements RoleState {
     log.memberships().committedSomewhereUpTo(Math.min(ack.appliedIndex(), log.last().index()));
     if (sentTick.isPresent()) {
       if (membership().isVoter(from)) {
-        timeout.onAnswer(from, sentTick.get(), now);
+        timeout.onResponse(from, sentTick.get(), now);
       }
       members
           .progress(from)
@@ -334,18 +334,18 @@ final class Primary implements RoleState {
 
   void onReadRequested(long readId) {
     if (!reads.add(readId)) {
-      outbox.answer(new Answer.ReadRefused(readId));
+      outbox.respond(new ReplicaResponse.ReadRejected(readId));
     }
   }
 
   /// Rejects all waiting reads, because this server is no longer primary.
-  void refuseReads() {
-    reads.takeAll().forEach(outbox::answer);
+  void rejectReads() {
+    reads.takeAll().forEach(outbox::respond);
   }
 
   void onTakeOverRequested(Optional<ServerId> wanted) {
     Optional<ServerId> target =
-        wanted.isPresent() ? wanted.filter(members::maySucceed) : members.successor();
+        wanted.isPresent() ? wanted.filter(members::canTakeOver) : members.successor();
     if (target.isPresent()) {
       handOver = Optional.of(new HandOver(target.get(), now, Optional.empty()));
     }
@@ -357,12 +357,12 @@ final class Primary implements RoleState {
   void finishStep() {
     advanceCommit();
     confirmReads();
-    askForReads();
+    beginReadRound();
     members.forEach(this::replicate);
     if (!log.hasState() && handOver.isEmpty()) {
       onTakeOverRequested(Optional.empty());
     }
-    handOver = handOver.map(this::askToTakeOver);
+    handOver = handOver.map(this::requestTakeOver);
   }
 
   /// Advances the commit index to the highest index that a quorum has on disk. Entries of older
@@ -371,34 +371,34 @@ final class Primary implements RoleState {
   /// (thesis §10.2.1). While a change of voters is pending, majorities of both memberships are
   /// needed.
   private void advanceCommit() {
-    members.followMembership();
-    long index = Quorum.index(log.memberships().views(), members::matchIndex);
+    members.updateMembers();
+    long index = Quorum.index(log.memberships().joint(), members::matchIndex);
     if (index > log.commitIndex() && log.termAt(index).equals(Optional.of(term))) {
       log.commit(index);
       while (!uncommitted.isEmpty() && uncommitted.getFirst().lastIndex() <= index) {
         uncommittedBytes -= uncommitted.removeFirst().bytes();
       }
-      members.followMembership();
+      members.updateMembers();
     }
   }
 
   private void confirmReads() {
     reads
         .takeReady(round -> Quorum.reached(membership(), voter -> members.hasAcked(voter, round)))
-        .forEach(outbox::answer);
+        .forEach(outbox::respond);
   }
 
   /// Starts a heartbeat round for waiting reads. Requires a committed entry of this term, because
   /// only then is the primary's commit index up to date (thesis §6.4).
-  private void askForReads() {
-    if (!reads.roundWanted() || !committedInOwnTerm()) {
+  private void beginReadRound() {
+    if (!reads.needsRound() || !committedInOwnTerm()) {
       return;
     }
     boolean alone = Quorum.reached(membership(), self::equals);
     if (!alone) {
       beginRound();
     }
-    reads.asked(members.latestRound(), log.commitIndex());
+    reads.assigned(members.latestRound(), log.commitIndex());
     if (alone) {
       confirmReads();
     }
@@ -407,11 +407,11 @@ final class Primary implements RoleState {
   private void replicate(ServerId peer, Progress progress) {
     boolean sent = false;
     int diskBatches = 0;
-    while (progress.entriesRoom(settings) > 0
+    while (progress.entriesAllowed(settings) > 0
         && (progress.next() <= log.last().index() || progress.mustProbe())) {
       long next = progress.next();
-      if (next <= log.compacted().index()) {
-        progress.needsSnapshot();
+      if (next <= log.compactedPosition().index()) {
+        progress.becomeSnapshot();
         return;
       }
       List<LogEntry> entries = List.of();
@@ -419,7 +419,8 @@ final class Primary implements RoleState {
         if (!log.inMemory(next) && ++diskBatches > DISK_BATCHES_PER_STEP) {
           break;
         }
-        entries = log.entries(next, progress.entriesRoom(settings), progress.bytesRoom(settings));
+        entries =
+            log.entries(next, progress.entriesAllowed(settings), progress.bytesAllowed(settings));
         if (entries.isEmpty()) {
           break; // The entries are corrupt. After compaction, the member gets a snapshot.
         }
@@ -446,9 +447,9 @@ final class Primary implements RoleState {
   }
 
   /// Sends TAKE_OVER once the target has all entries, and resends it every heartbeat interval.
-  private HandOver askToTakeOver(HandOver current) {
+  private HandOver requestTakeOver(HandOver current) {
     boolean due =
-        current.askedTick().map(tick -> now - tick >= settings.heartbeatTicks()).orElse(true);
+        current.requestTick().map(tick -> now - tick >= settings.heartbeatTicks()).orElse(true);
     if (!due || members.matchIndex(current.target()) < log.last().index()) {
       return current;
     }

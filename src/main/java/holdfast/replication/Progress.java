@@ -20,7 +20,7 @@ final class Progress {
     SNAPSHOT
   }
 
-  private static final long NOTHING = -1;
+  private static final long NONE = -1;
 
   private State state = State.PROBE;
 
@@ -44,28 +44,28 @@ final class Progress {
   /// The highest heartbeat round acknowledged in this term, and the tick when it was sent.
   private long ackedRound;
 
-  private long ackedTick = NOTHING;
+  private long ackedTick = NONE;
 
   /// The tick at which `match` last increased.
-  private long advancedTick = NOTHING;
+  private long advancedTick = NONE;
 
   /// Whether the member's process is known to have died.
   private boolean dead;
 
   /// The tick since which the member has been in sync at every heartbeat.
-  private long inSyncTick = NOTHING;
+  private long inSyncTick = NONE;
 
   /// The first heartbeat round sent after an unacknowledged REPLICATE. Links preserve order, so if
   /// this round is acknowledged before the entries up to `markIndex`, those entries were lost.
-  private long markRound = NOTHING;
+  private long markRound = NONE;
 
   private long markIndex;
 
   /// In SNAPSHOT state, the member's last log index in its first heartbeat acknowledgement.
-  private long reportedIndex = NOTHING;
+  private long reportedIndex = NONE;
 
   /// In SNAPSHOT state, whether the member is on a lower timeline.
-  private boolean strayed;
+  private boolean isOnLowerTimeline;
 
   /// The applied index in the member's latest report.
   private long appliedIndex;
@@ -100,17 +100,17 @@ final class Progress {
 
   /// Returns whether a round sent at `tick` or later was acknowledged.
   boolean ackedRoundOf(long tick) {
-    return ackedTick != NOTHING && ackedTick >= tick;
+    return ackedTick != NONE && ackedTick >= tick;
   }
 
   /// Returns whether an acknowledgement of new entries arrived at `tick` or later.
   boolean advancedSince(long tick) {
-    return advancedTick != NOTHING && advancedTick >= tick;
+    return advancedTick != NONE && advancedTick >= tick;
   }
 
   /// Returns whether a round sent at `tick` or later was acknowledged and the member is not known
   /// to have died since.
-  boolean answersSince(long tick) {
+  boolean respondedSince(long tick) {
     return !dead && ackedRoundOf(tick);
   }
 
@@ -121,23 +121,23 @@ final class Progress {
   /// Records at a heartbeat whether the member is in sync (`ProgressTracker.isInSync`).
   void recordInSync(long tick, boolean isInSync) {
     if (!isInSync) {
-      inSyncTick = NOTHING;
-    } else if (inSyncTick == NOTHING) {
+      inSyncTick = NONE;
+    } else if (inSyncTick == NONE) {
       inSyncTick = tick;
     }
   }
 
   /// Returns whether the member has been in sync at each heartbeat since `tick`.
   boolean inSyncSince(long tick) {
-    return inSyncTick != NOTHING && inSyncTick <= tick;
+    return inSyncTick != NONE && inSyncTick <= tick;
   }
 
   /// Returns the number of entries that may be sent now.
-  int entriesRoom(ReplicaSettings settings) {
+  int entriesAllowed(ReplicaSettings settings) {
     return switch (state) {
       case PROBE -> paused ? 0 : settings.batchEntriesMax();
       case REPLICATE ->
-          inFlight.room() == 0
+          inFlight.available() == 0
               ? 0
               : (int)
                   Math.min(
@@ -148,13 +148,13 @@ final class Progress {
 
   /// Returns the number of command bytes that may be sent now. A larger command may still be sent
   /// on its own.
-  long bytesRoom(ReplicaSettings settings) {
-    return Math.min(settings.batchBytesMax(), inFlight.room());
+  long bytesAllowed(ReplicaSettings settings) {
+    return Math.min(settings.batchBytesMax(), inFlight.available());
   }
 
   /// See `Replica.saturatedBandwidth`.
-  double fullLine() {
-    return inFlight.fullRate();
+  double saturatedBandwidth() {
+    return inFlight.saturatedBandwidth();
   }
 
   /// Returns whether a REPLICATE must be sent even without entries, to find the match index.
@@ -221,7 +221,7 @@ final class Progress {
   }
 
   void onHeartbeatSent(long round) {
-    if (markRound == NOTHING && (paused || !inFlight.isEmpty())) {
+    if (markRound == NONE && (paused || !inFlight.isEmpty())) {
       markRound = round;
       markIndex = next - 1;
     }
@@ -236,9 +236,9 @@ final class Progress {
   void onHeartbeatAck(long round, long sentTick, long lastIndex, ReplicatedLog log) {
     ackedRound = Math.max(ackedRound, round);
     ackedTick = Math.max(ackedTick, sentTick);
-    boolean markPassed = markRound != NOTHING && round >= markRound;
+    boolean markPassed = markRound != NONE && round >= markRound;
     if (markPassed) {
-      markRound = NOTHING;
+      markRound = NONE;
     }
     switch (state) {
       case PROBE -> paused &= !markPassed;
@@ -248,13 +248,13 @@ final class Progress {
         }
       }
       case SNAPSHOT -> {
-        if (strayed) {
+        if (isOnLowerTimeline) {
           // A response in this term shows that the member has moved to this timeline. It never
           // moves back.
           onSnapshotEnded(lastIndex, log.last().index());
-        } else if (reportedIndex == NOTHING) {
+        } else if (reportedIndex == NONE) {
           reportedIndex = lastIndex;
-        } else if (lastIndex != reportedIndex && lastIndex >= log.compacted().index()) {
+        } else if (lastIndex != reportedIndex && lastIndex >= log.compactedPosition().index()) {
           onSnapshotEnded(lastIndex, log.last().index());
         }
       }
@@ -291,20 +291,20 @@ final class Progress {
     }
   }
 
-  void needsSnapshot() {
+  void becomeSnapshot() {
     become(State.SNAPSHOT, next);
   }
 
   /// Puts a member that is on a lower timeline into SNAPSHOT state.
   void onLowerTimeline() {
-    if (!strayed) {
+    if (!isOnLowerTimeline) {
       become(State.SNAPSHOT, next);
-      strayed = true;
+      isOnLowerTimeline = true;
     }
   }
 
-  boolean strayed() {
-    return strayed;
+  boolean isOnLowerTimeline() {
+    return isOnLowerTimeline;
   }
 
   long appliedIndex() {
@@ -331,9 +331,9 @@ final class Progress {
     next = newNext;
     paused = false;
     inFlight.clear();
-    markRound = NOTHING;
-    reportedIndex = NOTHING;
-    strayed = false;
+    markRound = NONE;
+    reportedIndex = NONE;
+    isOnLowerTimeline = false;
   }
 
   void checkInvariants(ServerId peer, long lastIndex) {

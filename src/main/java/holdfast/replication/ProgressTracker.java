@@ -29,7 +29,7 @@ final class ProgressTracker {
   private long now;
 
   /// The memberships whose members `others` tracks.
-  private JointMembership views;
+  private JointMembership tracked;
 
   ProgressTracker(
       ServerId self,
@@ -45,22 +45,22 @@ final class ProgressTracker {
     this.log = log;
     this.startTick = startTick;
     this.now = startTick;
-    this.rounds = new HeartbeatRounds(ElectionTimeout.RISE_MAX * settings.electionTicksMax());
-    this.views = log.memberships().views();
-    cover(views);
+    this.rounds = new HeartbeatRounds(ElectionTimeout.FACTOR_MAX * settings.electionTicksMax());
+    this.tracked = log.memberships().joint();
+    track(tracked);
   }
 
   /// Updates the tracked members if the membership has changed.
-  void followMembership() {
-    if (!views.equals(log.memberships().views())) {
-      cover(log.memberships().views());
+  void updateMembers() {
+    if (!tracked.equals(log.memberships().joint())) {
+      track(log.memberships().joint());
     }
   }
 
-  private void cover(JointMembership next) {
-    views = next;
-    others.keySet().removeIf(peer -> !views.contains(peer));
-    for (Member member : views.members()) {
+  private void track(JointMembership next) {
+    tracked = next;
+    others.keySet().removeIf(peer -> !tracked.contains(peer));
+    for (Member member : tracked.members()) {
       if (!member.id().equals(self)) {
         others.computeIfAbsent(member.id(), id -> new Progress(log.last().index() + 1, settings));
       }
@@ -111,7 +111,7 @@ final class ProgressTracker {
   /// A voter also counts if it has acknowledged new entries within that time, however long ago they
   /// were sent. On a congested link heartbeats wait behind entries, and each REPLICATE restarts the
   /// voter's election timer as a heartbeat does.
-  boolean hearsQuorum(long tick) {
+  boolean isQuorumActive(long tick) {
     long since = tick - timeout.min() + 1;
     return Quorum.reached(
         membership(),
@@ -138,9 +138,9 @@ final class ProgressTracker {
 
   /// Returns whether `peer` has responded within the election timeout and is not known to have
   /// died.
-  boolean answers(ServerId peer) {
+  boolean isResponsive(ServerId peer) {
     long since = now - timeout.min();
-    return peer.equals(self) || progress(peer).map(p -> p.answersSince(since)).orElse(false);
+    return peer.equals(self) || progress(peer).map(p -> p.respondedSince(since)).orElse(false);
   }
 
   /// Returns whether `peer` is in sync, which means that it can acknowledge new entries within an
@@ -154,7 +154,7 @@ final class ProgressTracker {
   /// so that it can help to elect a primary that finishes the snapshot. If it were demoted and one
   /// of the two remaining voters failed, the last voter could not be elected.
   boolean isInSync(ServerId peer) {
-    return answers(peer)
+    return isResponsive(peer)
         && matchIndex(peer) >= rounds.lastIndexSince(now - timeout.max())
         && progress(peer)
             .map(p ->
@@ -179,14 +179,14 @@ final class ProgressTracker {
 
   /// See `Replica.minVoterMatchIndex`. A new primary gives every voter one election timeout to
   /// respond.
-  long heldByVoters() {
+  long minVoterMatchIndex() {
     boolean isNew = startTick >= now - timeout.max();
     long held = Long.MAX_VALUE;
     for (ServerId voter : membership().voters()) {
       Optional<Progress> following =
           progress(voter)
               .filter(p -> p.state() != Progress.State.SNAPSHOT)
-              .filter(p -> answers(voter) || (isNew && !p.isDead()));
+              .filter(p -> isResponsive(voter) || (isNew && !p.isDead()));
       held = Math.min(held, following.map(Progress::match).orElse(held));
     }
     return held;
@@ -195,29 +195,30 @@ final class ProgressTracker {
   // ---- snapshots
 
   /// See `Replica.lacking`.
-  List<ServerId> lacking() {
-    List<ServerId> lacking = new ArrayList<>();
+  List<ServerId> membersNeedingSnapshot() {
+    List<ServerId> members = new ArrayList<>();
     others.forEach((peer, progress) -> {
       if (progress.state() == Progress.State.SNAPSHOT
-          && (!progress.strayed() || hasAppliedFounding())) {
-        lacking.add(peer);
+          && (!progress.isOnLowerTimeline() || hasAppliedTimelineStart())) {
+        members.add(peer);
       }
     });
-    return lacking;
+    return members;
   }
 
   /// See `Replica.strayed`.
-  boolean strayed(ServerId peer) {
-    return hasAppliedFounding() && progress(peer).map(Progress::strayed).orElse(false);
+  boolean isOnLowerTimeline(ServerId peer) {
+    return hasAppliedTimelineStart()
+        && progress(peer).map(Progress::isOnLowerTimeline).orElse(false);
   }
 
   /// Returns whether a snapshot of this server would contain the first entry of its timeline.
   /// Without that entry, the receiver would have the current term but an older membership. It could
   /// then continue alone without the entries that this timeline has committed (survivor rule 7b).
-  private boolean hasAppliedFounding() {
-    long founded = log.memberships().applied().term();
+  private boolean hasAppliedTimelineStart() {
+    long membershipTerm = log.memberships().applied().term();
     return log.termAt(log.commitIndex()).equals(Optional.of(term))
-        && Timeline.of(founded).equals(Timeline.of(term));
+        && Timeline.of(membershipTerm).equals(Timeline.of(term));
   }
 
   /// Returns the other responsive voters, in the order in which they should start elections if this
@@ -231,7 +232,7 @@ final class ProgressTracker {
             .thenComparingInt(voter -> timeout.roundTripTo(voter).orElse(0))
             .thenComparing(Comparator.naturalOrder());
     return membership().voters().stream()
-        .filter(voter -> !voter.equals(self) && answers(voter))
+        .filter(voter -> !voter.equals(self) && isResponsive(voter))
         .sorted(order)
         .toList();
   }
@@ -242,15 +243,16 @@ final class ProgressTracker {
   /// may not know that the latest membership is committed, because a pending change that needs a
   /// failed voter would block the cluster.
   int failuresTolerated() {
-    Membership list = membership();
+    Membership latest = membership();
     List<ServerId> inSync =
-        list.voters().stream().filter(voter -> list.counts(voter) && isInSync(voter)).toList();
-    if (!log.hasState() || inSync.stream().anyMatch(voter -> appliedIndex(voter) < list.index())) {
+        latest.voters().stream().filter(voter -> latest.counts(voter) && isInSync(voter)).toList();
+    if (!log.hasState()
+        || inSync.stream().anyMatch(voter -> appliedIndex(voter) < latest.index())) {
       return 0;
     }
     boolean lastSurvivor =
-        settings.survivorTicks() > 0 && inSync.size() == 2 && inSync.equals(list.voters());
-    return Math.max(0, inSync.size() - list.quorum()) + (lastSurvivor ? 1 : 0);
+        settings.survivorTicks() > 0 && inSync.size() == 2 && inSync.equals(latest.voters());
+    return Math.max(0, inSync.size() - latest.quorum()) + (lastSurvivor ? 1 : 0);
   }
 
   private long appliedIndex(ServerId peer) {
@@ -262,7 +264,7 @@ final class ProgressTracker {
   /// Returns whether `peer` can take over the primary role. It must be in sync, because proposals
   /// are rejected during the hand-over. If this primary cannot apply an entry, the successor must
   /// have applied it. This keeps the role from cycling among servers with the same fault.
-  boolean maySucceed(ServerId peer) {
+  boolean canTakeOver(ServerId peer) {
     return !peer.equals(self)
         && membership().counts(peer)
         && isInSync(peer)
@@ -273,7 +275,7 @@ final class ProgressTracker {
   Optional<ServerId> successor() {
     Optional<ServerId> best = Optional.empty();
     for (ServerId peer : others.keySet()) {
-      if (maySucceed(peer) && (best.isEmpty() || matchIndex(peer) > matchIndex(best.get()))) {
+      if (canTakeOver(peer) && (best.isEmpty() || matchIndex(peer) > matchIndex(best.get()))) {
         best = Optional.of(peer);
       }
     }

@@ -18,8 +18,8 @@ final class ReadIndexes {
 
   private record Group(long round, long index, List<Long> readIds) {}
 
-  private final List<Long> unasked = new ArrayList<>();
-  private final ArrayDeque<Group> asked = new ArrayDeque<>();
+  private final List<Long> unassigned = new ArrayList<>();
+  private final ArrayDeque<Group> assigned = new ArrayDeque<>();
   private int waiting;
 
   /// Adds a read. Returns false if too many reads are waiting.
@@ -27,29 +27,29 @@ final class ReadIndexes {
     if (waiting >= WAITING_MAX) {
       return false;
     }
-    unasked.add(readId);
+    unassigned.add(readId);
     waiting++;
     return true;
   }
 
-  boolean roundWanted() {
-    return !unasked.isEmpty() && asked.size() < ROUNDS_MAX;
+  boolean needsRound() {
+    return !unassigned.isEmpty() && assigned.size() < ROUNDS_MAX;
   }
 
   /// Assigns the new reads to `round`, which begins now. `index` is the commit index that they must
   /// see.
-  void asked(long round, long index) {
-    asked.addLast(new Group(round, index, List.copyOf(unasked)));
-    unasked.clear();
+  void assigned(long round, long index) {
+    assigned.addLast(new Group(round, index, List.copyOf(unassigned)));
+    unassigned.clear();
   }
 
   /// Removes the reads whose round is confirmed, and returns their responses.
-  List<Answer.ReadReady> takeReady(LongPredicate confirmed) {
-    List<Answer.ReadReady> ready = new ArrayList<>();
-    while (!asked.isEmpty() && confirmed.test(asked.getFirst().round())) {
-      Group group = asked.removeFirst();
+  List<ReplicaResponse.ReadReady> takeReady(LongPredicate confirmed) {
+    List<ReplicaResponse.ReadReady> ready = new ArrayList<>();
+    while (!assigned.isEmpty() && confirmed.test(assigned.getFirst().round())) {
+      Group group = assigned.removeFirst();
       for (long readId : group.readIds()) {
-        ready.add(new Answer.ReadReady(readId, group.index()));
+        ready.add(new ReplicaResponse.ReadReady(readId, group.index()));
       }
     }
     waiting -= ready.size();
@@ -57,19 +57,19 @@ final class ReadIndexes {
   }
 
   /// Removes all waiting reads, and returns their rejections in arrival order.
-  List<Answer.ReadRefused> takeAll() {
-    List<Answer.ReadRefused> refused = new ArrayList<>();
-    for (Group group : asked) {
+  List<ReplicaResponse.ReadRejected> takeAll() {
+    List<ReplicaResponse.ReadRejected> rejected = new ArrayList<>();
+    for (Group group : assigned) {
       for (long readId : group.readIds()) {
-        refused.add(new Answer.ReadRefused(readId));
+        rejected.add(new ReplicaResponse.ReadRejected(readId));
       }
     }
-    for (long readId : unasked) {
-      refused.add(new Answer.ReadRefused(readId));
+    for (long readId : unassigned) {
+      rejected.add(new ReplicaResponse.ReadRejected(readId));
     }
-    asked.clear();
-    unasked.clear();
+    assigned.clear();
+    unassigned.clear();
     waiting = 0;
-    return refused;
+    return rejected;
   }
 }

@@ -67,7 +67,7 @@ public final class Replica {
             outbox,
             new ElectionTimer(settings, timeout, random),
             filter);
-    if (log.isInDoubt() && stored.doubtTerm() == elections.term()) {
+    if (log.mayHaveLostEntries() && stored.lostTailTerm() == elections.term()) {
       elections.leaveTerm();
     }
     this.lastCommitIndex = log.commitIndex();
@@ -113,9 +113,9 @@ public final class Replica {
       case Event.Tick tick -> {} // handled first
       case Event.Received(var from, var message) -> onMessage(from, message);
       case Event.Proposed(var proposals) -> onProposed(proposals);
-      case Event.Founded(var command) -> {
+      case Event.BootstrapProposed(var command) -> {
         if (elections.state() instanceof Primary primary) {
-          primary.onFounded(memberships, command);
+          primary.onBootstrapProposed(memberships, command);
         }
       }
       case Event.ChangeProposed(var command) -> {
@@ -123,13 +123,13 @@ public final class Replica {
           primary.onChangeProposed(memberships, command);
         }
       }
-      case Event.TimelineFounded founded -> elections.onTimelineFounded(memberships, founded);
-      case Event.LossAccepted _ -> log.endDoubt();
+      case Event.TimelineProposed proposed -> elections.onTimelineProposed(memberships, proposed);
+      case Event.LossAccepted _ -> log.acceptLoss();
       case Event.ReadRequested(var readId) -> {
         if (elections.state() instanceof Primary primary) {
           primary.onReadRequested(readId);
         } else {
-          outbox.answer(new Answer.ReadRefused(readId));
+          outbox.respond(new ReplicaResponse.ReadRejected(readId));
         }
       }
       case Event.TakeOverRequested(var target) -> {
@@ -153,10 +153,10 @@ public final class Replica {
   private void onMessage(ServerId from, PeerMessage message) {
     Timeline own = Timeline.of(elections.term());
     switch (filter.decide(from, message, own, log.last().index() == 0)) {
-      case IN -> onOwnTimeline(from, message);
+      case ACCEPTED -> onOwnTimeline(from, message);
       case IGNORED -> {
-        if (message instanceof PeerMessage.TakeMeIn wish) {
-          onTakeMeIn(from, wish);
+        if (message instanceof PeerMessage.TakeMeIn request) {
+          onTakeMeIn(from, request);
         }
       }
       case SUPERSEDED -> {
@@ -168,8 +168,8 @@ public final class Replica {
 
   /// Records that a member on a lower timeline needs a snapshot. Only the primary of a higher
   /// timeline may move a server to another timeline.
-  private void onTakeMeIn(ServerId from, PeerMessage.TakeMeIn wish) {
-    boolean lower = Timeline.of(wish.term()).compareTo(Timeline.of(elections.term())) < 0;
+  private void onTakeMeIn(ServerId from, PeerMessage.TakeMeIn request) {
+    boolean lower = Timeline.of(request.term()).compareTo(Timeline.of(elections.term())) < 0;
     if (lower && elections.state() instanceof Primary primary) {
       primary.onTakeMeIn(from);
     }
@@ -181,24 +181,24 @@ public final class Replica {
       case PeerMessage.Replicate replicate -> onReplicate(from, replicate);
       case PeerMessage.Heartbeat heartbeat -> onHeartbeat(from, heartbeat);
       case PeerMessage.Commit commit -> {
-        if (elections.follows(from, commit.term())) {
+        if (elections.tryFollow(from, commit.term())) {
           commit(commit.commitIndex());
         }
       }
       case PeerMessage.TakeOver takeOver -> elections.onTakeOver(from, takeOver);
       case PeerMessage.VoteResponse response -> elections.onVoteResponse(from, response);
       case PeerMessage.ReplicateAck ack -> {
-        if (answersPrimary(from, ack) && elections.state() instanceof Primary primary) {
+        if (isCurrentResponse(from, ack) && elections.state() instanceof Primary primary) {
           primary.onReplicateAck(from, ack);
         }
       }
-      case PeerMessage.ReplicateConflict refusal -> {
-        if (answersPrimary(from, refusal) && elections.state() instanceof Primary primary) {
-          primary.onReplicateConflict(from, refusal);
+      case PeerMessage.ReplicateConflict conflict -> {
+        if (isCurrentResponse(from, conflict) && elections.state() instanceof Primary primary) {
+          primary.onReplicateConflict(from, conflict);
         }
       }
       case PeerMessage.HeartbeatAck ack -> {
-        if (answersPrimary(from, ack) && elections.state() instanceof Primary primary) {
+        if (isCurrentResponse(from, ack) && elections.state() instanceof Primary primary) {
           primary.onHeartbeatAck(from, ack);
         }
       }
@@ -212,7 +212,8 @@ public final class Replica {
       return;
     }
     for (Event.Proposal proposal : proposals) {
-      outbox.answer(new Answer.Refused(proposal.proposalId(), Answer.Reason.NOT_PRIMARY));
+      outbox.respond(
+          new ReplicaResponse.Rejected(proposal.proposalId(), ReplicaResponse.Reason.NOT_PRIMARY));
     }
   }
 
@@ -250,7 +251,7 @@ public final class Replica {
 
   private void onReplicate(ServerId from, PeerMessage.Replicate replicate) {
     LogPosition prev = replicate.prev();
-    if (!elections.follows(from, replicate.term())) {
+    if (!elections.tryFollow(from, replicate.term())) {
       outbox.sendAfterSync(
           from, new PeerMessage.ReplicateConflict(elections.term(), 0, LogPosition.NONE));
     } else if (!log.matches(prev)) {
@@ -272,23 +273,23 @@ public final class Replica {
 
   /// Returns whether a member's response belongs to the current term. A higher term makes this
   /// server step down.
-  private boolean answersPrimary(ServerId from, PeerMessage answer) {
-    if (!views().contains(from)) {
+  private boolean isCurrentResponse(ServerId from, PeerMessage response) {
+    if (!jointMembership().contains(from)) {
       return false;
     }
-    if (answer.term() > elections.term()) {
-      elections.learnTerm(answer.term());
+    if (response.term() > elections.term()) {
+      elections.learnTerm(response.term());
     }
-    return answer.term() == elections.term();
+    return response.term() == elections.term();
   }
 
   // ---- the end of a step
 
   private Effects drainEffects() {
-    boolean foundingWanted =
-        elections.state() instanceof Primary primary && primary.foundingWanted();
+    boolean bootstrapNeeded =
+        elections.state() instanceof Primary primary && primary.bootstrapNeeded();
     return outbox.drain(
-        elections.takeUnsaved(), log.takeUnsaved(), log.commitIndex(), foundingWanted);
+        elections.takeUnsaved(), log.takeUnsaved(), log.commitIndex(), bootstrapNeeded);
   }
 
   private void checkInvariants() {
@@ -313,8 +314,8 @@ public final class Replica {
   public Role role() {
     return switch (elections.state()) {
       case RoleState.Backup backup -> Role.BACKUP;
-      case RoleState.PreCandidate asking -> Role.CANDIDATE;
-      case RoleState.Candidate asking -> Role.CANDIDATE;
+      case RoleState.PreCandidate candidate -> Role.CANDIDATE;
+      case RoleState.Candidate candidate -> Role.CANDIDATE;
       case Primary primary -> Role.PRIMARY;
     };
   }
@@ -346,13 +347,13 @@ public final class Replica {
   /// state it starts no election, and votes only for candidates whose log ends in a later term than
   /// the corrupt record. The state ends when it receives an entry of such a term, or with
   /// `Event.LossAccepted`.
-  public boolean isInDoubt() {
-    return log.isInDoubt();
+  public boolean mayHaveLostEntries() {
+    return log.mayHaveLostEntries();
   }
 
   /// Returns the position just before the first retained entry.
-  public LogPosition compacted() {
-    return log.compacted();
+  public LogPosition compactedPosition() {
+    return log.compactedPosition();
   }
 
   /// Returns the effective membership: the latest one in the log, or else the configured one.
@@ -374,8 +375,8 @@ public final class Replica {
   }
 
   /// Returns the memberships whose majorities are currently needed for a commit.
-  public JointMembership views() {
-    return log.memberships().views();
+  public JointMembership jointMembership() {
+    return log.memberships().joint();
   }
 
   /// Returns whether messages are accepted from the server `from` with the member key `key`.
@@ -384,17 +385,18 @@ public final class Replica {
   /// counts votes from its members anyway. Retired servers are rejected. So are members whose key
   /// differs from the one in the log: they have lost their disk, and possibly votes and entries
   /// with it.
-  public boolean hears(ServerId from, String key) {
-    Optional<Member> member = membership().member(from).or(() -> views().before().member(from));
+  public boolean acceptsMessagesFrom(ServerId from, String key) {
+    Optional<Member> member =
+        membership().member(from).or(() -> jointMembership().before().member(from));
     return member.isPresent()
         ? member.get().key().map(key::equals).orElse(true)
         : !committedMembership().isRetired(from);
   }
 
   /// Returns the next step towards `change`, if this server is primary.
-  public Optional<ChangeStep> toward(MemberChange change) {
+  public Optional<ChangeStep> nextStep(MemberChange change) {
     return elections.state() instanceof Primary primary
-        ? Optional.of(primary.toward(change))
+        ? Optional.of(primary.nextStep(change))
         : Optional.empty();
   }
 
@@ -408,42 +410,42 @@ public final class Replica {
   /// Returns a membership change that this primary should propose on its own initiative. It either
   /// demotes a silent or dead voter (only with `ReplicaSettings.survivorTicks`), or promotes a
   /// learner that has been in sync for long enough.
-  public Optional<Membership> ownChange() {
-    return elections.ownChange();
+  public Optional<Membership> automaticChange() {
+    return elections.automaticChange();
   }
 
   /// Returns the live primary of a higher timeline, if this server knows one. While there is one,
   /// this server starts no election and accepts no proposals. It has asked to join that timeline,
   /// and is waiting for a snapshot that includes the log.
-  public Optional<ServerId> superseded() {
-    return filter.superior();
+  public Optional<ServerId> higherTimelinePrimary() {
+    return filter.higherPrimary();
   }
 
   /// Returns the membership for a new timeline (see `Event.TimelineProposed`), if this server may
   /// continue alone without losing committed entries. It must be one of two voters, and the other
   /// must have been silent for `ReplicaSettings.survivorTicks` (survivor rule 3).
-  public Optional<Membership> foundable() {
-    return elections.foundable(false);
+  public Optional<Membership> soloMembership() {
+    return elections.soloMembership(false);
   }
 
-  /// Returns whether `soloMembership` will be present once the other voter has been silent for
-  /// long enough.
-  public boolean foundableOnceSilent() {
-    return elections.foundableOnceSilent();
+  /// Returns whether `soloMembership` will be present once the other voter has been silent for long
+  /// enough.
+  public boolean canGoSoloOnceSilent() {
+    return elections.canGoSoloOnceSilent();
   }
 
   /// Returns the membership for a new timeline that an operator forces, even if other members have
   /// more entries (survivor rule 12). Returns empty if this server knows a primary of its timeline,
   /// if it is not a member of a bootstrapped cluster, or if `ReplicaSettings.survivorTicks` is 0.
-  public Optional<Membership> foundableByForce() {
-    return elections.foundable(true);
+  public Optional<Membership> forcedSoloMembership() {
+    return elections.soloMembership(true);
   }
 
   /// Returns whether this server is the primary and only voter of a timeline created by a survivor
   /// take-over. Acknowledged writes are then on only one disk.
-  public boolean solo() {
+  public boolean isSolo() {
     return role() == Role.PRIMARY
-        && Timeline.of(term()).founder() != 0
+        && Timeline.of(term()).creator() != 0
         && membership().voters().size() == 1;
   }
 
@@ -487,9 +489,9 @@ public final class Replica {
 
   /// Returns the bandwidth of the link to `peer` in command bytes per tick if replication saturates
   /// that link, and 0 otherwise.
-  public double fullLine(ServerId peer) {
+  public double saturatedBandwidth(ServerId peer) {
     return elections.state() instanceof Primary primary
-        ? primary.members().progress(peer).map(Progress::fullLine).orElse(0.0)
+        ? primary.members().progress(peer).map(Progress::saturatedBandwidth).orElse(0.0)
         : 0;
   }
 
@@ -520,15 +522,19 @@ public final class Replica {
   /// Returns the lowest match index among the other voters that are responsive and need no
   /// snapshot, which include all voters in sync. Returns `Long.MAX_VALUE` if there is no such
   /// voter, and 0 if this server is not primary.
-  public long heldByVoters() {
-    return elections.state() instanceof Primary primary ? primary.members().heldByVoters() : 0;
+  public long minVoterMatchIndex() {
+    return elections.state() instanceof Primary primary
+        ? primary.members().minVoterMatchIndex()
+        : 0;
   }
 
   /// Returns the members that need a snapshot, because the entries that they lack are compacted or
   /// they are on a lower timeline. The server submits `Event.SnapshotEnded` after each transfer.
   /// Returns an empty list if this server is not primary.
-  public List<ServerId> lacking() {
-    return elections.state() instanceof Primary primary ? primary.members().lacking() : List.of();
+  public List<ServerId> membersNeedingSnapshot() {
+    return elections.state() instanceof Primary primary
+        ? primary.members().membersNeedingSnapshot()
+        : List.of();
   }
 
   /// Returns whether `peer` has reported that it has lost its database. It still votes and
@@ -541,8 +547,9 @@ public final class Replica {
   /// Returns whether `peer` needs a snapshot because it is on a lower timeline. That snapshot must
   /// include the log (survivor rule 7). Returns false until this primary has applied the first
   /// entry of its own timeline.
-  public boolean strayed(ServerId peer) {
-    return elections.state() instanceof Primary primary && primary.members().strayed(peer);
+  public boolean isOnLowerTimeline(ServerId peer) {
+    return elections.state() instanceof Primary primary
+        && primary.members().isOnLowerTimeline(peer);
   }
 
   /// Returns whether this log contains the committed entry at `position`. If so, this server does

@@ -6,30 +6,29 @@ import holdfast.util.Check;
 /// ms). Use [#builder] to create an instance.
 ///
 /// @param electionTicksMin the minimum election timeout, which [ElectionTimeout] raises if
-///     round-trip times are high
+///   round-trip times are high
 /// @param electionTicksMax the maximum election timeout
 /// @param heartbeatTicks the heartbeat interval
 /// @param failoverTicksMax the maximum random delay before a pre-vote, once the primary is known to
-///     have died
+///   have died
 /// @param caughtUpTicks how long a learner must stay in sync before it is promoted
 /// @param windowEntriesMax the maximum number of entries in flight per backup
 /// @param windowBytesMax the maximum number of command bytes in flight per backup; [SendWindow]
-///     allows fewer on slow links
+///   allows fewer on slow links
 /// @param batchEntriesMax the maximum number of entries in one REPLICATE
 /// @param batchBytesMax the maximum number of command bytes in one REPLICATE; a larger command is
-///     sent on its own
+///   sent on its own
 /// @param uncommittedBytesMax the maximum size of all uncommitted commands; further proposals are
-///     rejected as BUSY
+///   rejected as BUSY
 /// @param cacheBytesMax the maximum size of the applied commands that are kept in memory for
-///     lagging backups
+///   lagging backups
 /// @param survivorTicks how long the other of two voters must be silent before a server may
-///     continue alone (survivor rule 3), or 0 to disable both this and the demotion of silent
-///     voters
+///   continue alone (survivor rule 3), or 0 to disable both this and the demotion of silent voters
 public record ReplicaSettings(
     int electionTicksMin,
     int electionTicksMax,
     int heartbeatTicks,
-    int diedTicksMax,
+    int failoverTicksMax,
     int caughtUpTicks,
     int windowEntriesMax,
     long windowBytesMax,
@@ -59,17 +58,28 @@ public record ReplicaSettings(
   public static ReplicaSettings defaults() {
     return builder().build();
   }
-  
+
   /// Returns a builder with the defaults, which assume a tick of 10 ms and disable survivor mode.
   public static Builder builder() {
     return new Builder();
   }
-  
+
   /// Returns a builder with these settings.
   public Builder toBuilder() {
-    return builder().electionTicks(electionTicksMin, electionTicksMax).heartbeatTicks(heartbeatTicks).failoverTicksMax(diedTicksMax).caughtUpTicks(caughtUpTicks).windowEntriesMax(windowEntriesMax).windowBytesMax(windowBytesMax).batchEntriesMax(batchEntriesMax).batchBytesMax(batchBytesMax).uncommittedBytesMax(uncommittedBytesMax).cacheBytesMax(cacheBytesMax).survivorTicks(survivorTicks);
+    return builder()
+        .electionTicks(electionTicksMin, electionTicksMax)
+        .heartbeatTicks(heartbeatTicks)
+        .failoverTicksMax(failoverTicksMax)
+        .caughtUpTicks(caughtUpTicks)
+        .windowEntriesMax(windowEntriesMax)
+        .windowBytesMax(windowBytesMax)
+        .batchEntriesMax(batchEntriesMax)
+        .batchBytesMax(batchBytesMax)
+        .uncommittedBytesMax(uncommittedBytesMax)
+        .cacheBytesMax(cacheBytesMax)
+        .survivorTicks(survivorTicks);
   }
-  
+
   /// Builds [ReplicaSettings]. Each method sets the component with the same name.
   public static final class Builder {
     private int electionTicksMin = 60;
@@ -84,33 +94,79 @@ public record ReplicaSettings(
     private long uncommittedBytesMax = 32L << 20;
     private long cacheBytesMax = 128L << 10;
     private int survivorTicks;
-  
+
     private Builder() {}
-  
-    public Builder electionTicks(int min, int max) { electionTicksMin = min; electionTicksMax = max; return this; }
-  
-    public Builder heartbeatTicks(int ticks) { heartbeatTicks = ticks; return this; }
-  
-    public Builder failoverTicksMax(int ticks) { failoverTicksMax = ticks; return this; }
-  
-    public Builder caughtUpTicks(int ticks) { caughtUpTicks = ticks; return this; }
-  
-    public Builder windowEntriesMax(int entries) { windowEntriesMax = entries; return this; }
-  
-    public Builder windowBytesMax(long bytes) { windowBytesMax = bytes; return this; }
-  
-    public Builder batchEntriesMax(int entries) { batchEntriesMax = entries; return this; }
-  
-    public Builder batchBytesMax(int bytes) { batchBytesMax = bytes; return this; }
-  
-    public Builder uncommittedBytesMax(long bytes) { uncommittedBytesMax = bytes; return this; }
-  
-    public Builder cacheBytesMax(long bytes) { cacheBytesMax = bytes; return this; }
-  
-    public Builder survivorTicks(int ticks) { survivorTicks = ticks; return this; }
-  
+
+    public Builder electionTicks(int min, int max) {
+      electionTicksMin = min;
+      electionTicksMax = max;
+      return this;
+    }
+
+    public Builder heartbeatTicks(int ticks) {
+      heartbeatTicks = ticks;
+      return this;
+    }
+
+    public Builder failoverTicksMax(int ticks) {
+      failoverTicksMax = ticks;
+      return this;
+    }
+
+    public Builder caughtUpTicks(int ticks) {
+      caughtUpTicks = ticks;
+      return this;
+    }
+
+    public Builder windowEntriesMax(int entries) {
+      windowEntriesMax = entries;
+      return this;
+    }
+
+    public Builder windowBytesMax(long bytes) {
+      windowBytesMax = bytes;
+      return this;
+    }
+
+    public Builder batchEntriesMax(int entries) {
+      batchEntriesMax = entries;
+      return this;
+    }
+
+    public Builder batchBytesMax(int bytes) {
+      batchBytesMax = bytes;
+      return this;
+    }
+
+    public Builder uncommittedBytesMax(long bytes) {
+      uncommittedBytesMax = bytes;
+      return this;
+    }
+
+    public Builder cacheBytesMax(long bytes) {
+      cacheBytesMax = bytes;
+      return this;
+    }
+
+    public Builder survivorTicks(int ticks) {
+      survivorTicks = ticks;
+      return this;
+    }
+
     public ReplicaSettings build() {
-      return new ReplicaSettings(electionTicksMin, electionTicksMax, heartbeatTicks, failoverTicksMax, caughtUpTicks, windowEntriesMax, windowBytesMax, batchEntriesMax, batchBytesMax, uncommittedBytesMax, cacheBytesMax, survivorTicks);
+      return new ReplicaSettings(
+          electionTicksMin,
+          electionTicksMax,
+          heartbeatTicks,
+          failoverTicksMax,
+          caughtUpTicks,
+          windowEntriesMax,
+          windowBytesMax,
+          batchEntriesMax,
+          batchBytesMax,
+          uncommittedBytesMax,
+          cacheBytesMax,
+          survivorTicks);
     }
   }
 }

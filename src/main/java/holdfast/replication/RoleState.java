@@ -14,8 +14,8 @@ sealed interface RoleState
   /// Follows the primary of its term, if it knows one.
   ///
   /// @param aliveUntil the tick until which the primary is considered alive, or 0 if no primary was
-  ///     seen in this term
-  record Backup(Optional<ServerId> primary, long heardUntil) implements RoleState {
+  ///   seen in this term
+  record Backup(Optional<ServerId> primary, long aliveUntil) implements RoleState {
     static final Backup WITHOUT_PRIMARY = new Backup(Optional.empty(), 0);
   }
 
@@ -39,14 +39,14 @@ sealed interface RoleState
     }
 
     /// The response of each voter. An empty value is a granted vote.
-    private final TreeMap<ServerId, Optional<VoteDenial>> answers = new TreeMap<>();
+    private final TreeMap<ServerId, Optional<VoteDenial>> responses = new TreeMap<>();
 
     void granted(ServerId voter) {
-      answers.put(voter, Optional.empty());
+      responses.put(voter, Optional.empty());
     }
 
     void denied(ServerId voter, VoteDenial denial) {
-      answers.putIfAbsent(voter, Optional.of(denial));
+      responses.putIfAbsent(voter, Optional.of(denial));
     }
 
     /// Counts the votes by the *candidate's* membership, because voters also respond to candidates
@@ -58,23 +58,24 @@ sealed interface RoleState
       boolean possible =
           Quorum.reached(
               membership,
-              voter -> hasGranted(voter) || (!answers.containsKey(voter) && !dead.contains(voter)));
+              voter ->
+                  hasGranted(voter) || (!responses.containsKey(voter) && !dead.contains(voter)));
       return possible ? Outcome.OPEN : Outcome.LOST;
     }
 
     /// Returns whether a voter denied its vote because of the candidate's log. An early retry would
     /// not help.
-    boolean refusedForTheLog() {
-      return refusedFor(VoteDenial.LOG_BEHIND) || refusedFor(VoteDenial.NOT_FOUNDED);
+    boolean deniedForLog() {
+      return deniedFor(VoteDenial.LOG_BEHIND) || deniedFor(VoteDenial.NOT_FOUNDED);
     }
 
     /// Returns whether any voter denied its vote for this reason.
-    boolean refusedFor(VoteDenial reason) {
-      return answers.containsValue(Optional.of(reason));
+    boolean deniedFor(VoteDenial reason) {
+      return responses.containsValue(Optional.of(reason));
     }
 
     private boolean hasGranted(ServerId voter) {
-      return answers.containsKey(voter) && answers.get(voter).isEmpty();
+      return responses.containsKey(voter) && responses.get(voter).isEmpty();
     }
   }
 }

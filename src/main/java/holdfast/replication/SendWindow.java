@@ -15,7 +15,7 @@ import java.util.ArrayDeque;
 /// Times may have any unit, as long as all calls use the same one. Not thread-safe.
 public final class SendWindow {
   /// The initial window. TCP's initial window is smaller, so this one adds no delay.
-  private static final long FIRST_BYTES = 32 << 10;
+  private static final long INITIAL_BYTES = 32 << 10;
 
   /// The minimum window. Larger windows are not split into parts smaller than this.
   private static final long PART_BYTES = 16 << 10;
@@ -37,7 +37,7 @@ public final class SendWindow {
   /// Replaces `ROUND_TRIP_QUEUE_TIMES` if acknowledgements are slow even with a small window (1 s
   /// by default). The cause may be a slow disk or a changed route, and then a smaller window would
   /// only reduce throughput.
-  private static final int DOUBTED_QUEUE_TIMES = 10;
+  private static final int SMALL_WINDOW_QUEUE_TIMES = 10;
 
   private static final long NONE = Long.MAX_VALUE;
 
@@ -58,47 +58,49 @@ public final class SendWindow {
   private long target;
 
   /// The minimum round-trip time, and when it was measured.
-  private long shortest = NONE;
+  private long minRtt = NONE;
 
-  private long shortestTime;
+  private long minRttTime;
 
   /// Whether sending is paused until the queue is empty, to measure the minimum round-trip time
   /// again.
-  private boolean drains;
+  private boolean draining;
 
   /// The highest rate since `rateTime`, and the highest rate of the previous period, in bytes per
   /// time unit.
   private double rate;
 
-  private double rateBefore;
+  private double previousRate;
   private long rateTime;
 
   /// Whether the last round was limited by the link, and not by the sender.
-  private boolean isFull;
+  private boolean isSaturated;
 
   // The current round, which ends when a message numbered above `roundNumber` is acknowledged.
   private long lastNumber;
   private long roundNumber;
   private long roundBytes;
-  private long roundShortest = NONE;
-  private long roundLongest;
+  private long roundMinRtt = NONE;
+  private long roundMaxRtt;
 
   /// @param bytesMax the maximum window size
   /// @param queueTime how long a message may be queued behind the bytes in flight
   public SendWindow(long bytesMax, long queueTime) {
     this.bytesMax = bytesMax;
     this.queueTime = queueTime;
-    this.window = Math.min(FIRST_BYTES, bytesMax);
+    this.window = Math.min(INITIAL_BYTES, bytesMax);
     this.target = window;
   }
 
   /// Returns the number of bytes that may be sent now, or 0 if the sender must wait for an
   /// acknowledgement. An indivisible larger message may be sent whenever the result is positive.
-  public long room() {
+  public long available() {
     long free = window - bytesInFlight;
     // Avoid tiny frames.
-    boolean isWorthIt = inFlight.isEmpty() || free >= Math.min(PART_BYTES, window / PARTS) / 2;
-    return drains || !isWorthIt ? 0 : Math.clamp(free, 0, Math.max(window / PARTS, PART_BYTES));
+    boolean isLargeEnough = inFlight.isEmpty() || free >= Math.min(PART_BYTES, window / PARTS) / 2;
+    return draining || !isLargeEnough
+        ? 0
+        : Math.clamp(free, 0, Math.max(window / PARTS, PART_BYTES));
   }
 
   public boolean isEmpty() {
@@ -110,8 +112,8 @@ public final class SendWindow {
   }
 
   /// Returns the bandwidth in bytes per time unit if the link is saturated, and 0 otherwise.
-  public double fullRate() {
-    return isFull && !inFlight.isEmpty() ? Math.max(rate, rateBefore) : 0;
+  public double saturatedBandwidth() {
+    return isSaturated && !inFlight.isEmpty() ? Math.max(rate, previousRate) : 0;
   }
 
   /// Records that `bytes` were sent.
@@ -133,25 +135,25 @@ public final class SendWindow {
       bytesInFlight -= arrived.bytes();
       bytesArrived += arrived.bytes();
       window = Math.min(target, window + arrived.bytes());
-      long took = Math.max(1, now - arrived.time());
-      roundShortest = Math.min(roundShortest, took);
-      roundLongest = Math.max(roundLongest, took);
-      double measured = (double) (bytesArrived - arrived.arrivedBefore()) / took;
+      long rtt = Math.max(1, now - arrived.time());
+      roundMinRtt = Math.min(roundMinRtt, rtt);
+      roundMaxRtt = Math.max(roundMaxRtt, rtt);
+      double measured = (double) (bytesArrived - arrived.arrivedBefore()) / rtt;
       if (isUsed || measured > rate) {
         onRate(measured, now);
       }
       roundEnds |= arrived.number() > roundNumber;
     }
-    if (roundShortest <= shortest) {
-      shortest = roundShortest;
-      shortestTime = now;
+    if (roundMinRtt <= minRtt) {
+      minRtt = roundMinRtt;
+      minRttTime = now;
     }
     if (roundEnds) {
       endRound(isUsed, now);
     }
-    if (drains && inFlight.isEmpty()) {
-      drains = false;
-      shortest = NONE;
+    if (draining && inFlight.isEmpty()) {
+      draining = false;
+      minRtt = NONE;
     }
   }
 
@@ -160,7 +162,7 @@ public final class SendWindow {
   /// that raise the estimate.
   private void onRate(double measured, long now) {
     if (now - rateTime > RATE_QUEUE_TIMES * queueTime) {
-      rateBefore = rate;
+      previousRate = rate;
       rate = 0;
       rateTime = now;
     }
@@ -168,38 +170,38 @@ public final class SendWindow {
   }
 
   private void endRound(boolean isUsed, long now) {
-    long wanted = (long) (Math.max(rate, rateBefore) * (shortest + queueTime));
-    boolean isSmall = wanted < FIRST_BYTES;
-    isFull = isUsed && window < bytesMax;
+    long wanted = (long) (Math.max(rate, previousRate) * (minRtt + queueTime));
+    boolean isSmall = wanted < INITIAL_BYTES;
+    isSaturated = isUsed && window < bytesMax;
     if (isUsed) {
       // Without a queue, the link has an unknown amount of spare capacity, so keep growing.
-      boolean hasQueue = roundLongest > shortest + queueTime / 2;
+      boolean hasQueue = roundMaxRtt > minRtt + queueTime / 2;
       long more = window * GROWTH_MAX;
       target =
           Math.clamp(
               hasQueue ? Math.min(wanted, more) : more, Math.min(PART_BYTES, bytesMax), bytesMax);
       window = Math.min(window, target);
     }
-    long valid = isSmall ? DOUBTED_QUEUE_TIMES : ROUND_TRIP_QUEUE_TIMES;
-    if (now - shortestTime > valid * queueTime) {
+    long valid = isSmall ? SMALL_WINDOW_QUEUE_TIMES : ROUND_TRIP_QUEUE_TIMES;
+    if (now - minRttTime > valid * queueTime) {
       measureAgain(isUsed && window < bytesMax, now);
     }
     roundNumber = lastNumber;
     roundBytes = bytesInFlight;
-    roundShortest = NONE;
-    roundLongest = 0;
+    roundMinRtt = NONE;
+    roundMaxRtt = 0;
   }
 
   /// Measures the minimum round-trip time again, because the route may have changed. A saturated
   /// link must drain first. On any other link the last round is a valid sample, but the window is
   /// halved, because the bandwidth estimate is stale.
-  private void measureAgain(boolean isFull, long now) {
-    if (isFull) {
-      drains = true;
+  private void measureAgain(boolean saturated, long now) {
+    if (saturated) {
+      draining = true;
     } else {
-      shortest = roundShortest;
-      shortestTime = now;
-      target = Math.max(Math.min(window, FIRST_BYTES), window / 2);
+      minRtt = roundMinRtt;
+      minRttTime = now;
+      target = Math.max(Math.min(window, INITIAL_BYTES), window / 2);
       window = target;
     }
   }
@@ -210,9 +212,9 @@ public final class SendWindow {
     bytesInFlight = 0;
     roundNumber = lastNumber;
     roundBytes = 0;
-    roundShortest = NONE;
-    roundLongest = 0;
-    drains = false;
+    roundMinRtt = NONE;
+    roundMaxRtt = 0;
+    draining = false;
   }
 
   @Override

@@ -15,7 +15,7 @@ final class TimelineFilter {
   /// How a message is handled.
   enum Decision {
     /// The core handles the message.
-    IN,
+    ACCEPTED,
     /// The message is dropped.
     IGNORED,
     /// The sender is a live primary of a higher timeline, which this server asks to join.
@@ -23,12 +23,12 @@ final class TimelineFilter {
   }
 
   /// A primary of a higher timeline, and the tick of its last message.
-  private record HigherPrimary(ServerId primary, Timeline timeline, long heardTick) {}
+  private record HigherPrimary(ServerId primary, Timeline timeline, long contactTick) {}
 
   private final ReplicaSettings settings;
   private final ElectionTimeout timeout;
-  private final TreeMap<ServerId, Long> heardTicks = new TreeMap<>();
-  private Optional<HigherPrimary> superior = Optional.empty();
+  private final TreeMap<ServerId, Long> contactTicks = new TreeMap<>();
+  private Optional<HigherPrimary> higherPrimary = Optional.empty();
   private int highestNumber;
   private long now;
 
@@ -39,20 +39,20 @@ final class TimelineFilter {
 
   void onTick(int listened) {
     now += listened;
-    superior = superior.filter(s -> now - s.heardTick() <= timeout.max());
+    higherPrimary = higherPrimary.filter(s -> now - s.contactTick() <= timeout.max());
   }
 
   /// Records a message from `peer`, or a new link to it.
-  void onHeard(ServerId peer) {
+  void onContact(ServerId peer) {
     if (settings.survivorTicks() > 0) {
-      heardTicks.put(peer, now);
+      contactTicks.put(peer, now);
     }
   }
 
   /// Returns whether there has been no contact with `peer` for `ElectionTimeout.survivorTicks`.
   /// Time before this server started does not count.
   boolean isSilent(ServerId peer) {
-    return now - heardTicks.getOrDefault(peer, 0L) >= timeout.survivorTicks();
+    return now - contactTicks.getOrDefault(peer, 0L) >= timeout.survivorTicks();
   }
 
   /// Returns the highest timeline number seen in any message.
@@ -62,33 +62,35 @@ final class TimelineFilter {
 
   /// Returns the live primary of a higher timeline that this server is waiting to join. While there
   /// is one, this server starts no election in its own timeline.
-  Optional<ServerId> superior() {
-    return superior.map(HigherPrimary::primary);
+  Optional<ServerId> higherPrimary() {
+    return higherPrimary.map(HigherPrimary::primary);
   }
 
   /// Records that this server has created a timeline, which is higher than any that it has seen.
-  void onFounded() {
-    superior = Optional.empty();
+  void onTimelineCreated() {
+    higherPrimary = Optional.empty();
   }
 
   /// Decides how to handle a message, based on the timeline of its term.
   ///
   /// @param own this server's timeline
   /// @param empty whether this server's log has never had an entry, so that it belongs to no
-  ///     timeline yet
+  ///   timeline yet
   Decision decide(ServerId from, PeerMessage message, Timeline own, boolean empty) {
-    onHeard(from);
+    onContact(from);
     Timeline theirs = Timeline.of(message.term());
     highestNumber = Math.max(highestNumber, theirs.number());
     if (theirs.equals(own) || empty) {
-      return superior.isPresent() && isElection(message) ? Decision.IGNORED : Decision.IN;
+      return higherPrimary.isPresent() && isElection(message)
+          ? Decision.IGNORED
+          : Decision.ACCEPTED;
     }
     if (theirs.compareTo(own) < 0
-        || !isPrimarys(message)
-        || superior.map(s -> s.timeline().compareTo(theirs) > 0).orElse(false)) {
+        || !isFromPrimary(message)
+        || higherPrimary.map(s -> s.timeline().compareTo(theirs) > 0).orElse(false)) {
       return Decision.IGNORED;
     }
-    superior = Optional.of(new HigherPrimary(from, theirs, now));
+    higherPrimary = Optional.of(new HigherPrimary(from, theirs, now));
     return Decision.SUPERSEDED;
   }
 
@@ -108,7 +110,7 @@ final class TimelineFilter {
   }
 
   /// Returns whether only a primary sends this type of message.
-  private static boolean isPrimarys(PeerMessage message) {
+  private static boolean isFromPrimary(PeerMessage message) {
     return switch (message) {
       case PeerMessage.Replicate m -> true;
       case PeerMessage.Commit m -> true;

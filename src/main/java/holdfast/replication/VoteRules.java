@@ -10,9 +10,9 @@ import java.util.Optional;
 ///
 /// @param livePrimary the primary that this server considers alive, if any
 /// @param aliveUnknown whether an unknown primary must be assumed to be alive, because this server
-///     has just started
+///   has just started
 record VoteRules(
-    HardState hardState, LogPosition last, Optional<ServerId> heardPrimary, boolean aliveUnknown) {
+    HardState hardState, LogPosition last, Optional<ServerId> livePrimary, boolean aliveUnknown) {
   /// Returns why this server denies its vote, or empty to grant it. The candidate need not be in
   /// this server's membership. That membership may be outdated, and the candidate counts the votes
   /// by its own.
@@ -22,7 +22,7 @@ record VoteRules(
     }
     // A primary that requests votes has stepped down, no matter how recent its last heartbeat is.
     // In a take-over, the primary itself requested the election (thesis §3.10, §4.2.3).
-    boolean otherAlive = heardPrimary.isPresent() && !heardPrimary.get().equals(candidate);
+    boolean otherAlive = livePrimary.isPresent() && !livePrimary.get().equals(candidate);
     if ((otherAlive || aliveUnknown) && !request.takeOver()) {
       return Optional.of(VoteDenial.PRIMARY_ALIVE);
     }

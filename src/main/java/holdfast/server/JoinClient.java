@@ -93,14 +93,14 @@ public final class JoinClient {
     HandshakeFrame reply = reply(config, secret, store, 1);
     return switch (reply) {
       case HandshakeFrame.Joined(_, List<Member> all) -> all;
-      case HandshakeFrame.JoinRefused(_, String reason) ->
+      case HandshakeFrame.JoinRejected(_, String reason) ->
           throw new StartException(
               REFUSED, "server %s may not join: %s".formatted(own.id(), reason));
       case HandshakeFrame.Hello _,
           HandshakeFrame.Welcome _,
           HandshakeFrame.Proof _,
           HandshakeFrame.Identity _,
-          HandshakeFrame.Refused _,
+          HandshakeFrame.Rejected _,
           HandshakeFrame.Join _ ->
           throw new IllegalStateException("JOIN was answered with " + reply);
     };

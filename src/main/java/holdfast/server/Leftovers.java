@@ -64,7 +64,7 @@ public final class Leftovers {
               .filter(directory -> !named.contains(directory) && isUsed(directory))
               .toList();
     } catch (IOException e) {
-      throw new StartException(1, FileOwner.sentence(e));
+      throw new StartException(1, FileOwner.describe(e));
     }
     // With servers on other machines, an empty one may be a replacement, and founds nothing alone.
     if (!ignored.isEmpty()
@@ -95,7 +95,7 @@ public final class Leftovers {
         }
       }
     } catch (IOException e) {
-      log.warn("leftover directories were not renamed: {}", FileOwner.sentence(e));
+      log.warn("leftover directories were not renamed: {}", FileOwner.describe(e));
     }
   }
 

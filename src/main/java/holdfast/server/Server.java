@@ -37,7 +37,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.NewDirectories;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.util.FileOwner;
-import holdfast.util.OwnHost;
+import holdfast.util.LocalHost;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
@@ -250,7 +250,7 @@ public final class Server implements AutoCloseable {
       // Another user's file does not change by itself; a full disk may.
       throw new StartException(
           e instanceof AccessDeniedException ? 4 : 1,
-          "no secret for the cluster: " + FileOwner.sentence(e));
+          "no secret for the cluster: " + FileOwner.describe(e));
     }
   }
 
@@ -267,7 +267,7 @@ public final class Server implements AutoCloseable {
       putAside = NewDirectories.putAside(config.directory(own.id()));
     } catch (IOException e) {
       store.close();
-      throw new StartException(1, "the data directory cannot be used: " + FileOwner.sentence(e));
+      throw new StartException(1, "the data directory cannot be used: " + FileOwner.describe(e));
     }
     Server server;
     try {
@@ -283,7 +283,7 @@ public final class Server implements AutoCloseable {
     } catch (IOException e) {
       server.close();
       String advice =
-          OwnHost.has(own.host()) || config.local().flatMap(LocalServer::host).isPresent()
+          LocalHost.matches(own.host()) || config.local().flatMap(LocalServer::host).isPresent()
               ? ""
               : ". " + config.natAdvice(own.id().toString());
       throw new StartException(3, e.getMessage() + advice);

@@ -115,7 +115,7 @@ final class ServerAddresses implements PeerLinks.Places {
       Membership known,
       Function<MemberChange, CompletableFuture<ChangeResult>> change) {
     Optional<Member> listed = known.member(own.id());
-    if (known.founded()
+    if (known.isBootstrapped()
         && known.members().size() == 1
         && listed.isPresent()
         && !listed.get().sameAddress(own)) {

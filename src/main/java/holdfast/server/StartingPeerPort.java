@@ -96,7 +96,7 @@ final class StartingPeerPort implements AutoCloseable {
     @Override
     public CompletableFuture<HandshakeFrame> onJoin(int newcomer, HandshakeFrame.Join join) {
       return CompletableFuture.completedFuture(
-          new HandshakeFrame.JoinRefused(
+          new HandshakeFrame.JoinRejected(
               PeerLinks.Refusal.STARTING, sentence() + ": repeat this later"));
     }
 

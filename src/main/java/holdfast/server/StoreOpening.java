@@ -75,7 +75,7 @@ final class StoreOpening {
     } catch (StoreException e) {
       throw new StartException(exitCode(e.kind()), e.getMessage());
     } catch (IOException e) {
-      throw new StartException(1, FileOwner.sentence(e));
+      throw new StartException(1, FileOwner.describe(e));
     } finally {
       peerPort.ifPresent(StartingPeerPort::close);
     }
@@ -110,7 +110,7 @@ final class StoreOpening {
         throw new StartException(4, "data directory %s: %s".formatted(directory, removal.get()));
       }
     } catch (IOException e) {
-      throw new StartException(1, FileOwner.sentence(e));
+      throw new StartException(1, FileOwner.describe(e));
     }
   }
 

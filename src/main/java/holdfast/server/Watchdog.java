@@ -82,7 +82,7 @@ final class Watchdog implements AutoCloseable {
         } else {
           log.info(
               "replica thread runs again after {}",
-              Durations.text(System.nanoTime() - blockedNanos));
+              Durations.format(System.nanoTime() - blockedNanos));
         }
       }
       boolean avoided = hangs || views.current().avoided();

@@ -16,7 +16,7 @@ import holdfast.replication.log.Member;
 import holdfast.service.Services;
 import holdfast.transport.Listener;
 import holdfast.util.LogThrottle;
-import holdfast.wire.ErrorSentences;
+import holdfast.wire.ErrorMessages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -104,7 +104,7 @@ final class WebPort implements AutoCloseable {
                 "web",
                 HttpServer.Threads.VIRTUAL,
                 ports.limit(),
-                () -> ErrorSentences.of(ports.reject()),
+                () -> ErrorMessages.of(ports.reject()),
                 0,
                 HTTP_IDLE_MAX,
                 ports.browserTls(),

@@ -61,7 +61,7 @@ final class Checkpointer implements AutoCloseable {
   Checkpointer(Path database, SyncedFile file) {
     this.file = file;
     sqlite = Sqlite.open(database, CACHE_KIB);
-    thread = ProcessEnd.vitalThread("checkpoint").daemon().unstarted(this::run);
+    thread = ProcessEnd.criticalThread("checkpoint").daemon().unstarted(this::run);
   }
 
   void start() {

@@ -224,7 +224,7 @@ public final class FileDirectory {
   public Draft draft() throws IOException {
     checkThread();
     Path drafts = OwnerOnly.createDirectories(folder.resolve(DRAFTS));
-    return new Draft(Files.createTempFile(drafts, "", "", OwnerOnly.ofFile(drafts)));
+    return new Draft(Files.createTempFile(drafts, "", "", OwnerOnly.fileAttributes(drafts)));
   }
 
   /// Deletes the drafts that an earlier process has left.

@@ -33,7 +33,8 @@ final class ReaderPool implements AutoCloseable {
     queue = new ArrayBlockingQueue<>(waitingMax);
     for (int i = 0; i < readers.size(); i++) {
       Reads.Connections reader = readers.get(i);
-      threads.add(ProcessEnd.vitalThread("reader-" + (i + 1)).daemon().start(() -> serve(reader)));
+      threads.add(
+          ProcessEnd.criticalThread("reader-" + (i + 1)).daemon().start(() -> serve(reader)));
     }
   }
 

@@ -104,9 +104,9 @@ final class Handshake {
     send(new HandshakeFrame.Join(identity.get(), host, clientPort, peerPort));
     HandshakeFrame reply = receive().frame();
     return switch (reply) {
-      case HandshakeFrame.Joined _, HandshakeFrame.JoinRefused _ -> reply;
-      case HandshakeFrame.Refused(var code, var reason, _) ->
-          new HandshakeFrame.JoinRefused(code, reason);
+      case HandshakeFrame.Joined _, HandshakeFrame.JoinRejected _ -> reply;
+      case HandshakeFrame.Rejected(var code, var reason, _) ->
+          new HandshakeFrame.JoinRejected(code, reason);
       case HandshakeFrame.Hello _,
           HandshakeFrame.Welcome _,
           HandshakeFrame.Proof _,
@@ -158,7 +158,7 @@ final class Handshake {
     }
     return switch (verdict.frame()) {
       case HandshakeFrame.Identity(var other) -> Optional.of(other);
-      case HandshakeFrame.Refused(var code, var reason, var by) ->
+      case HandshakeFrame.Rejected(var code, var reason, var by) ->
           throw new HandshakeException(
               new HandshakeException.Refused(new PeerLinks.Refusal(code, reason), by));
       case HandshakeFrame.Hello _,
@@ -166,7 +166,7 @@ final class Handshake {
           HandshakeFrame.Proof _,
           HandshakeFrame.Join _,
           HandshakeFrame.Joined _,
-          HandshakeFrame.JoinRefused _ ->
+          HandshakeFrame.JoinRejected _ ->
           throw unexpected();
     };
   }
@@ -246,9 +246,9 @@ final class Handshake {
       case HandshakeFrame.Hello _,
           HandshakeFrame.Welcome _,
           HandshakeFrame.Proof _,
-          HandshakeFrame.Refused _,
+          HandshakeFrame.Rejected _,
           HandshakeFrame.Joined _,
-          HandshakeFrame.JoinRefused _ ->
+          HandshakeFrame.JoinRejected _ ->
           throw unexpected();
     };
   }
@@ -261,7 +261,7 @@ final class Handshake {
     Optional<PeerLinks.Refusal> refusal = admission.decide(peer, other);
     if (refusal.isPresent()) {
       send(
-          new HandshakeFrame.Refused(
+          new HandshakeFrame.Rejected(
               refusal.get().code(), refusal.get().sentence(), Optional.of(identity.get())));
       throw new HandshakeException("server " + peer + " is refused: " + refusal.get().sentence());
     }
@@ -271,13 +271,13 @@ final class Handshake {
 
   /// Tells a server that has not proven the secret why the connection ends.
   private HandshakeException refused(String code, String reason) throws IOException {
-    send(new HandshakeFrame.Refused(code, "", Optional.empty()));
+    send(new HandshakeFrame.Rejected(code, "", Optional.empty()));
     return new HandshakeException(reason);
   }
 
   /// Why a server that has not proven the secret did not go on. Nothing of its text is repeated.
   private static HandshakeException notProven(HandshakeFrame answer) {
-    if (!(answer instanceof HandshakeFrame.Refused refused)) {
+    if (!(answer instanceof HandshakeFrame.Rejected refused)) {
       return unexpected();
     }
     return switch (refused.code()) {

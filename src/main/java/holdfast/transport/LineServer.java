@@ -60,7 +60,7 @@ public final class LineServer implements AutoCloseable {
 
   public LineServer(Settings settings) {
     this.settings = settings;
-    ProcessEnd.vitalThread("client-sweeper").daemon(true).start(this::sweepUntilClosed);
+    ProcessEnd.criticalThread("client-sweeper").daemon(true).start(this::sweepUntilClosed);
   }
 
   /// Serves a connection until it ends, and closes its socket.

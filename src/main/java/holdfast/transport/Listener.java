@@ -36,7 +36,8 @@ public final class Listener implements AutoCloseable {
   public Listener(String name, ServerSocket server, Consumer<Socket> handler) {
     this.server = server;
     this.handler = handler;
-    acceptor = ProcessEnd.vitalThread(name + "-listener").daemon().start(this::acceptUntilClosed);
+    acceptor =
+        ProcessEnd.criticalThread(name + "-listener").daemon().start(this::acceptUntilClosed);
   }
 
   public int port() {

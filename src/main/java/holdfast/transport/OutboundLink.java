@@ -53,11 +53,11 @@ final class OutboundLink {
             0,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            ProcessEnd.vitalThread("peer-" + peer + "-writer").daemon(true).factory(),
+            ProcessEnd.criticalThread("peer-" + peer + "-writer").daemon(true).factory(),
             new ThreadPoolExecutor.DiscardPolicy());
     writerThread.prestartCoreThread();
     this.writer = new FrameWriter(socket, settings.queueBytesMax(), writerThread);
-    ProcessEnd.vitalThread("peer-" + peer + "-watcher")
+    ProcessEnd.criticalThread("peer-" + peer + "-watcher")
         .daemon(true)
         .start(() -> close(readSignsOfLife(settings)));
   }

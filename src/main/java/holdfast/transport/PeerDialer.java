@@ -97,7 +97,7 @@ final class PeerDialer {
     this.places = places;
     this.linkLog = new PeerLinkLog(address, System.nanoTime());
     thread =
-        ProcessEnd.vitalThread("peer-" + address.id() + "-dialer")
+        ProcessEnd.criticalThread("peer-" + address.id() + "-dialer")
             .daemon(true)
             .unstarted(this::dialLoop);
   }

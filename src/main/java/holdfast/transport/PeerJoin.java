@@ -18,7 +18,7 @@ public final class PeerJoin {
   /// Asks the member that listens for peers at `host`:`port` to take this server in, reached as
   /// `own` says. Blocks until the cluster has decided.
   ///
-  /// @return `Joined` or `JoinRefused`
+  /// @return `Joined` or `JoinRejected`
   /// @throws IOException if nobody answers there, or nobody who has proven the secret; the message
   ///   is for the operator
   public static HandshakeFrame ask(

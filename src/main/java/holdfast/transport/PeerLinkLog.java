@@ -53,7 +53,7 @@ final class PeerLinkLog {
     if (links++ >= REASONS_MAX) {
       return;
     }
-    String after = Durations.text(nowNanos - sinceNanos);
+    String after = Durations.format(nowNanos - sinceNanos);
     if (end.isPresent()) {
       log.info(
           "linked to {} again after {}; {}",
@@ -90,7 +90,7 @@ final class PeerLinkLog {
       log.warn(
           "no link to {} for {}: {}; check its process, its machine and the network",
           peer,
-          Durations.text(nowNanos - sinceNanos),
+          Durations.format(nowNanos - sinceNanos),
           reason);
     }
   }

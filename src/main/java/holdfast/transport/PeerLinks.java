@@ -426,7 +426,7 @@ public final class PeerLinks implements AutoCloseable {
       return handler.onJoin(newcomer, join).get(JOIN_MAX.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       log.warn("server {} asks to join, and there is no answer: {}", newcomer, e.toString());
-      return new HandshakeFrame.JoinRefused("TIMEOUT", "the cluster did not answer in time");
+      return new HandshakeFrame.JoinRejected("TIMEOUT", "the cluster did not answer in time");
     }
   }
 

@@ -12,14 +12,14 @@ public final class Check {
   @FormatMethod
   public static void that(boolean condition, @FormatString String message, Object... arguments) {
     if (!condition) {
-      throw new Broken(String.format(message, arguments));
+      throw new InvariantException(String.format(message, arguments));
     }
   }
 
-  public static final class Broken extends IllegalStateException {
+  public static final class InvariantException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    Broken(String message) {
+    InvariantException(String message) {
       super(message);
     }
   }

@@ -10,7 +10,7 @@ public final class Durations {
   private Durations() {}
 
   /// Formats a duration, for example as `843 ms` or `75 s`.
-  public static String text(long nanos) {
+  public static String format(long nanos) {
     long ms = TimeUnit.NANOSECONDS.toMillis(nanos);
     return ms < MS_MAX ? ms + " ms" : ms / 1_000 + " s";
   }

@@ -114,7 +114,8 @@ public final class EnvironmentProxy extends ProxySelector {
     Matcher proxy = PROXY.matcher(value);
     if (!proxy.matches()) {
       // The value may contain a password, so it is not shown.
-      throw new IllegalArgumentException(name + " must be a URL such as http://proxy.example.org:3128");
+      throw new IllegalArgumentException(
+          name + " must be a URL such as http://proxy.example.org:3128");
     }
     int port = Optional.ofNullable(proxy.group("port")).map(Integer::parseInt).orElse(DEFAULT_PORT);
     return new Proxy(
@@ -129,8 +130,8 @@ public final class EnvironmentProxy extends ProxySelector {
     if (host.equals("localhost") || address.filter(InetAddress::isLoopbackAddress).isPresent()) {
       return true;
     }
-    int usualPort = uri.getScheme().equalsIgnoreCase("https") ? HTTPS_PORT : DEFAULT_PORT;
-    String withPort = "." + host + ":" + (uri.getPort() < 0 ? usualPort : uri.getPort());
+    int defaultPort = uri.getScheme().equalsIgnoreCase("https") ? HTTPS_PORT : DEFAULT_PORT;
+    String withPort = "." + host + ":" + (uri.getPort() < 0 ? defaultPort : uri.getPort());
     for (String entry :
         variable("no_proxy").orElse("").toLowerCase(Locale.ROOT).split("[,\\s]+", -1)) {
       String suffix = entry.replaceFirst("^\\*?\\.?", ".");

@@ -21,9 +21,9 @@ public final class FileOwner {
 
   /// Returns an error message for an I/O failure. If access was denied, the message names the
   /// file's owner and the command that fixes the ownership.
-  public static String sentence(IOException failure) {
+  public static String describe(IOException failure) {
     if (failure instanceof AccessDeniedException denied && denied.getFile() != null) {
-      return denied(Path.of(denied.getFile()).toAbsolutePath());
+      return describeDenied(Path.of(denied.getFile()).toAbsolutePath());
     }
     if (failure instanceof FileAlreadyExistsException existing) {
       return existing.getFile() + " already exists: choose another name";
@@ -31,13 +31,13 @@ public final class FileOwner {
     if (failure instanceof NoSuchFileException missing) {
       return missing.getFile() + " or its parent directory does not exist";
     }
-    boolean isOwn = failure.getClass() == IOException.class;
-    return isOwn || failure instanceof FileNotFoundException
+    boolean isPlain = failure.getClass() == IOException.class;
+    return isPlain || failure instanceof FileNotFoundException
         ? failure.getMessage()
         : failure.toString();
   }
 
-  private static String denied(Path wanted) {
+  private static String describeDenied(Path wanted) {
     Path file = wanted;
     while (!Files.exists(file) && file.getParent() != null) {
       file = file.getParent();
@@ -49,13 +49,13 @@ public final class FileOwner {
         return "cannot access %s, although it belongs to the current user (%s): check its permissions"
             .formatted(wanted, user);
       }
-      Path all = Files.isDirectory(file) ? file : file.getParent();
-      if (Files.getOwner(all).getName().equals(user)) {
+      Path tree = Files.isDirectory(file) ? file : file.getParent();
+      if (Files.getOwner(tree).getName().equals(user)) {
         return "%s belongs to %s, but this process runs as %s: run chown -R %s %s"
-            .formatted(file, owner, user, user, all);
+            .formatted(file, owner, user, user, tree);
       }
       return "%s belongs to %s, but this process runs as %s: run it as %s, or change the owner with chown -R %s %s"
-          .formatted(file, owner, user, owner, user, all);
+          .formatted(file, owner, user, owner, user, tree);
     } catch (IOException e) {
       return wanted + " is not accessible to " + user;
     }
@@ -64,7 +64,7 @@ public final class FileOwner {
   /// Returns the reason why the current user must not run a server in `directory`, or empty if
   /// there is none. Either the directory contains files that the user cannot access, or the user is
   /// root and would create files that the directory's owner cannot access.
-  public static Optional<String> refusal(Path directory) throws IOException {
+  public static Optional<String> accessProblem(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return Optional.empty();
     }
@@ -79,21 +79,21 @@ public final class FileOwner {
           .filter(Files::isRegularFile)
           .filter(file -> !Files.isReadable(file) || !Files.isWritable(file))
           .findFirst()
-          .map(FileOwner::denied);
+          .map(FileOwner::describeDenied);
     }
   }
 
   /// If root owns `path`, transfers it and its content to the owner of the parent directory.
-  public static void inherit(Path made) throws IOException {
-    PosixFileAttributeView own = view(made);
+  public static void inherit(Path path) throws IOException {
+    PosixFileAttributeView own = view(path);
     if (own == null || !own.getOwner().getName().equals(ROOT)) {
       return;
     }
-    PosixFileAttributes folder = view(made.toAbsolutePath().getParent()).readAttributes();
-    try (Stream<Path> files = Files.walk(made)) {
+    PosixFileAttributes parent = view(path.toAbsolutePath().getParent()).readAttributes();
+    try (Stream<Path> files = Files.walk(path)) {
       for (Path file : files.toList()) {
-        view(file).setOwner(folder.owner());
-        view(file).setGroup(folder.group());
+        view(file).setOwner(parent.owner());
+        view(file).setGroup(parent.group());
       }
     }
   }

@@ -32,34 +32,37 @@ public final class OwnerOnly {
   public static OutputStream newFile(Path file) throws IOException {
     return Channels.newOutputStream(
         FileChannel.open(
-            file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ofFile(file)));
+            file,
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            fileAttributes(file)));
   }
 
   /// Creates an empty file, unless it exists.
   public static void createFile(Path file) throws IOException {
     try {
-      Files.createFile(file, ofFile(file));
+      Files.createFile(file, fileAttributes(file));
     } catch (FileAlreadyExistsException e) {
       // The code that opens the file checks its content.
     }
   }
 
   /// Creates a directory and its missing parents.
-  public static Path createDirectories(Path folder) throws IOException {
-    return Files.createDirectories(folder, attributes(folder, "rwx------"));
+  public static Path createDirectories(Path directory) throws IOException {
+    return Files.createDirectories(directory, attributes(directory, "rwx------"));
   }
 
   /// Creates a directory.
   ///
   /// @throws IOException if it exists or cannot be created
-  public static void createDirectory(Path folder) throws IOException {
-    Files.createDirectory(folder, attributes(folder, "rwx------"));
+  public static void createDirectory(Path directory) throws IOException {
+    Files.createDirectory(directory, attributes(directory, "rwx------"));
   }
 
   /// Removes all permissions of other users from an existing directory. The group keeps its
   /// permissions, because it may collect logs there.
-  public static void closeToOthers(Path folder) throws IOException {
-    PosixFileAttributeView view = Files.getFileAttributeView(folder, PosixFileAttributeView.class);
+  public static void closeToOthers(Path directory) throws IOException {
+    PosixFileAttributeView view =
+        Files.getFileAttributeView(directory, PosixFileAttributeView.class);
     if (view != null) {
       Set<PosixFilePermission> permissions = view.readAttributes().permissions();
       if (permissions.removeAll(OTHERS)) {
@@ -69,7 +72,7 @@ public final class OwnerOnly {
   }
 
   /// Returns the attributes that make a new file accessible only to its owner.
-  public static FileAttribute<?>[] ofFile(Path file) {
+  public static FileAttribute<?>[] fileAttributes(Path file) {
     return attributes(file, "rw-------");
   }
 

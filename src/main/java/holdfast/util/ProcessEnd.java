@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class ProcessEnd implements Runnable {
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(1);
   private static final int FAILED = 1;
-  private static final int REFUSED = 4;
+  private static final int RESTART_USELESS = 4;
 
   private final Thread thread;
   private final Throwable failure;
@@ -25,7 +25,7 @@ public final class ProcessEnd implements Runnable {
 
   /// Returns a builder for a platform thread whose uncaught exceptions and errors terminate the
   /// process.
-  public static Thread.Builder.OfPlatform vitalThread(String name) {
+  public static Thread.Builder.OfPlatform criticalThread(String name) {
     return Thread.ofPlatform().name(name).uncaughtExceptionHandler(ProcessEnd::onFailure);
   }
 
@@ -59,25 +59,25 @@ public final class ProcessEnd implements Runnable {
   }
 
   /// Terminates the process because essential work is stuck.
-  public static void onHang(String what) {
-    onFailure(Thread.currentThread(), new IllegalStateException(what));
+  public static void onHang(String message) {
+    onFailure(Thread.currentThread(), new IllegalStateException(message));
   }
 
   private static void onFailure(Thread thread, Throwable failure) {
     try {
-      Thread speaker = new Thread(new ProcessEnd(thread, failure), "last-words");
-      speaker.setDaemon(true);
-      speaker.start();
-      speaker.join(LOG_TIMEOUT);
+      Thread logger = new Thread(new ProcessEnd(thread, failure), "last-words");
+      logger.setDaemon(true);
+      logger.start();
+      logger.join(LOG_TIMEOUT);
     } catch (InterruptedException e) {
       thread.interrupt();
     } finally {
-      Runtime.getRuntime().halt(remedy(failure).isPresent() ? REFUSED : FAILED);
+      Runtime.getRuntime().halt(remedy(failure).isPresent() ? RESTART_USELESS : FAILED);
     }
   }
 
   private static Optional<String> remedy(Throwable failure) {
-    return failure instanceof LostData lost ? lost.remedy() : Optional.empty();
+    return failure instanceof DataLoss lost ? lost.remedy() : Optional.empty();
   }
 
   /// Logs the failure. Runs on a separate thread, because logging may block.
@@ -87,7 +87,7 @@ public final class ProcessEnd implements Runnable {
       Logger log = LoggerFactory.getLogger(ProcessEnd.class);
       remedy(failure)
           .ifPresentOrElse(
-              sentence -> log.error("this server must stop: {}", sentence),
+              message -> log.error("this server must stop: {}", message),
               () ->
                   log.error(
                       "thread {} failed, so this server must exit: {}",
@@ -102,7 +102,7 @@ public final class ProcessEnd implements Runnable {
 
   /// A failure that may mean that the server has lost data, and must not continue even after a
   /// restart.
-  public interface LostData {
+  public interface DataLoss {
     /// Returns a message that says what happened and what the operator must do, or empty if a
     /// restart may help.
     Optional<String> remedy();

@@ -31,8 +31,8 @@ public final class StandardOutput extends OutputStream {
 
   private final OutputStream out = new FileOutputStream(FileDescriptor.out);
   private volatile Optional<String> failure = Optional.empty();
-  private final AtomicReference<String> unsaid = new AtomicReference<>("");
-  private volatile boolean endsWhenCut;
+  private final AtomicReference<String> unreportedReason = new AtomicReference<>("");
+  private volatile boolean exitsOnFailure;
   private volatile IntConsumer exit = _ -> {};
 
   private StandardOutput() {}
@@ -52,9 +52,9 @@ public final class StandardOutput extends OutputStream {
 
   /// Makes the process exit with status 1 as soon as its output fails. A closed pipe is detected
   /// even while nothing is being written.
-  public static void endWhenCut() {
-    INSTANCE.endsWhenCut = true;
-    Thread.ofPlatform().name("reader-watch").daemon().start(INSTANCE::awaitReaderGone);
+  public static void exitOnFailure() {
+    INSTANCE.exitsOnFailure = true;
+    Thread.ofPlatform().name("reader-watch").daemon().start(INSTANCE::awaitPipeClosed);
   }
 
   /// Returns the exit status to use for a command that returned `status`. A status of 0 becomes 1
@@ -65,7 +65,7 @@ public final class StandardOutput extends OutputStream {
       return status;
     }
     // Two threads may be exiting at the same time. Only one of them prints the reason.
-    String reason = INSTANCE.unsaid.getAndSet("");
+    String reason = INSTANCE.unreportedReason.getAndSet("");
     if (!reason.isEmpty()) {
       System.err.println("holdfast: the output is incomplete: " + reason);
     }
@@ -73,8 +73,8 @@ public final class StandardOutput extends OutputStream {
   }
 
   @Override
-  public void write(int one) throws IOException {
-    write(new byte[] {(byte) one}, 0, 1);
+  public void write(int b) throws IOException {
+    write(new byte[] {(byte) b}, 0, 1);
   }
 
   @Override
@@ -82,7 +82,7 @@ public final class StandardOutput extends OutputStream {
     try {
       out.write(text, offset, length);
     } catch (IOException e) {
-      cut(isReaderGone(0) ? "" : String.valueOf(e.getMessage()));
+      onFailure(isPipeClosed(0) ? "" : String.valueOf(e.getMessage()));
       throw e;
     }
   }
@@ -90,20 +90,20 @@ public final class StandardOutput extends OutputStream {
   /// Records the first failure.
   ///
   /// @param reason the error to print, or an empty string for a closed pipe, which is not reported
-  private void cut(String reason) {
+  private void onFailure(String reason) {
     if (failure.isEmpty()) {
-      unsaid.set(reason);
+      unreportedReason.set(reason);
       failure = Optional.of(reason);
-      if (endsWhenCut) {
+      if (exitsOnFailure) {
         // Exit on another thread, because this one may hold a lock that a shutdown hook needs.
         Thread.ofPlatform().name("output-cut").start(() -> exit.accept(exitStatus(FAILED)));
       }
     }
   }
 
-  private void awaitReaderGone() {
-    if (isReaderGone(-1)) {
-      cut("");
+  private void awaitPipeClosed() {
+    if (isPipeClosed(-1)) {
+      onFailure("");
     }
   }
 
@@ -111,7 +111,7 @@ public final class StandardOutput extends OutputStream {
   ///
   /// @param waitMs how long to wait for that, or -1 to wait indefinitely
   @SuppressWarnings("restricted")
-  private static boolean isReaderGone(int waitMs) {
+  private static boolean isPipeClosed(int waitMs) {
     try (Arena arena = Arena.ofConfined()) {
       Linker linker = Linker.nativeLinker();
       MethodHandle poll =
@@ -124,9 +124,9 @@ public final class StandardOutput extends OutputStream {
                   ValueLayout.JAVA_INT));
       // struct pollfd: int fd, short events, short revents. Errors are reported even if `events` is
       // 0.
-      MemorySegment question = arena.allocate(ValueLayout.JAVA_INT, 2);
-      question.set(ValueLayout.JAVA_INT, 0, FILE_DESCRIPTOR);
-      int ready = (int) poll.invokeExact(question, 1L, waitMs);
+      MemorySegment pollFd = arena.allocate(ValueLayout.JAVA_INT, 2);
+      pollFd.set(ValueLayout.JAVA_INT, 0, FILE_DESCRIPTOR);
+      int ready = (int) poll.invokeExact(pollFd, 1L, waitMs);
       return ready > 0;
     } catch (Throwable e) {
       // Without poll, the next write detects the closed pipe.

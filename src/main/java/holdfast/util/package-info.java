@@ -1,5 +1,5 @@
 /// Small utilities that are independent of chat and replication. They include assertions that stay
-/// enabled in production ([Check]), process termination after a fatal failure ([ProcessExit]),
+/// enabled in production ([Check]), process termination after a fatal failure ([ProcessEnd]),
 /// asynchronous logging ([LogQueue]), private files ([OwnerOnly]), local addresses ([LocalHost]),
 /// one-time passwords ([SpokenSecret]), and annotations for wire records, such as [Since].
 ///

@@ -35,7 +35,7 @@ public final class ClientCodec {
   /// QUIT are requests without an `id`. A duplicate field is a BAD_FRAME error.
   ///
   /// @throws FrameException BAD_FRAME, UNKNOWN_TYPE or BAD_REQUEST, with the request's `id` if it
-  ///     could be read
+  ///   could be read
   public static RequestFrame parse(byte[] line) throws FrameException {
     return RequestReader.read(line);
   }

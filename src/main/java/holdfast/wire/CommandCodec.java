@@ -44,7 +44,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   private static final byte[] VERSION_NAME = ascii("{\"v\":");
 
   /// The length of the command prefix, which ends with the version digit and a comma.
-  private static final int HEAD_BYTES = VERSION_NAME.length + 2;
+  private static final int PREFIX_BYTES = VERSION_NAME.length + 2;
 
   private static final byte[] TIME = ascii("\"time\":");
   private static final byte[] TYPE = ascii("\"type\":\"");
@@ -107,36 +107,36 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   }
 
   private static int versionAt(byte[] bytes, int start) {
-    if (bytes.length < start + HEAD_BYTES
+    if (bytes.length < start + PREFIX_BYTES
         || !startsWith(bytes, start, VERSION_NAME)
-        || bytes[start + HEAD_BYTES - 1] != ',') {
+        || bytes[start + PREFIX_BYTES - 1] != ',') {
       return 0;
     }
-    int version = bytes[start + HEAD_BYTES - 2] - '0';
+    int version = bytes[start + PREFIX_BYTES - 2] - '0';
     return version >= 1 && version <= VERSION_MAX ? version : 0;
   }
 
   /// Returns a copy of `body` with the timestamp `time`, in milliseconds since the epoch.
   public static byte[] stamp(byte[] body, long time) {
     Check.that(versionOf(body) > 0, "a command must begin with its version");
-    Check.that(!startsWith(body, HEAD_BYTES, TIME), "the command already has a timestamp");
+    Check.that(!startsWith(body, PREFIX_BYTES, TIME), "the command already has a timestamp");
     Check.that(time >= 0 && time <= Json.INTEGER_MAX, "time %d", time);
     byte[] digits = ascii(Long.toString(time));
     byte[] stamped = new byte[body.length + TIME.length + digits.length + 1];
-    int at = copy(body, 0, HEAD_BYTES, stamped, 0);
+    int at = copy(body, 0, PREFIX_BYTES, stamped, 0);
     at = copy(TIME, 0, TIME.length, stamped, at);
     at = copy(digits, 0, digits.length, stamped, at);
     stamped[at++] = ',';
-    copy(body, HEAD_BYTES, body.length - HEAD_BYTES, stamped, at);
+    copy(body, PREFIX_BYTES, body.length - PREFIX_BYTES, stamped, at);
     return stamped;
   }
 
   /// Returns the timestamp of an encoded command, or empty if it has none.
   public static OptionalLong timeOf(byte[] command) {
-    if (versionOf(command) == 0 || !startsWith(command, HEAD_BYTES, TIME)) {
+    if (versionOf(command) == 0 || !startsWith(command, PREFIX_BYTES, TIME)) {
       return OptionalLong.empty();
     }
-    int start = HEAD_BYTES + TIME.length;
+    int start = PREFIX_BYTES + TIME.length;
     int end = digitsEnd(command, start);
     if (end == start || end - start > TIME_DIGITS_MAX) {
       return OptionalLong.empty();
@@ -151,7 +151,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   /// Decodes a command from the log.
   ///
   /// @throws UnreadableCommandException if this version cannot read it. The caller must not skip
-  ///     the command
+  ///   the command
   public static Command decode(byte[] command) throws UnreadableCommandException {
     return read(command, parser -> command(typeAt(command, 0), parser));
   }
@@ -161,7 +161,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   ///
   /// @param line the input of the parser
   /// @return the command, or empty if this version cannot read it. `decode` reports the reason when
-  ///     the entry is applied
+  ///   the entry is applied
   public static Optional<Command> decodeEmbedded(JsonParser parser, byte[] line) {
     int start = (int) parser.currentTokenLocation().getByteOffset();
     int depth = parser.streamReadContext().getNestingDepth() - 1;
@@ -178,7 +178,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return Optional.empty();
   }
 
-  private static <T> T read(byte[] command, Json.Reading<T> reading)
+  private static <T> T read(byte[] command, Json.ObjectParser<T> objectParser)
       throws UnreadableCommandException {
     int version = versionOf(command);
     if (version > VERSION) {
@@ -191,7 +191,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
       throw new UnreadableCommandException("it does not begin with a command version", false);
     }
     try {
-      return Json.parse(command, reading);
+      return Json.parse(command, objectParser);
     } catch (FrameException e) {
       throw new UnreadableCommandException(e.getMessage(), false);
     }
@@ -206,12 +206,12 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
           ErrorCode.UNKNOWN_TYPE, "its type is missing, or unknown in command version " + VERSION);
     }
     if (type == Command.Found.class) {
-      FoundFields found = Json.bind(FoundFields.class, parser);
+      BootstrapFields fields = Json.bind(BootstrapFields.class, parser);
       byte[] tokenKey =
-          JsonValues.decode(Base64.getUrlDecoder(), found.tokenKey())
+          JsonValues.decode(Base64.getUrlDecoder(), fields.tokenKey())
               .orElseThrow(() -> FrameException.badRequest("`token_key` is not base64url"));
       return new Command.Found(
-          found.time(), found.clusterId(), tokenKey, found.commandVersion().orElse(1));
+          fields.time(), fields.clusterId(), tokenKey, fields.commandVersion().orElse(1));
     }
     if (type == Command.Members.class) {
       MembersFields members = Json.bind(MembersFields.class, parser);
@@ -231,10 +231,11 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   /// @param clusterId 128 bits in hex
   /// @param tokenKey the 32-byte key that signs sign-in tokens
   /// @param version see `Command.Members`
-  public static byte[] founding(
+  public static byte[] bootstrap(
       long time, String clusterId, byte[] tokenKey, List<Member> members, int version) {
-    FoundFields fields =
-        new FoundFields(time, clusterId, JsonValues.base64Url(tokenKey), members, stated(version));
+    BootstrapFields fields =
+        new BootstrapFields(
+            time, clusterId, JsonValues.base64Url(tokenKey), members, versionField(version));
     return stamp(body(versionToRaiseTo(version), "FOUND", fields), time);
   }
 
@@ -251,7 +252,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     List<Integer> retired = membership.retired().stream().map(ServerId::value).toList();
     MembersFields fields =
         new MembersFields(
-            time, membership.members(), Optional.of(retired), outside, stated(version));
+            time, membership.members(), Optional.of(retired), outside, versionField(version));
     return stamp(body(versionToRaiseTo(version), "MEMBERS", fields), time);
   }
 
@@ -263,7 +264,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   }
 
   /// Returns the value of the `command_version` field, which is omitted for version 1.
-  private static Optional<Integer> stated(int version) {
+  private static Optional<Integer> versionField(int version) {
     return Optional.of(version).filter(_ -> version > 1);
   }
 
@@ -272,7 +273,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   @Override
   public Optional<Membership> membershipOf(LogEntry entry) {
     byte[] command = entry.command();
-    if (!statesMembers(command)) {
+    if (!hasMembership(command)) {
       return Optional.empty();
     }
     try {
@@ -302,7 +303,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return typeAt(command, 0).equals("SET_READ_ONLY");
   }
 
-  private static boolean statesMembers(byte[] command) {
+  private static boolean hasMembership(byte[] command) {
     String type = typeAt(command, 0);
     return type.equals("FOUND") || type.equals("MEMBERS");
   }
@@ -310,7 +311,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   /// Returns the `type` of the command at `start`, or an empty string if the type does not directly
   /// follow the version and the timestamp.
   private static String typeAt(byte[] bytes, int start) {
-    int field = start + HEAD_BYTES;
+    int field = start + PREFIX_BYTES;
     if (startsWith(bytes, field, TIME)) {
       field = digitsEnd(bytes, field + TIME.length) + 1;
     }
@@ -358,7 +359,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   }
 
   @JsonIgnoreProperties(value = "time", allowSetters = true)
-  private record FoundFields(
+  private record BootstrapFields(
       long time,
       String clusterId,
       String tokenKey,

@@ -42,19 +42,19 @@ public final class Envelope {
   /// payload.
   static Envelope of(byte[] line, BiConsumer<String, JsonParser> onPayload) throws FrameException {
     // Parse up to the first invalid byte anyway, so that the error can include the `id`.
-    int bad = Utf8.firstBad(line);
+    int bad = Utf8.firstInvalid(line);
     Envelope frame = new Envelope(line);
     try {
       Json.parseUntrusted(line, bad < 0 ? line.length : bad, json -> frame.read(json, onPayload));
     } catch (FrameException e) {
       if (bad < 0) {
-        throw e.in(frame.id(), "");
+        throw e.withFrame(frame.id(), "");
       }
     }
     if (bad >= 0) {
       throw FrameException.badFrame(
               "the line contains invalid UTF-8 or a control character at byte " + bad)
-          .in(frame.id(), "");
+          .withFrame(frame.id(), "");
     }
     return frame;
   }
@@ -106,7 +106,8 @@ public final class Envelope {
     if (fields.get("type") instanceof String type) {
       return type;
     }
-    throw FrameException.badFrame("the frame's `type` is missing or not a string").in(id(), "");
+    throw FrameException.badFrame("the frame's `type` is missing or not a string")
+        .withFrame(id(), "");
   }
 
   /// Returns the `id` as JSON text, or empty if it is absent or invalid.

@@ -26,7 +26,7 @@ public final class FrameException extends Exception {
 
   /// Returns a copy that carries the frame's id and type. Either may be empty if it could not be
   /// read.
-  FrameException in(Optional<String> frameId, String frameType) {
+  FrameException withFrame(Optional<String> frameId, String frameType) {
     return new FrameException(code, getMessage(), frameId.orElse(""), frameType);
   }
 

@@ -152,30 +152,31 @@ public final class Json {
   // ---- reading
 
   /// Reads an object. The parser is on its opening brace, and must be left on the closing one.
-  public interface Reading<T> {
-    T from(JsonParser parser) throws FrameException;
+  public interface ObjectParser<T> {
+    T parse(JsonParser parser) throws FrameException;
   }
 
   /// Reads a record from a JSON object that a server wrote, or that [Envelope] has checked.
   ///
   /// @throws FrameException if a field is missing or has the wrong type, or the record rejects its
-  ///     value
+  ///   value
   public static <T> T read(Class<T> type, byte[] json) throws FrameException {
     return parse(json, parser -> bind(type, parser));
   }
 
   /// Parses one JSON object that a server wrote, or that [Envelope] has checked. Does not detect
   /// duplicate fields.
-  public static <T> T parse(byte[] json, Reading<T> reading) throws FrameException {
+  public static <T> T parse(byte[] json, ObjectParser<T> objectParser) throws FrameException {
     checkStart(json, json.length);
-    return parse(MAPPER.createParser(json), reading);
+    return parse(MAPPER.createParser(json), objectParser);
   }
 
   /// Parses the first `length` bytes as one JSON object. Rejects duplicate fields, and objects with
   /// too many fields.
-  static <T> T parseUntrusted(byte[] json, int length, Reading<T> reading) throws FrameException {
+  static <T> T parseUntrusted(byte[] json, int length, ObjectParser<T> objectParser)
+      throws FrameException {
     checkStart(json, length);
-    return parse(new FieldLimitParser(STRICT.createParser(json, 0, length)), reading);
+    return parse(new FieldLimitParser(STRICT.createParser(json, 0, length)), objectParser);
   }
 
   /// Checks that the input begins with `{`. Jackson would accept a byte order mark, and detect
@@ -190,10 +191,11 @@ public final class Json {
     }
   }
 
-  private static <T> T parse(JsonParser parser, Reading<T> reading) throws FrameException {
+  private static <T> T parse(JsonParser parser, ObjectParser<T> objectParser)
+      throws FrameException {
     try (parser) {
       parser.nextToken();
-      T value = read(parser, reading);
+      T value = read(parser, objectParser);
       if (parser.nextToken() != null) {
         throw FrameException.badFrame("the line has extra data after the JSON object");
       }
@@ -207,9 +209,9 @@ public final class Json {
   ///
   /// @throws FrameException BAD_REQUEST if it is well-formed but invalid. The parser is then
   ///   somewhere inside the object; see [#skipTo]
-  static <T> T read(JsonParser parser, Reading<T> reading) throws FrameException {
+  static <T> T read(JsonParser parser, ObjectParser<T> objectParser) throws FrameException {
     try {
-      return reading.from(parser);
+      return objectParser.parse(parser);
     } catch (InvalidRequestException e) {
       throw FrameException.badRequest(e.getMessage());
     } catch (MismatchedInputException e) {

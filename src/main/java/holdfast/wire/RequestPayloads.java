@@ -25,9 +25,11 @@ final class RequestPayloads {
     if (request instanceof ClientRequest.Delete delete) {
       return Delete.of(delete);
     }
-    if (request instanceof ServerAdmin.MemberRequest asked) {
+    if (request instanceof ServerAdmin.MemberRequest memberRequest) {
       return new Change(
-          asked.change().subject(), ChangeFields.of(asked.change()), asked.loseFiles());
+          memberRequest.change().subject(),
+          ChangeFields.of(memberRequest.change()),
+          memberRequest.loseFiles());
     }
     return request;
   }

@@ -40,7 +40,7 @@ final class RequestReader {
     if (type.isEmpty()) {
       throw new FrameException(
               ErrorCode.UNKNOWN_TYPE, "unknown request `type`; HELP lists the valid types")
-          .in(frame.id(), "");
+          .withFrame(frame.id(), "");
     }
     try {
       Optional<String> id = id(frame);
@@ -51,9 +51,9 @@ final class RequestReader {
               : Json.parse(frame.payload(), parser -> RequestPayloads.read(type.get(), parser));
       return new RequestFrame(id, fields.request(header));
     } catch (FrameException e) {
-      throw e.in(frame.id(), name);
+      throw e.withFrame(frame.id(), name);
     } catch (InvalidRequestException e) {
-      throw FrameException.badRequest(e.getMessage()).in(frame.id(), name);
+      throw FrameException.badRequest(e.getMessage()).withFrame(frame.id(), name);
     }
   }
 

@@ -31,9 +31,9 @@ public sealed interface ServerFrame {
       implements ServerFrame {
     /// Returns how long to wait before a retry: the delay that the server requested, but at least
     /// `minimum`.
-    public Duration pause(Duration least) {
-      Duration asked = Duration.ofMillis(retryAfterMs.orElse(0));
-      return asked.compareTo(least) > 0 ? asked : least;
+    public Duration retryDelay(Duration minimum) {
+      Duration requested = Duration.ofMillis(retryAfterMs.orElse(0));
+      return requested.compareTo(minimum) > 0 ? requested : minimum;
     }
   }
 

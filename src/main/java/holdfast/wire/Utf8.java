@@ -9,7 +9,7 @@ public final class Utf8 {
   ///
   /// @throws FrameException if it is not
   public static void check(byte[] line) throws FrameException {
-    if (firstBad(line) >= 0) {
+    if (firstInvalid(line) >= 0) {
       throw FrameException.badFrame("the line contains invalid UTF-8 or a control character");
     }
   }
@@ -29,12 +29,12 @@ public final class Utf8 {
 
   /// Returns the offset of the first byte that is invalid UTF-8 or a control character, or -1 if
   /// there is none. Tabs and carriage returns are allowed.
-  static int firstBad(byte[] line) {
-    return firstBad(line, 0, line.length);
+  static int firstInvalid(byte[] line) {
+    return firstInvalid(line, 0, line.length);
   }
 
   /// Returns the offset of the first invalid byte in [`start`, `end`), or -1.
-  static int firstBad(byte[] line, int start, int end) {
+  static int firstInvalid(byte[] line, int start, int end) {
     int i = start;
     while (i < end) {
       byte b = line[i];

@@ -350,7 +350,7 @@ final class ChatMachineTest {
   @Test
   void aNonPositiveIdBreaksAnInvariant() {
     ChatMachine machine = new ChatMachine(new MemoryChatState(), ChatLimits.defaults());
-    assertThrows(Check.Broken.class, () -> machine.apply(0, new Command.Noop()));
+    assertThrows(Check.InvariantException.class, () -> machine.apply(0, new Command.Noop()));
   }
 
   @Test

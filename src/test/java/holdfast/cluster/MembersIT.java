@@ -149,11 +149,11 @@ final class MembersIT {
       DeathsIT.remove(servers.directory(3));
       servers.join(3, 1);
       assertEquals(4, servers.awaitExit(3));
-      assertTrue(
-          servers.logText(3).contains("under an id never used before"), servers.log(3)::toString);
+      assertTrue(servers.logText(3).contains("an unused id"), servers.log(3)::toString);
       servers.join(4, 1, servers.clientPort(2), servers.peerPort(4));
       assertEquals(4, servers.awaitExit(4));
-      assertTrue(servers.logText(4).contains("is that of server 2"), servers.log(4)::toString);
+      assertTrue(
+          servers.logText(4).contains("shares a port with server 2"), servers.log(4)::toString);
       servers.awaitVoters(List.of(1, 2, 3), List.of(1, 2));
       servers.passed();
     }

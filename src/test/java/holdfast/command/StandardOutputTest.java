@@ -21,7 +21,7 @@ final class StandardOutputTest {
   static final class Follower {
     public static void main(String[] arguments) throws InterruptedException {
       StandardOutput.install(System::exit);
-      StandardOutput.endWhenCut();
+      StandardOutput.exitOnFailure();
       System.out.println(arguments[0]);
       new CountDownLatch(1).await();
     }

@@ -9,7 +9,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
 import holdfast.storage.sqlite.DataDirectory;
-import holdfast.util.OwnHost;
+import holdfast.util.LocalHost;
 import holdfast.wire.ClientCodec;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -276,7 +276,7 @@ final class StatusCommandTest {
             Optional.empty(),
             Optional.empty()));
     assertEquals(0, status("--set", "web.address=0.0.0.0:8190"));
-    String page = "https://" + OwnHost.onNetwork() + ":8190";
+    String page = "https://" + LocalHost.networkAddress() + ":8190";
     assertTrue(out.toString().contains("\nchat in a browser: " + page + "\n"), out::toString);
     assertMentions(unwrapped(), "out of date", "no server.2", "not a member");
   }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.NameSyntax;
-import holdfast.util.TempFolders;
+import holdfast.util.TempDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ public final class ImportFuzzing {
 
   private static void read(byte[] input, List<String> files, Reader reader)
       throws IOException, InterruptedException {
-    Path directory = TempFolders.create("fuzz-");
+    Path directory = TempDirectories.create("fuzz-");
     try {
       for (String name : files) {
         Files.createDirectories(directory.resolve(name).getParent());

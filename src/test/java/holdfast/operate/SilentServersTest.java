@@ -41,10 +41,10 @@ final class SilentServersTest {
             """));
     assertEquals(
         List.of(
-            "server 1 ended by itself: thread replica failed, which ends this server: data: removed"),
+            "server 1 ended by itself: thread replica failed, so this server must exit: data: removed"),
         sentences(
             """
-            2026-12-23T01:40:53.138Z ERROR [last-words] ProcessEnd: thread replica failed, which ends this server: data: removed
+            2026-12-23T01:40:53.138Z ERROR [last-words] ProcessEnd: thread replica failed, so this server must exit: data: removed
             holdfast.storage.sqlite.DiskFailedException: data: removed
             \tat holdfast.node.status.ServerStatsProbe.now(ServerStatsProbe.java:56)
             \tat holdfast.server.replica.PeriodicTasks.publish(PeriodicTasks.java:173)

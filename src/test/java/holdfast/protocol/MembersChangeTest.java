@@ -152,7 +152,7 @@ final class MembersChangeTest {
                   change(servers.server(primary), new MemberChange.Remove(new ServerId(other))))
               .sentence();
       assertTrue(sentence.contains("server %d is needed".formatted(other)), sentence);
-      assertTrue(sentence.contains("server %d does not answer".formatted(closed)), sentence);
+      assertTrue(sentence.contains("server %d is not responding".formatted(closed)), sentence);
       assertEquals(
           new ChangeResult.Done(),
           change(servers.server(other), new MemberChange.Remove(new ServerId(closed))));

@@ -90,13 +90,13 @@ final class OperatorsMembersTest {
       String[][] refused = {
         {"REMOVE_SERVER", "{'server_id':'9'}", "server 9 is not a member"},
         {"REMOVE_SERVER", "{}", "`server_id` is missing"},
-        {"ADD_SERVER", server("2", "127.0.0.1", 7, 9), "to give it another address, move it"},
+        {"ADD_SERVER", server("2", "127.0.0.1", 7, 9), "holdfast move"},
         {"ADD_SERVER", server("4", "0.0.0.0", 7, 9), "the others cannot dial"},
         {"ADD_SERVER", server("4", "10.0.0.4", 7, 9), "there is no file cluster.secret"},
         {"ADD_SERVER", server("4", "not a host", 7, 9), "is not a host name"},
         {"ADD_SERVER", server("4", "::1", 9, 9), "are both 9"},
         {"ADD_SERVER", server("4", "127.0.0.1", 0, 9), "the client port '0'"},
-        {"MOVE_SERVER", server("2", "127.0.0.1", clientPort, 9), "is that of server 1"},
+        {"MOVE_SERVER", server("2", "127.0.0.1", clientPort, 9), "shares a port with server 1"},
         {"MOVE_SERVER", "{'server_id':'2'}", "`host` is missing"},
         {"REPLACE_SERVER", server("2", "127.0.0.1", 7, 9), "`successor` is missing"}
       };

@@ -128,7 +128,7 @@ final class RollingUpgradeTest {
         new Versions(inUse, CommandCodec.VERSION + 1),
         PeerIdentity.FRAME_VERSION + 1,
         Optional.empty(),
-        DirectoryContent.NOTHING);
+        DirectoryContent.EMPTY);
   }
 
   @Test

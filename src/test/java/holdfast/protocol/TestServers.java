@@ -15,7 +15,7 @@ import holdfast.server.Server;
 import holdfast.server.StartException;
 import holdfast.service.push.PushSender;
 import holdfast.util.Processes;
-import holdfast.util.TempFolders;
+import holdfast.util.TempDirectories;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,7 +82,7 @@ public final class TestServers implements AutoCloseable {
   /// and work with fresh names.
   static synchronized TestServers shared() throws Exception {
     if (shared.isEmpty()) {
-      Path folder = TempFolders.create("shared-servers");
+      Path folder = TempDirectories.create("shared-servers");
       TestServers started = start(folder, 3);
       shared = Optional.of(started);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> started.closeAndDelete(folder)));

@@ -228,7 +228,7 @@ final class BackupTest {
     TestServer server = backup(1);
     server.receive(2, new Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
     assertThrows(
-        Check.Broken.class,
+        Check.InvariantException.class,
         () -> server.receive(3, new Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN)));
   }
 
@@ -256,7 +256,9 @@ final class BackupTest {
     server.propose(5, "a");
     server.step(new Event.ReadRequested(6));
     assertEquals(
-        List.of(new Answer.Refused(5, Answer.Reason.NOT_PRIMARY), new Answer.ReadRefused(6)),
+        List.of(
+            new ReplicaResponse.Rejected(5, ReplicaResponse.Reason.NOT_PRIMARY),
+            new ReplicaResponse.ReadRejected(6)),
         server.takeAnswers());
   }
 
@@ -315,12 +317,12 @@ final class BackupTest {
     TestServer server = TestServer.fresh(3);
     server.receive(
         2, new Replicate(1, LogPosition.NONE, List.of(entry(1, 1, "members 1 2 -3")), 0));
-    assertEquals(true, server.replica().membership().founded());
+    assertEquals(true, server.replica().membership().isBootstrapped());
     server.receive(
         3, new Replicate(2, LogPosition.NONE, List.of(entry(1, 2, "members -1 2 3")), 0));
     assertEquals(Optional.of("key3"), server.replica().membership().member(id(3)).get().key());
     assertEquals(false, server.replica().membership().counts(id(1)));
-    assertEquals(false, server.replica().committedMembership().founded());
+    assertEquals(false, server.replica().committedMembership().isBootstrapped());
     assertEquals(0, server.replica().committedMembership().index());
   }
 }

@@ -247,7 +247,7 @@ final class ElectionTest {
     assertEquals(Role.CANDIDATE, server.replica().role());
     server.receive(3, denied(2, VoteDenial.ALREADY_VOTED));
     assertEquals(Role.BACKUP, server.replica().role());
-    server.tick(2 * TestServer.SETTINGS.diedTicksMax());
+    server.tick(2 * TestServer.SETTINGS.failoverTicksMax());
     assertEquals(Role.CANDIDATE, server.replica().role(), "twice the shortest wait at most");
   }
 
@@ -260,7 +260,7 @@ final class ElectionTest {
     server.receive(2, denied(2, VoteDenial.ALREADY_VOTED));
     assertEquals(Role.CANDIDATE, server.replica().role(), "its vote may still come");
     server.takeSent();
-    server.tick(2 * TestServer.SETTINGS.diedTicksMax());
+    server.tick(2 * TestServer.SETTINGS.failoverTicksMax());
     assertEquals(
         new RequestVote(3, true, false, at(1, 1)), server.sentTo(2, RequestVote.class).getFirst());
   }
@@ -379,7 +379,7 @@ final class ElectionTest {
     server.receive(3, new RequestVote(4, false, false, at(3, 3)));
     assertFalse(server.sentTo(2, VoteResponse.class).getLast().granted());
     assertTrue(server.sentTo(3, VoteResponse.class).getLast().granted());
-    assertTrue(server.replica().isInDoubt());
+    assertTrue(server.replica().mayHaveLostEntries());
   }
 
   @Test

@@ -20,8 +20,8 @@ final class ElectionTimeoutTest {
   private void answer(int rounds, long nearTook, long farTook) {
     for (int i = 0; i < rounds; i++) {
       now += SETTINGS.heartbeatTicks();
-      timeout.onAnswer(NEAR, now - nearTook, now);
-      timeout.onAnswer(FAR, now - farTook, now);
+      timeout.onResponse(NEAR, now - nearTook, now);
+      timeout.onResponse(FAR, now - farTook, now);
       timeout.update(List.of(NEAR, FAR), 1);
     }
   }
@@ -31,7 +31,7 @@ final class ElectionTimeoutTest {
     long asked = now;
     now += pauseTicks;
     for (; asked < now; asked += SETTINGS.heartbeatTicks()) {
-      timeout.onAnswer(voter, asked, now);
+      timeout.onResponse(voter, asked, now);
     }
   }
 
@@ -48,7 +48,7 @@ final class ElectionTimeoutTest {
     answer(20, 30, 35);
     assertTrue(timeout.min() >= 3 * 30, timeout.min() + " ticks");
     answer(20, 1_000, 1_000);
-    assertEquals(ElectionTimeout.RISE_MAX * SETTINGS.electionTicksMin(), timeout.min());
+    assertEquals(ElectionTimeout.FACTOR_MAX * SETTINGS.electionTicksMin(), timeout.min());
     answer(20, 0, 0);
     assertEquals(SETTINGS.electionTicksMin(), timeout.min());
   }
@@ -76,7 +76,7 @@ final class ElectionTimeoutTest {
   void aCandidateForgetsHowShortTheWayWas() {
     answer(20, 1, 1);
     timeout.reset();
-    timeout.onAnswer(NEAR, now - 80, now);
+    timeout.onResponse(NEAR, now - 80, now);
     timeout.update(List.of(NEAR, FAR), 1);
     assertTrue(timeout.min() >= 3 * 80, timeout.min() + " ticks");
   }

@@ -54,7 +54,7 @@ final class FoundingFromStateTest {
     sent.clear();
     sent.addAll(effects.sendBeforeSync());
     sent.addAll(effects.sendAfterSync());
-    foundingWanted = effects.foundingWanted();
+    foundingWanted = effects.bootstrapNeeded();
   }
 
   private Replica elected() {
@@ -77,7 +77,7 @@ final class FoundingFromStateTest {
     Replica replica = elected();
     assertTrue(foundingWanted);
     assertEquals(STATE, replica.last(), "no opening entry");
-    step(replica, new Event.Founded(bytes("members 1 2 -3")));
+    step(replica, new Event.BootstrapProposed(bytes("members 1 2 -3")));
     assertFalse(foundingWanted);
     assertEquals(new LogPosition(FIRST_TERM + 1, STATE.index() + 1), replica.last());
     assertEquals(
@@ -100,12 +100,12 @@ final class FoundingFromStateTest {
                 id(1), new PeerMessage.VoteResponse(FIRST_TERM + 1, false, Optional.empty()))),
         sent);
     Replica primary = elected();
-    step(primary, new Event.Founded(bytes("members 1 2 -3")));
+    step(primary, new Event.BootstrapProposed(bytes("members 1 2 -3")));
     step(
         primary,
         new Event.Received(
             id(2), new PeerMessage.ReplicateConflict(FIRST_TERM + 1, STATE.index(), at(1, 0))));
-    assertEquals(List.of(id(2)), primary.lacking());
+    assertEquals(List.of(id(2)), primary.membersNeedingSnapshot());
   }
 
   @Test

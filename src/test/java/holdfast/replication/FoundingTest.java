@@ -19,22 +19,24 @@ final class FoundingTest {
     assertTrue(server.foundingWanted());
     assertEquals(LogPosition.NONE, server.replica().last(), "no opening entry either");
     server.propose(1, "a");
-    assertEquals(List.of(new Answer.Refused(1, Answer.Reason.BUSY)), server.takeAnswers());
+    assertEquals(
+        List.of(new ReplicaResponse.Rejected(1, ReplicaResponse.Reason.BUSY)),
+        server.takeAnswers());
     server.tick(1);
     assertTrue(server.foundingWanted(), "in every step");
-    server.step(new Event.Founded(bytes("members 1 2 3")));
+    server.step(new Event.BootstrapProposed(bytes("members 1 2 3")));
     assertFalse(server.foundingWanted());
     assertEquals(at(1, 1), server.replica().last());
-    assertTrue(server.replica().membership().founded());
+    assertTrue(server.replica().membership().isBootstrapped());
   }
 
   @Test
   void anUnwantedFoundingEntryIsIgnored() {
     TestServer server = TestServer.committedPrimary(3);
-    server.step(new Event.Founded(bytes("members 1 2 3")));
+    server.step(new Event.BootstrapProposed(bytes("members 1 2 3")));
     assertEquals(at(2, 2), server.replica().last());
     TestServer backup = TestServer.fresh(3);
-    backup.step(new Event.Founded(bytes("members 1 2 3")));
+    backup.step(new Event.BootstrapProposed(bytes("members 1 2 3")));
     assertEquals(LogPosition.NONE, backup.replica().last());
   }
 
@@ -42,9 +44,9 @@ final class FoundingTest {
   void aFoundingEntryThatNoQuorumCouldCommitIsIgnored() {
     TestServer server = TestServer.fresh(3);
     server.winElection();
-    server.step(new Event.Founded(bytes("members 1 -2 -3")));
+    server.step(new Event.BootstrapProposed(bytes("members 1 -2 -3")));
     assertTrue(server.foundingWanted());
-    server.step(new Event.Founded(bytes("no members")));
+    server.step(new Event.BootstrapProposed(bytes("no members")));
     assertTrue(server.foundingWanted());
   }
 
@@ -53,10 +55,10 @@ final class FoundingTest {
     TestServer server = TestServer.fresh(3);
     server.winElection();
     server.step(new Event.ReadRequested(7));
-    server.step(new Event.Founded(bytes("members 1 2 3")));
+    server.step(new Event.BootstrapProposed(bytes("members 1 2 3")));
     server.acknowledge(2);
     assertTrue(server.replica().committedInOwnTerm());
     server.acknowledgeLastRound(2);
-    assertEquals(List.of(new Answer.ReadReady(7, 1)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 1)), server.takeAnswers());
   }
 }

@@ -81,8 +81,8 @@ final class MembersTest {
     propose(server, "1 2 3 4l 5l");
     assertEquals("1 2 3 4l", latest(server));
     assertEquals(
-        Optional.of(new ChangeStep.Later("the change at log index 3 waits for a majority")),
-        server.replica().toward(new MemberChange.Remove(id(2))));
+        Optional.of(new ChangeStep.Later("the change at log index 3 is waiting for a majority")),
+        server.replica().nextStep(new MemberChange.Remove(id(2))));
     server.acknowledge(2);
     propose(server, "1 2 3 4l 5l");
     assertEquals("1 2 3 4l 5l", latest(server));
@@ -96,7 +96,7 @@ final class MembersTest {
     assertEquals("1 2 3", latest(server));
     assertEquals(
         Optional.of(new ChangeStep.Later("the primary is handing over")),
-        server.replica().toward(new MemberChange.Remove(id(2))));
+        server.replica().nextStep(new MemberChange.Remove(id(2))));
   }
 
   @Test
@@ -104,10 +104,10 @@ final class MembersTest {
     TestServer server = TestServer.founded(3, 1);
     propose(server, "1 2 3 4l");
     assertEquals("1 2 3", latest(server));
-    assertEquals(Optional.empty(), server.replica().toward(new MemberChange.Remove(id(2))));
+    assertEquals(Optional.empty(), server.replica().nextStep(new MemberChange.Remove(id(2))));
     assertEquals(
         Optional.of(ChangeDenial.NOT_READY), server.replica().denialOf(membership(9, "1 2 3 4l")));
-    assertEquals(Optional.empty(), server.replica().ownChange());
+    assertEquals(Optional.empty(), server.replica().automaticChange());
   }
 
   @Test
@@ -161,7 +161,7 @@ final class MembersTest {
     propose(server, "1 2 3 4l");
     IntStream.of(2, 4).forEach(server::acknowledge);
     int beats = 0;
-    while (server.replica().ownChange().isEmpty()) {
+    while (server.replica().automaticChange().isEmpty()) {
       assertTrue(beats <= 2 + SETTINGS.caughtUpTicks() / SETTINGS.heartbeatTicks(), "never");
       beat(server, 2, 3, 4);
       beats++;
@@ -169,7 +169,7 @@ final class MembersTest {
     assertTrue(beats > SETTINGS.caughtUpTicks() / SETTINGS.heartbeatTicks(), "after " + beats);
     assertEquals(
         "1 2 3 4",
-        server.replica().ownChange().orElseThrow().voters().stream()
+        server.replica().automaticChange().orElseThrow().voters().stream()
             .map(ServerId::toString)
             .reduce("", (all, id) -> (all + " " + id).strip()));
   }
@@ -191,7 +191,7 @@ final class MembersTest {
     server.acknowledge(4);
     assertTrue(server.replica().isInSync(id(4)));
     for (int i = 0; i < SETTINGS.caughtUpTicks() / SETTINGS.heartbeatTicks(); i++) {
-      assertEquals(Optional.empty(), server.replica().ownChange(), "beat " + i);
+      assertEquals(Optional.empty(), server.replica().automaticChange(), "beat " + i);
       beat(server, 2, 3, 4);
     }
   }
@@ -201,12 +201,12 @@ final class MembersTest {
     TestServer server = committedPrimary(4, 2, 3, 4);
     server.acknowledge(4);
     propose(server, "1 2 3 x4");
-    assertTrue(server.replica().views().pending());
+    assertTrue(server.replica().jointMembership().pending());
     server.acknowledge(2);
     assertEquals(2, server.replica().commitIndex(), "two of three, but two of four");
     server.acknowledge(4);
     assertEquals(3, server.replica().commitIndex(), "the one that leaves still counts");
-    assertFalse(server.replica().views().pending());
+    assertFalse(server.replica().jointMembership().pending());
     server.propose(1, "a");
     server.acknowledge(4);
     assertEquals(3, server.replica().commitIndex(), "from now on it does not");
@@ -233,10 +233,10 @@ final class MembersTest {
     server.receive(
         2, new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 1 2 x3")), 1));
     assertEquals("1 2 x3", latest(server));
-    assertTrue(server.replica().views().pending());
+    assertTrue(server.replica().jointMembership().pending());
     server.receive(3, new Replicate(3, at(1, 1), List.of(TestLog.entry(2, 3, "noop")), 1));
     assertEquals("1 2 3", latest(server));
-    assertFalse(server.replica().views().pending());
+    assertFalse(server.replica().jointMembership().pending());
   }
 
   @Test
@@ -281,11 +281,11 @@ final class MembersTest {
     server.receive(
         2, new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 1 2 3 x4")), 1));
     server.winElection();
-    assertTrue(server.replica().views().pending());
+    assertTrue(server.replica().jointMembership().pending());
     server.acknowledge(2);
     assertEquals(1, server.replica().commitIndex(), "two of the old four");
     server.receive(2, new PeerMessage.HeartbeatAck(3, 1, 3, 2));
-    assertFalse(server.replica().views().pending());
+    assertFalse(server.replica().jointMembership().pending());
     server.tick(1);
     assertEquals(3, server.replica().commitIndex());
   }
@@ -322,14 +322,14 @@ final class MembersTest {
   @Test
   void retiredServersAndMembersWithAnotherDirectoryAreNotHeard() {
     TestServer server = committedPrimary(3, 2, 3);
-    assertTrue(server.replica().hears(id(2), "key2"));
-    assertFalse(server.replica().hears(id(2), "another"), "it lost its disk");
-    assertTrue(server.replica().hears(id(7), "key7"), "this list may lag");
+    assertTrue(server.replica().acceptsMessagesFrom(id(2), "key2"));
+    assertFalse(server.replica().acceptsMessagesFrom(id(2), "another"), "it lost its disk");
+    assertTrue(server.replica().acceptsMessagesFrom(id(7), "key7"), "this list may lag");
     propose(server, "1 2 x3");
-    assertTrue(server.replica().hears(id(3), "key3"), "it may stay yet");
-    assertFalse(server.replica().hears(id(3), "another"));
+    assertTrue(server.replica().acceptsMessagesFrom(id(3), "key3"), "it may stay yet");
+    assertFalse(server.replica().acceptsMessagesFrom(id(3), "another"));
     server.acknowledge(2);
-    assertFalse(server.replica().hears(id(3), "key3"));
+    assertFalse(server.replica().acceptsMessagesFrom(id(3), "key3"));
   }
 
   private static LogPosition at(long index, long term) {

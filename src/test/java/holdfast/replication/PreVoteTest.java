@@ -24,7 +24,7 @@ final class PreVoteTest {
   private static final int MIN = TestServer.SETTINGS.electionTicksMin();
   private static final int MAX = TestServer.SETTINGS.electionTicksMax();
   private static final int HEARTBEAT = TestServer.SETTINGS.heartbeatTicks();
-  private static final int DIED = TestServer.SETTINGS.diedTicksMax();
+  private static final int DIED = TestServer.SETTINGS.failoverTicksMax();
 
   private static RequestVote preVote(long term, LogPosition last) {
     return new RequestVote(term, true, false, last);

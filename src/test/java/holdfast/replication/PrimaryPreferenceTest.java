@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// The operator's preferred primary.
 final class PrimaryPreferenceTest {
-  private static final int SOON = TestServer.SETTINGS.diedTicksMax();
+  private static final int SOON = TestServer.SETTINGS.failoverTicksMax();
   private static final PrimaryPreference ORDER =
       new PrimaryPreference(false, List.of(id(3), id(2)));
 

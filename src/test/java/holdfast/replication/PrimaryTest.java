@@ -86,7 +86,7 @@ final class PrimaryTest {
   void acknowledgementsOfMembersWithoutAKeyDoNotCount() {
     TestServer server = TestServer.fresh(3);
     server.winElection();
-    server.step(new Event.Founded(bytes("members 1 2 -3")));
+    server.step(new Event.BootstrapProposed(bytes("members 1 2 -3")));
     server.acknowledge(3);
     assertEquals(0, server.replica().commitIndex());
     server.acknowledge(2);
@@ -97,7 +97,7 @@ final class PrimaryTest {
   void aKeyCountsFromTheMomentItIsInTheLog() {
     TestServer server = TestServer.fresh(3);
     server.winElection();
-    server.step(new Event.Founded(bytes("members 1 2 -3")));
+    server.step(new Event.BootstrapProposed(bytes("members 1 2 -3")));
     server.propose(1, "members 1 2 3");
     server.acknowledge(3);
     assertEquals(2, server.replica().commitIndex());
@@ -144,9 +144,9 @@ final class PrimaryTest {
         TestLog.indexes(server.sentTo(2, Replicate.class).getFirst().entries()));
     assertEquals(
         List.of(
-            new Answer.Appended(1, at(3, 2)),
-            new Answer.Appended(2, at(4, 2)),
-            new Answer.Appended(3, at(5, 2))),
+            new ReplicaResponse.Appended(1, at(3, 2)),
+            new ReplicaResponse.Appended(2, at(4, 2)),
+            new ReplicaResponse.Appended(3, at(5, 2))),
         server.takeAnswers());
   }
 
@@ -163,15 +163,15 @@ final class PrimaryTest {
                 new Event.Proposal(4, new byte[0]))));
     assertEquals(
         List.of(
-            new Answer.Appended(1, at(3, 2)),
-            new Answer.Appended(2, at(4, 2)),
-            new Answer.Refused(3, Answer.Reason.BUSY),
-            new Answer.Refused(4, Answer.Reason.BUSY)),
+            new ReplicaResponse.Appended(1, at(3, 2)),
+            new ReplicaResponse.Appended(2, at(4, 2)),
+            new ReplicaResponse.Rejected(3, ReplicaResponse.Reason.BUSY),
+            new ReplicaResponse.Rejected(4, ReplicaResponse.Reason.BUSY)),
         server.takeAnswers(),
         "and none overtakes one that is refused");
     server.acknowledge(2);
     server.propose(5, "b");
-    assertEquals(List.of(new Answer.Appended(5, at(5, 2))), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.Appended(5, at(5, 2))), server.takeAnswers());
   }
 
   @Test
@@ -179,9 +179,11 @@ final class PrimaryTest {
     TestServer server = TestServer.committedPrimary(3);
     byte[] large = new byte[(int) SETTINGS.uncommittedBytesMax() + 1];
     server.step(new Event.Proposed(List.of(new Event.Proposal(1, large))));
-    assertEquals(List.of(new Answer.Appended(1, at(3, 2))), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.Appended(1, at(3, 2))), server.takeAnswers());
     server.propose(2, "a");
-    assertEquals(List.of(new Answer.Refused(2, Answer.Reason.BUSY)), server.takeAnswers());
+    assertEquals(
+        List.of(new ReplicaResponse.Rejected(2, ReplicaResponse.Reason.BUSY)),
+        server.takeAnswers());
   }
 
   // ---- heartbeats and check quorum
@@ -276,7 +278,9 @@ final class PrimaryTest {
         new Event.Tick(500));
     assertEquals(Role.BACKUP, server.replica().role());
     assertEquals(
-        List.of(new Answer.ReadRefused(7), new Answer.Refused(8, Answer.Reason.NOT_PRIMARY)),
+        List.of(
+            new ReplicaResponse.ReadRejected(7),
+            new ReplicaResponse.Rejected(8, ReplicaResponse.Reason.NOT_PRIMARY)),
         server.takeAnswers());
     assertEquals(List.of(), server.takeSent());
   }

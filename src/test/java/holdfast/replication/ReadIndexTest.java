@@ -24,7 +24,7 @@ final class ReadIndexTest {
     server.acknowledgeRound(3, before);
     assertEquals(List.of(), server.takeAnswers());
     server.acknowledgeRound(2, before + 1);
-    assertEquals(List.of(new Answer.ReadReady(7, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeAnswers());
     server.acknowledgeRound(3, before + 1);
     assertEquals(List.of(), server.takeAnswers(), "answered once");
   }
@@ -36,7 +36,7 @@ final class ReadIndexTest {
     server.takeSent();
     server.tick(SETTINGS.heartbeatTicks());
     server.acknowledgeLastRound(3);
-    assertEquals(List.of(new Answer.ReadReady(7, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeAnswers());
   }
 
   @Test
@@ -46,7 +46,8 @@ final class ReadIndexTest {
     assertEquals(1, server.sentTo(2, Heartbeat.class).size());
     server.acknowledgeLastRound(2);
     assertEquals(
-        List.of(new Answer.ReadReady(7, 2), new Answer.ReadReady(8, 2)), server.takeAnswers());
+        List.of(new ReplicaResponse.ReadReady(7, 2), new ReplicaResponse.ReadReady(8, 2)),
+        server.takeAnswers());
   }
 
   @Test
@@ -74,7 +75,7 @@ final class ReadIndexTest {
     server.takeSent();
     server.acknowledge(2);
     server.acknowledgeLastRound(2);
-    assertEquals(List.of(new Answer.ReadReady(7, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeAnswers());
   }
 
   @Test
@@ -84,7 +85,8 @@ final class ReadIndexTest {
     server.step(new Event.ReadRequested(8));
     server.receive(2, new RequestVote(3, false, true, at(2, 2)));
     assertEquals(
-        List.of(new Answer.ReadRefused(7), new Answer.ReadRefused(8)), server.takeAnswers());
+        List.of(new ReplicaResponse.ReadRejected(7), new ReplicaResponse.ReadRejected(8)),
+        server.takeAnswers());
   }
 
   @Test
@@ -95,12 +97,13 @@ final class ReadIndexTest {
       reads.add(new Event.ReadRequested(i));
     }
     server.step(reads.toArray(new Event[0]));
-    assertEquals(List.of(new Answer.ReadRefused(ReadIndexes.WAITING_MAX)), server.takeAnswers());
+    assertEquals(
+        List.of(new ReplicaResponse.ReadRejected(ReadIndexes.WAITING_MAX)), server.takeAnswers());
     server.acknowledgeLastRound(2);
     assertEquals(ReadIndexes.WAITING_MAX, server.takeAnswers().size());
     server.step(new Event.ReadRequested(7));
     server.acknowledgeLastRound(2);
-    assertEquals(List.of(new Answer.ReadReady(7, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeAnswers());
   }
 
   @Test
@@ -110,8 +113,8 @@ final class ReadIndexTest {
     server.tick(1);
     server.step(new Event.ReadRequested(7));
     server.syncAll();
-    assertEquals(List.of(new Answer.ReadReady(7, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeAnswers());
     server.step(new Event.ReadRequested(8));
-    assertEquals(List.of(new Answer.ReadReady(8, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(8, 2)), server.takeAnswers());
   }
 }

@@ -321,7 +321,7 @@ final class ReplicationFlowTest {
   @Test
   void anAcknowledgementBeyondTheLogStopsThePrimary() {
     TestServer server = primary();
-    assertThrows(Check.Broken.class, () -> ack(server, 2, 99));
+    assertThrows(Check.InvariantException.class, () -> ack(server, 2, 99));
   }
 
   // ---- lagging members, compaction
@@ -343,11 +343,11 @@ final class ReplicationFlowTest {
     proposeMany(server, 6);
     ack(server, 2, 8);
     server.replica().onCompacted(at(5, 2));
-    assertEquals(at(5, 2), server.replica().compacted());
-    assertEquals(List.of(), server.replica().lacking(), "not known yet");
+    assertEquals(at(5, 2), server.replica().compactedPosition());
+    assertEquals(List.of(), server.replica().membersNeedingSnapshot(), "not known yet");
     server.takeSent();
     server.receive(3, new ReplicateConflict(2, 1, at(1, 0)));
-    assertEquals(List.of(id(3)), server.replica().lacking());
+    assertEquals(List.of(id(3)), server.replica().membersNeedingSnapshot());
     server.propose(7, "b");
     assertEquals(List.of(), server.sentTo(3));
   }
@@ -360,9 +360,9 @@ final class ReplicationFlowTest {
     server.takeSent();
     server.receive(3, new ReplicateConflict(2, 8, at(1, 1)));
     assertEquals(at(5, 2), server.sentTo(3, Replicate.class).getFirst().prev());
-    assertEquals(List.of(), server.replica().lacking());
+    assertEquals(List.of(), server.replica().membersNeedingSnapshot());
     server.receive(3, new ReplicateConflict(2, 5, at(1, 1)));
-    assertEquals(List.of(id(3)), server.replica().lacking());
+    assertEquals(List.of(id(3)), server.replica().membersNeedingSnapshot());
   }
 
   @Test
@@ -373,10 +373,10 @@ final class ReplicationFlowTest {
     server.replica().onCompacted(at(5, 2));
     server.receive(3, new ReplicateConflict(2, 1, at(1, 0)));
     heartbeatRound(server, 3, 1);
-    assertEquals(List.of(id(3)), server.replica().lacking());
+    assertEquals(List.of(id(3)), server.replica().membersNeedingSnapshot());
     server.takeSent();
     heartbeatRound(server, 3, 5);
-    assertEquals(List.of(), server.replica().lacking());
+    assertEquals(List.of(), server.replica().membersNeedingSnapshot());
     Replicate probe = server.sentTo(3, Replicate.class).getFirst();
     assertEquals(at(5, 2), probe.prev());
     ack(server, 3, 8);
@@ -391,7 +391,7 @@ final class ReplicationFlowTest {
     ack(server, 2, 8);
     server.replica().onCompacted(at(5, 2));
     server.receive(3, new ReplicateConflict(2, 1, at(1, 0)));
-    assertEquals(List.of(id(3)), server.replica().lacking());
+    assertEquals(List.of(id(3)), server.replica().membersNeedingSnapshot());
     server.takeSent();
     return server;
   }
@@ -408,7 +408,7 @@ final class ReplicationFlowTest {
     assertTrue(replica.isInSync(id(2)));
     assertEquals(0, replica.failuresTolerated());
     assertInstanceOf(
-        ChangeStep.Refused.class, replica.toward(new MemberChange.Remove(id(2))).orElseThrow());
+        ChangeStep.Rejected.class, replica.nextStep(new MemberChange.Remove(id(2))).orElseThrow());
     server.step(new Event.TakeOverRequested(Optional.of(id(3))));
     assertFalse(replica.handingOver());
     ack(server, 3, 8);
@@ -419,7 +419,7 @@ final class ReplicationFlowTest {
   void aMemberWithASnapshotGetsTheEntriesAfterIt() {
     TestServer server = primaryWithLackingMember();
     server.step(new Event.SnapshotEnded(id(3), 7));
-    assertEquals(List.of(), server.replica().lacking());
+    assertEquals(List.of(), server.replica().membersNeedingSnapshot());
     Replicate next = server.sentTo(3, Replicate.class).getFirst();
     assertEquals(at(7, 2), next.prev());
     assertEquals(1, next.entries().size());
@@ -449,12 +449,12 @@ final class ReplicationFlowTest {
     assertEquals(at(8, 2), server.sentTo(3, Replicate.class).getFirst().prev());
     // It is still where it was, and needs a snapshot again.
     server.receive(3, new ReplicateConflict(2, 8, at(2, 0)));
-    assertEquals(List.of(id(3)), server.replica().lacking());
+    assertEquals(List.of(id(3)), server.replica().membersNeedingSnapshot());
     server.step(new Event.PeerAlive(id(3)));
     server.takeSent();
     // With a snapshot up to 6 it gets the two entries after it.
     server.receive(3, new ReplicateConflict(2, 8, at(7, 0)));
-    assertEquals(List.of(), server.replica().lacking());
+    assertEquals(List.of(), server.replica().membersNeedingSnapshot());
     Replicate next = server.sentTo(3, Replicate.class).getFirst();
     assertEquals(at(6, 2), next.prev());
     assertEquals(2, next.entries().size());

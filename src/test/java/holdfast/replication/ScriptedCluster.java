@@ -139,7 +139,8 @@ final class ScriptedCluster {
 
   private void limitEntries(int entries) {
     Check.that(servers.isEmpty(), "settings come before servers");
-    settings = TestServer.SETTINGS.toBuilder().windowEntriesMax(entries).batchEntriesMax(entries).build();
+    settings =
+        TestServer.SETTINGS.toBuilder().windowEntriesMax(entries).batchEntriesMax(entries).build();
   }
 
   private void tick(List<TestServer> which, int count, int elapsed) {
@@ -199,7 +200,7 @@ final class ScriptedCluster {
   private void found(List<String> words) {
     TestServer server = server(words.removeFirst());
     Check.that(server.foundingWanted(), "server %s does not want a founding entry", server.id);
-    server.step(new Event.Founded(TestLog.bytes(String.join(" ", words))));
+    server.step(new Event.BootstrapProposed(TestLog.bytes(String.join(" ", words))));
   }
 
   private void propose(List<String> words) {

@@ -35,7 +35,7 @@ final class SendWindowTest {
         window.onAcknowledged(underWay.removeFirst().number(), now);
         arrived += before - window.bytesInFlight();
       }
-      for (long room = window.room(); room > 0; room = window.room()) {
+      for (long room = window.available(); room > 0; room = window.available()) {
         queueMs = Math.max(freeMs, (double) now) - (double) now;
         freeMs = (double) now + queueMs + (double) room / bytesPerMs;
         window.onSent(++number, room, now);

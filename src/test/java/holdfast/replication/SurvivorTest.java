@@ -36,11 +36,11 @@ final class SurvivorTest {
   private static final Event ALONE = founding("members 1 2l 3l");
 
   private static Event founding(String list) {
-    return new Event.TimelineFounded(bytes(list), false);
+    return new Event.TimelineProposed(bytes(list), false);
   }
 
   private static Event forced(String list) {
-    return new Event.TimelineFounded(bytes(list), true);
+    return new Event.TimelineProposed(bytes(list), true);
   }
 
   /// Server 1 with a log of these memberships, the first `applied` of which are applied.
@@ -96,15 +96,15 @@ final class SurvivorTest {
   void aVoterThatIsSilentForAnElectionTimeoutIsDemoted() {
     TestServer server = primary(SETTINGS, "1 2 3");
     beats(server, 10, 2, 3);
-    assertEquals(Optional.empty(), server.replica().ownChange());
+    assertEquals(Optional.empty(), server.replica().automaticChange());
     int ticks = 0;
-    while (server.replica().ownChange().isEmpty()) {
+    while (server.replica().automaticChange().isEmpty()) {
       beats(server, 1, 2);
       ticks += SETTINGS.heartbeatTicks();
       assertTrue(ticks <= SETTINGS.electionTicksMax() + 2 * SETTINGS.heartbeatTicks());
     }
     assertTrue(ticks >= SETTINGS.electionTicksMax(), "after " + ticks);
-    assertEquals(list("1 2 3l"), server.replica().ownChange());
+    assertEquals(list("1 2 3l"), server.replica().automaticChange());
   }
 
   @Test
@@ -113,7 +113,7 @@ final class SurvivorTest {
     beats(server, 10, 2, 3);
     server.step(new Event.PeerDied(id(3)));
     int ticks = 0;
-    while (server.replica().ownChange().isEmpty()) {
+    while (server.replica().automaticChange().isEmpty()) {
       beats(server, 1, 2);
       ticks += SETTINGS.heartbeatTicks();
       assertTrue(ticks <= TAKEOVER, "no demotion");
@@ -127,7 +127,7 @@ final class SurvivorTest {
   void withoutSurvivorModeNobodyIsDemoted() {
     TestServer server = primary(OFF, "1 2 3");
     beats(server, 30, 2);
-    assertEquals(Optional.empty(), server.replica().ownChange());
+    assertEquals(Optional.empty(), server.replica().automaticChange());
   }
 
   @Test
@@ -136,7 +136,7 @@ final class SurvivorTest {
     server.step(new Event.PeerDied(id(2)));
     for (int i = 0; i < 30; i++) {
       server.tick(1);
-      assertEquals(Optional.empty(), server.replica().ownChange());
+      assertEquals(Optional.empty(), server.replica().automaticChange());
     }
   }
 
@@ -147,20 +147,20 @@ final class SurvivorTest {
     server.acknowledge(2);
     server.acknowledge(3);
     beats(server, 30, 2, 3);
-    assertEquals(Optional.empty(), server.replica().ownChange(), "4 and 5 are silent");
+    assertEquals(Optional.empty(), server.replica().automaticChange(), "4 and 5 are silent");
     beats(server, 1, 2, 3, 4);
-    assertEquals(list("1 2 3 4 5l"), server.replica().ownChange());
+    assertEquals(list("1 2 3 4 5l"), server.replica().automaticChange());
   }
 
   @Test
   void nobodyIsPromotedUnlessAllVotersAnswer() {
     TestServer server = primary(SETTINGS, "1 2 3 4", "1 2 3 4l");
     beats(server, 10, 2, 3, 4);
-    assertTrue(server.replica().ownChange().isPresent());
+    assertTrue(server.replica().automaticChange().isPresent());
     for (int i = 0; i < 4; i++) {
       beats(server, 1, 2, 4);
     }
-    assertEquals(Optional.empty(), server.replica().ownChange(), "3 does not");
+    assertEquals(Optional.empty(), server.replica().automaticChange(), "3 does not");
     assertEquals(
         Optional.of(ChangeDenial.TOO_FEW_IN_SYNC),
         server.replica().denialOf(membership(9, "1 2 3 4")));
@@ -175,9 +175,9 @@ final class SurvivorTest {
     beats(server, 2, 2, 3);
     assertMentions(
         assertInstanceOf(
-                ChangeStep.Refused.class,
-                server.replica().toward(new MemberChange.Remove(id(2))).orElseThrow())
-            .sentence(),
+                ChangeStep.Rejected.class,
+                server.replica().nextStep(new MemberChange.Remove(id(2))).orElseThrow())
+            .reason(),
         "server 2",
         "3 voters",
         "2 of",
@@ -208,14 +208,14 @@ final class SurvivorTest {
   void oneOfTwoVotersMayGoOnAloneAfterTheOtherWasSilent() {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER - 1);
-    assertEquals(Optional.empty(), server.replica().foundable());
+    assertEquals(Optional.empty(), server.replica().soloMembership());
     server.tick(1);
-    Membership wanted = server.replica().foundable().orElseThrow();
-    assertTrue(wanted.statesSame(membership(0, "1 2l 3l")));
-    assertFalse(server.replica().solo());
+    Membership wanted = server.replica().soloMembership().orElseThrow();
+    assertTrue(wanted.hasSameMembers(membership(0, "1 2l 3l")));
+    assertFalse(server.replica().isSolo());
     server.step(ALONE);
     assertEquals(Role.PRIMARY, server.replica().role());
-    assertTrue(server.replica().solo());
+    assertTrue(server.replica().isSolo());
     long term = new Timeline(1, 1).firstTerm();
     assertEquals(new HardState(term, Optional.of(id(1))), server.savedHardState());
     assertEquals(at(4, term), server.replica().last(), "behind all it had, and no opening entry");
@@ -224,7 +224,7 @@ final class SurvivorTest {
     assertTrue(server.replica().committedInOwnTerm());
     server.propose(1, "a");
     assertEquals(5, server.replica().commitIndex());
-    assertEquals(Optional.empty(), server.replica().foundable());
+    assertEquals(Optional.empty(), server.replica().soloMembership());
   }
 
   @Test
@@ -233,10 +233,10 @@ final class SurvivorTest {
     server.damageLastRecord();
     server.restart();
     server.tick(TAKEOVER);
-    assertEquals(Optional.empty(), server.replica().foundable());
+    assertEquals(Optional.empty(), server.replica().soloMembership());
     server.step(forced("members 1 2l 3l"));
-    assertTrue(server.replica().solo());
-    assertFalse(server.replica().isInDoubt());
+    assertTrue(server.replica().isSolo());
+    assertFalse(server.replica().mayHaveLostEntries());
   }
 
   @Test
@@ -263,7 +263,7 @@ final class SurvivorTest {
     server.tick(1);
     assertEquals(Role.PRIMARY, server.replica().role());
     assertEquals(new Timeline(1, 1).firstTerm() + 1, server.replica().term());
-    assertTrue(server.replica().solo());
+    assertTrue(server.replica().isSolo());
   }
 
   @Test
@@ -271,10 +271,10 @@ final class SurvivorTest {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER - 1);
     server.receive(3, new RequestVote(9, true, false, at(1, 1)));
-    assertEquals(Optional.empty(), server.replica().foundable());
+    assertEquals(Optional.empty(), server.replica().soloMembership());
     server.receive(2, new RequestVote(new Timeline(4, 2).firstTerm(), true, false, at(1, 1)));
     server.tick(TAKEOVER - 1);
-    assertEquals(Optional.empty(), server.replica().foundable(), "of whatever timeline");
+    assertEquals(Optional.empty(), server.replica().soloMembership(), "of whatever timeline");
     server.step(ALONE);
     assertNotEquals(Role.PRIMARY, server.replica().role());
     server.tick(1);
@@ -288,15 +288,15 @@ final class SurvivorTest {
   void aPauseDoesNotCountAsSilence() {
     TestServer server = oneOfTwo();
     server.step(new Event.Tick(10 * TAKEOVER));
-    assertEquals(Optional.empty(), server.replica().foundable());
+    assertEquals(Optional.empty(), server.replica().soloMembership());
   }
 
   @Test
   void withoutSurvivorModeNobodyGoesOnAlone() {
     TestServer server = server(OFF, 2, "1 2 3", "1 2 3l");
     server.tick(10 * TAKEOVER);
-    assertEquals(Optional.empty(), server.replica().foundable());
-    assertEquals(Optional.empty(), server.replica().foundableByForce());
+    assertEquals(Optional.empty(), server.replica().soloMembership());
+    assertEquals(Optional.empty(), server.replica().forcedSoloMembership());
   }
 
   @Test
@@ -308,7 +308,7 @@ final class SurvivorTest {
             server(SETTINGS, 2, "1 2 3", "1 2 3l", "1 2 3"),
             server(SETTINGS, 2, "1 2 3", "1l 2 3"))) {
       server.tick(TAKEOVER);
-      assertEquals(Optional.empty(), server.replica().foundable(), server.disk().toString());
+      assertEquals(Optional.empty(), server.replica().soloMembership(), server.disk().toString());
       server.step(ALONE);
       assertNotEquals(Role.PRIMARY, server.replica().role());
     }
@@ -326,7 +326,7 @@ final class SurvivorTest {
             SETTINGS,
             1);
     server.tick(TAKEOVER);
-    assertEquals(Optional.empty(), server.replica().foundable());
+    assertEquals(Optional.empty(), server.replica().soloMembership());
   }
 
   @Test
@@ -334,7 +334,7 @@ final class SurvivorTest {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER);
     server.receive(3, new Heartbeat(new Timeline(1, 3).firstTerm(), 1, 1, ElectionTiming.UNKNOWN));
-    assertEquals(Optional.empty(), server.replica().foundable());
+    assertEquals(Optional.empty(), server.replica().soloMembership());
     server.step(ALONE);
     assertEquals(Role.BACKUP, server.replica().role());
   }
@@ -354,7 +354,7 @@ final class SurvivorTest {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER);
     server.step(ALONE);
-    assertFalse(server.replica().views().pending());
+    assertFalse(server.replica().jointMembership().pending());
     server.takeSent();
     server.tick(SETTINGS.heartbeatTicks());
     assertEquals(1, server.sentTo(2, Heartbeat.class).size(), "the others hear of it");
@@ -365,7 +365,11 @@ final class SurvivorTest {
   void anOperatorCanForceAnyMemberToGoOnAlone() {
     TestServer server = server(SETTINGS, 1, "1 2 3", "1l 2 3", "c3");
     assertTrue(
-        server.replica().foundableByForce().orElseThrow().statesSame(membership(0, "1 2l 3l")));
+        server
+            .replica()
+            .forcedSoloMembership()
+            .orElseThrow()
+            .hasSameMembers(membership(0, "1 2l 3l")));
     server.step(ALONE);
     assertEquals(Role.BACKUP, server.replica().role());
     server.step(forced("members 1 2l 3l"));
@@ -377,13 +381,13 @@ final class SurvivorTest {
   void aFoundingCannotBeForcedWhileAPrimaryLivesOrWithoutACluster() {
     TestServer server = server(SETTINGS, 1, "1 2 3");
     server.receive(2, new Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
-    assertEquals(Optional.empty(), server.replica().foundableByForce());
-    assertEquals(Optional.empty(), server(SETTINGS, 1, "-1 2 3").replica().foundableByForce());
-    assertEquals(Optional.empty(), server(SETTINGS, 1, "2 3 x1").replica().foundableByForce());
+    assertEquals(Optional.empty(), server.replica().forcedSoloMembership());
+    assertEquals(Optional.empty(), server(SETTINGS, 1, "-1 2 3").replica().forcedSoloMembership());
+    assertEquals(Optional.empty(), server(SETTINGS, 1, "2 3 x1").replica().forcedSoloMembership());
     TestServer empty = server(SETTINGS, 0);
-    assertEquals(Optional.empty(), empty.replica().foundableByForce());
+    assertEquals(Optional.empty(), empty.replica().forcedSoloMembership());
     TestServer primary = primary(SETTINGS, "1 2 3");
-    assertEquals(Optional.empty(), primary.replica().foundableByForce());
+    assertEquals(Optional.empty(), primary.replica().forcedSoloMembership());
   }
 
   @Test
@@ -393,12 +397,13 @@ final class SurvivorTest {
     server.step(ALONE);
     long term = server.replica().term();
     beats(server, 6, 2);
-    assertTrue(server.replica().ownChange().orElseThrow().statesSame(membership(0, "1 2 3l")));
+    assertTrue(
+        server.replica().automaticChange().orElseThrow().hasSameMembers(membership(0, "1 2 3l")));
     server.step(new Event.ChangeProposed(bytes("members 1 2 3l")));
-    assertTrue(server.replica().views().pending());
+    assertTrue(server.replica().jointMembership().pending());
     server.acknowledge(2);
-    assertFalse(server.replica().views().pending());
-    assertFalse(server.replica().solo());
+    assertFalse(server.replica().jointMembership().pending());
+    assertFalse(server.replica().isSolo());
     assertEquals(term, server.replica().term());
   }
 }

@@ -50,7 +50,9 @@ final class TakeOverTest {
     server.step(new Event.ReadRequested(7));
     server.acknowledgeLastRound(2);
     assertEquals(
-        List.of(new Answer.Refused(2, Answer.Reason.HANDING_OVER), new Answer.ReadReady(7, 2)),
+        List.of(
+            new ReplicaResponse.Rejected(2, ReplicaResponse.Reason.HANDING_OVER),
+            new ReplicaResponse.ReadReady(7, 2)),
         server.takeAnswers());
     server.acknowledge(2);
     assertEquals(3, server.replica().commitIndex());
@@ -102,7 +104,7 @@ final class TakeOverTest {
     }
     assertFalse(server.replica().handingOver());
     server.propose(2, "b");
-    assertEquals(List.of(new Answer.Appended(2, at(3, 2))), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.Appended(2, at(3, 2))), server.takeAnswers());
   }
 
   @Test

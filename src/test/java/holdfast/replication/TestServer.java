@@ -18,7 +18,18 @@ import java.util.function.Consumer;
 final class TestServer {
   /// Small enough to reach every limit, and to tick by hand.
   static final ReplicaSettings SETTINGS =
-      ReplicaSettings.builder().electionTicks(10, 20).heartbeatTicks(3).failoverTicksMax(2).caughtUpTicks(12).windowEntriesMax(8).windowBytesMax(400).batchEntriesMax(4).batchBytesMax(200).uncommittedBytesMax(1_000).cacheBytesMax(60).build();
+      ReplicaSettings.builder()
+          .electionTicks(10, 20)
+          .heartbeatTicks(3)
+          .failoverTicksMax(2)
+          .caughtUpTicks(12)
+          .windowEntriesMax(8)
+          .windowBytesMax(400)
+          .batchEntriesMax(4)
+          .batchBytesMax(200)
+          .uncommittedBytesMax(1_000)
+          .cacheBytesMax(60)
+          .build();
 
   final ServerId id;
   private final Membership configured;
@@ -36,7 +47,7 @@ final class TestServer {
 
   private final List<Effects> unsynced = new ArrayList<>();
   private final List<Envelope> sent = new ArrayList<>();
-  private final List<Answer> answers = new ArrayList<>();
+  private final List<ReplicaResponse> answers = new ArrayList<>();
   private Consumer<Envelope> network = sent::add;
   private Consumer<String> trace = line -> {};
   private boolean foundingWanted;
@@ -139,7 +150,7 @@ final class TestServer {
     long term = replica.term();
     Effects effects = replica.step(List.of(events));
     traceRole(role, term, effects);
-    foundingWanted = effects.foundingWanted();
+    foundingWanted = effects.bootstrapNeeded();
     for (Envelope envelope : effects.sendBeforeSync()) {
       Check.that(
           effects.hardState().isEmpty()
@@ -192,12 +203,12 @@ final class TestServer {
                       id, saved.term(), saved.vote().map(ServerId::toString).orElse("none")));
         });
     write(effects.entries());
-    if (doubtTerm > 0 && !replica.isInDoubt()) {
+    if (doubtTerm > 0 && !replica.mayHaveLostEntries()) {
       doubtTerm = 0;
       trace.accept(id + " ends its doubt");
     }
     send(effects.sendAfterSync());
-    for (Answer answer : effects.answers()) {
+    for (ReplicaResponse answer : effects.responses()) {
       trace.accept(id + " answers " + answer);
       answers.add(answer);
     }
@@ -306,8 +317,8 @@ final class TestServer {
     return taken;
   }
 
-  List<Answer> takeAnswers() {
-    List<Answer> taken = List.copyOf(answers);
+  List<ReplicaResponse> takeAnswers() {
+    List<ReplicaResponse> taken = List.copyOf(answers);
     answers.clear();
     return taken;
   }

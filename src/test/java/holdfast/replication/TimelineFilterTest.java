@@ -57,7 +57,7 @@ final class TimelineFilterTest {
         .forEach(message -> server.receive(3, message));
     assertEquals(term, server.replica().term());
     assertEquals(Role.PRIMARY, server.replica().role());
-    assertEquals(Optional.empty(), server.replica().superseded());
+    assertEquals(Optional.empty(), server.replica().higherTimelinePrimary());
     assertEquals(List.of(), server.sentTo(3));
   }
 
@@ -81,12 +81,14 @@ final class TimelineFilterTest {
     server.takeSent();
     server.receive(3, new Heartbeat(HIGHER, 5, 1, ElectionTiming.UNKNOWN));
     assertEquals(List.of(new TakeMeIn(term)), server.sentTo(3));
-    assertEquals(Optional.of(id(3)), server.replica().superseded());
+    assertEquals(Optional.of(id(3)), server.replica().higherTimelinePrimary());
     assertEquals(Role.BACKUP, server.replica().role());
     assertEquals(Optional.empty(), server.replica().primary());
     server.propose(1, "a");
     assertEquals(
-        List.of(new Answer.ReadRefused(7), new Answer.Refused(1, Answer.Reason.NOT_PRIMARY)),
+        List.of(
+            new ReplicaResponse.ReadRejected(7),
+            new ReplicaResponse.Rejected(1, ReplicaResponse.Reason.NOT_PRIMARY)),
         server.takeAnswers());
     assertEquals(term, server.replica().term(), "the higher term is another timeline's");
     assertEquals(2, server.replica().last().index());
@@ -103,10 +105,10 @@ final class TimelineFilterTest {
     assertEquals(List.of(), server.sentTo(2));
     assertEquals(1, server.replica().term());
     for (int i = 0; i < SETTINGS.electionTicksMax(); i++) {
-      assertEquals(Optional.of(id(3)), server.replica().superseded(), "tick " + i);
+      assertEquals(Optional.of(id(3)), server.replica().higherTimelinePrimary(), "tick " + i);
       server.tick(1);
     }
-    assertEquals(Optional.empty(), server.replica().superseded());
+    assertEquals(Optional.empty(), server.replica().higherTimelinePrimary());
     server.timeOut();
     assertEquals(1, server.sentTo(2, RequestVote.class).size(), "it goes on in its own");
   }
@@ -117,7 +119,7 @@ final class TimelineFilterTest {
     server.receive(3, new Heartbeat(HIGHER, 5, 1, ElectionTiming.UNKNOWN));
     server.receive(2, new Heartbeat(HIGHEST, 5, 1, ElectionTiming.UNKNOWN));
     server.receive(3, new Heartbeat(HIGHER, 5, 2, ElectionTiming.UNKNOWN));
-    assertEquals(Optional.of(id(2)), server.replica().superseded());
+    assertEquals(Optional.of(id(2)), server.replica().higherTimelinePrimary());
     assertEquals(1, server.sentTo(3).size());
     assertEquals(1, server.sentTo(2).size());
   }
@@ -136,8 +138,8 @@ final class TimelineFilterTest {
   void aServerThatJoinsNeedsASnapshotUntilItAnswersInThisTimeline() {
     TestServer server = founder();
     server.receive(2, new TakeMeIn(1));
-    assertEquals(List.of(id(2)), server.replica().lacking());
-    assertTrue(server.replica().strayed(id(2)));
+    assertEquals(List.of(id(2)), server.replica().membersNeedingSnapshot());
+    assertTrue(server.replica().isOnLowerTimeline(id(2)));
     server.takeSent();
     server.propose(1, "a");
     assertEquals(List.of(), server.sentTo(2), "no entry can reach it");
@@ -145,8 +147,8 @@ final class TimelineFilterTest {
     long round = server.lastRound(2);
     server.receive(2, new TakeMeIn(1));
     server.receive(2, new HeartbeatAck(server.replica().term(), round, 3, 3));
-    assertEquals(List.of(), server.replica().lacking());
-    assertFalse(server.replica().strayed(id(2)));
+    assertEquals(List.of(), server.replica().membersNeedingSnapshot());
+    assertFalse(server.replica().isOnLowerTimeline(id(2)));
     assertEquals(1, server.sentTo(2, Replicate.class).size());
   }
 
@@ -155,7 +157,7 @@ final class TimelineFilterTest {
     TestServer server = founder();
     server.receive(2, new TakeMeIn(server.replica().term()));
     server.receive(3, new TakeMeIn(HIGHEST));
-    assertEquals(List.of(), server.replica().lacking());
+    assertEquals(List.of(), server.replica().membersNeedingSnapshot());
   }
 
   @Test
@@ -172,13 +174,13 @@ final class TimelineFilterTest {
             1);
     server.tick(60);
     server.holdSyncs();
-    server.step(new Event.TimelineFounded(TestLog.bytes("members 1 2l"), false));
+    server.step(new Event.TimelineProposed(TestLog.bytes("members 1 2l"), false));
     server.receive(2, new TakeMeIn(1));
     assertEquals(Role.PRIMARY, server.replica().role());
-    assertEquals(List.of(), server.replica().lacking());
-    assertFalse(server.replica().strayed(id(2)));
+    assertEquals(List.of(), server.replica().membersNeedingSnapshot());
+    assertFalse(server.replica().isOnLowerTimeline(id(2)));
     server.syncAll();
-    assertEquals(List.of(id(2)), server.replica().lacking());
-    assertTrue(server.replica().strayed(id(2)));
+    assertEquals(List.of(id(2)), server.replica().membersNeedingSnapshot());
+    assertTrue(server.replica().isOnLowerTimeline(id(2)));
   }
 }

@@ -1,11 +1,11 @@
 package holdfast.server;
 
-import holdfast.replication.Answer;
 import holdfast.replication.Effects;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.Replica;
+import holdfast.replication.ReplicaResponse;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.Role;
 import holdfast.replication.log.HardState;
@@ -38,7 +38,7 @@ public final class TestCore {
   private final ReplicaSettings settings;
   private final List<LogEntry> disk = new ArrayList<>();
   private final Map<ServerId, Long> lastRounds = new HashMap<>();
-  private Consumer<Answer> answered = answer -> {};
+  private Consumer<ReplicaResponse> answered = answer -> {};
   private boolean diskFull;
   private long applied;
 
@@ -107,7 +107,7 @@ public final class TestCore {
   }
 
   /// Passes the core's answers to `consumer`.
-  public void answerTo(Consumer<Answer> consumer) {
+  public void answerTo(Consumer<ReplicaResponse> consumer) {
     answered = consumer;
   }
 
@@ -132,7 +132,7 @@ public final class TestCore {
       }
     }
     disk.addAll(effects.entries());
-    effects.answers().forEach(answered);
+    effects.responses().forEach(answered);
     if (effects.mustSync() && !diskFull) {
       step(new Event.Synced(replica.last()));
     }

@@ -49,7 +49,7 @@ final class Clocks {
 
   /// Not before the founding: without a last entry nobody knows which of two clocks is right.
   private void move() {
-    if (world.laws().membership().founded()) {
+    if (world.laws().membership().isBootstrapped()) {
       Server server = wrong.get(random.nextInt(wrong.size()));
       long off = random.nextLong(HOUR_MS, random.nextBoolean() ? YEAR_MS : 2 * HOUR_MS);
       server.setClockAheadMs(random.nextBoolean() ? off : -off);

@@ -81,7 +81,7 @@ final class DaysOffTest {
     await(
         survivors,
         "server 2 goes on alone",
-        () -> last.process().map(p -> p.replica().solo()).orElse(false));
+        () -> last.process().map(p -> p.replica().isSolo()).orElse(false));
     survivors.start(survivors.servers().getFirst());
     survivors.start(survivors.servers().get(2));
     survivors.clients().forEach(Client::stop);

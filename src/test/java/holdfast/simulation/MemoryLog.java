@@ -206,7 +206,7 @@ final class MemoryLog {
     Membership latest = stated.getLast();
     Membership before = stated.size() > 1 ? stated.get(stated.size() - 2) : configured;
     boolean founds =
-        before.founded() && !Timeline.of(before.term()).equals(Timeline.of(latest.term()));
+        before.isBootstrapped() && !Timeline.of(before.term()).equals(Timeline.of(latest.term()));
     return latest.index() <= commitIndex || before.voters().equals(latest.voters()) || founds
         ? List.of(latest)
         : List.of(before, latest);

@@ -20,7 +20,7 @@ final class MutantsTest {
 
   /// Failures of an invariant, and of a law of the simulation. Other exceptions are accidents.
   private static final Set<String> OWN_ASSERTIONS =
-      Set.of(Check.Broken.class.getName(), Violation.class.getName());
+      Set.of(Check.InvariantException.class.getName(), Violation.class.getName());
 
   static List<String> mutants() throws IOException {
     return Mutant.names();

@@ -70,7 +70,7 @@ final class OneHistory extends Laws {
     if (known > 0) {
       LogEntry last = committed.get(known - 1);
       boolean has =
-          process.replica().compacted().index() >= last.index()
+          process.replica().compactedPosition().index() >= last.index()
               || process.replica().termAt(last.index()).equals(Optional.of(last.term()));
       Violation.unless(has, "server %s is primary of term %d without %s", process.id(), term, last);
     }
@@ -115,14 +115,14 @@ final class OneHistory extends Laws {
     // Its own log first: that of a primary which does not know its successor yet may differ from
     // what is committed. What is compacted was.
     return world.membershipOf(
-        index > process.replica().compacted().index()
+        index > process.replica().compactedPosition().index()
             ? process.entry(index)
             : committed.get((int) index - 1));
   }
 
   private boolean isCommitted(ServerProcess process, long index) {
     return index <= committed.size()
-        && (index <= process.replica().compacted().index()
+        && (index <= process.replica().compactedPosition().index()
             || committed.get((int) index - 1).equals(process.entry(index)));
   }
 

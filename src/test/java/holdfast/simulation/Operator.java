@@ -198,7 +198,7 @@ final class Operator {
     if (idle()
         && settled
         && world.machinesLeft() > MACHINES_KEPT
-        && membership.founded()
+        && membership.isBootstrapped()
         && membership.counts(server.id())
         && !server.hasLostDisk()
         && intact >= membership.quorum()

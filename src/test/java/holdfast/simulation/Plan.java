@@ -179,7 +179,18 @@ record Plan(
         Agenda.MS,
         0,
         Network.Quality.PERFECT,
-        ReplicaSettings.builder().electionTicks(24, 48).heartbeatTicks(4).caughtUpTicks(24).windowEntriesMax(100).windowBytesMax(100_000).batchEntriesMax(100).batchBytesMax(20_000).uncommittedBytesMax(1_000_000).cacheBytesMax(1_000).survivorTicks(survivorTicks).build(),
+        ReplicaSettings.builder()
+            .electionTicks(24, 48)
+            .heartbeatTicks(4)
+            .caughtUpTicks(24)
+            .windowEntriesMax(100)
+            .windowBytesMax(100_000)
+            .batchEntriesMax(100)
+            .batchBytesMax(20_000)
+            .uncommittedBytesMax(1_000_000)
+            .cacheBytesMax(1_000)
+            .survivorTicks(survivorTicks)
+            .build(),
         false,
         false);
   }
@@ -246,7 +257,17 @@ record Plan(
     int electionTicks = (int) (ELECTION_US / tickUs);
     int batchEntries = 1 + random.nextInt(random.nextBoolean() ? 3 : 30);
     boolean tight = random.nextInt(3) == 0 && window <= FEW;
-    return ReplicaSettings.builder().electionTicks(electionTicks, 2 * electionTicks).heartbeatTicks((int) (HEARTBEAT_US / tickUs)).caughtUpTicks(electionTicks).windowEntriesMax(batchEntries * (1 + random.nextInt(4))).windowBytesMax(tight ? 200 + random.nextInt(400) : 100_000).batchEntriesMax(batchEntries).batchBytesMax(tight ? 50 + random.nextInt(200) : 20_000).uncommittedBytesMax(tight ? 300 + random.nextInt(500) : 1_000_000).cacheBytesMax(random.nextInt(3) == 0 ? random.nextInt(300) : 1_000_000).build();
+    return ReplicaSettings.builder()
+        .electionTicks(electionTicks, 2 * electionTicks)
+        .heartbeatTicks((int) (HEARTBEAT_US / tickUs))
+        .caughtUpTicks(electionTicks)
+        .windowEntriesMax(batchEntries * (1 + random.nextInt(4)))
+        .windowBytesMax(tight ? 200 + random.nextInt(400) : 100_000)
+        .batchEntriesMax(batchEntries)
+        .batchBytesMax(tight ? 50 + random.nextInt(200) : 20_000)
+        .uncommittedBytesMax(tight ? 300 + random.nextInt(500) : 1_000_000)
+        .cacheBytesMax(random.nextInt(3) == 0 ? random.nextInt(300) : 1_000_000)
+        .build();
   }
 
   /// Between `least` and `most`, small values as likely as large ones.

@@ -41,7 +41,8 @@ final class RepeatedOfferTest {
       run(world, 20);
       world.crash(world.servers().get(1));
       Server last = world.servers().get(2);
-      await(world, "server 3 continues alone", () -> last.process().orElseThrow().replica().solo());
+      await(
+          world, "server 3 continues alone", () -> last.process().orElseThrow().replica().isSolo());
       world.start(world.servers().get(0));
       world.start(world.servers().get(1));
       run(world, 30);

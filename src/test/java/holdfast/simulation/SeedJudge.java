@@ -11,7 +11,7 @@ public final class SeedJudge implements LongFunction<String> {
     try {
       Simulation.run(seed, new Trace(false));
       return "";
-    } catch (Violation | Check.Broken e) {
+    } catch (Violation | Check.InvariantException e) {
       return String.valueOf(e.getMessage());
     } catch (RuntimeException e) {
       return e.toString();

@@ -217,7 +217,7 @@ final class Simulation {
                         .log()
                         .viewsBeyond(s.disk().appliedIndex(), world.configured())
                         .equals(List.of(membership)));
-    if (!membership.founded() || !allCount || !settled || random.nextBoolean()) {
+    if (!membership.isBootstrapped() || !allCount || !settled || random.nextBoolean()) {
       return;
     }
     phase("heal a majority");

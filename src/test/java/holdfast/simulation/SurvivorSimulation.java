@@ -174,7 +174,7 @@ final class SurvivorSimulation {
     await(
         "the last one goes on alone",
         PROGRESS_US,
-        () -> left.getFirst().process().map(p -> p.replica().solo()).orElse(false));
+        () -> left.getFirst().process().map(p -> p.replica().isSolo()).orElse(false));
     demandProgress();
     phase("heal all again");
     chaos.heal(world.servers());

@@ -104,7 +104,7 @@ final class TimelineLaws extends Laws {
   @Override
   protected void elected(ServerProcess process, long term) {
     Timeline timeline = Timeline.of(term);
-    if (timeline.founder() != 0 && timeline.firstTerm() == term) {
+    if (timeline.creator() != 0 && timeline.firstTerm() == term) {
       founded(process, timeline);
       return;
     }
@@ -112,7 +112,7 @@ final class TimelineLaws extends Laws {
     if (before != null && Timeline.of(before.getKey()).equals(timeline)) {
       LogPosition last = before.getValue();
       Violation.unless(
-          process.replica().compacted().index() >= last.index()
+          process.replica().compactedPosition().index() >= last.index()
               || process.replica().termAt(last.index()).orElse(-1L) == last.term(),
           "server %s is primary of term %d without %s",
           process.id(),
@@ -172,7 +172,7 @@ final class TimelineLaws extends Laws {
   @Override
   protected void states(ServerProcess process, Membership stated) {
     Membership before = process.disk().log().membership(world.configured());
-    if (!Timeline.of(stated.term()).equals(Timeline.of(before.term())) && before.founded()) {
+    if (!Timeline.of(stated.term()).equals(Timeline.of(before.term())) && before.isBootstrapped()) {
       Violation.unless(
           stated.voters().equals(List.of(process.id())),
           "server %s founds a timeline with the voters %s",
@@ -181,7 +181,7 @@ final class TimelineLaws extends Laws {
       return;
     }
     Violation.unless(
-        !before.founded() || isCommitted(before),
+        !before.isBootstrapped() || isCommitted(before),
         "primary %s states members at %d, those of %d are not committed",
         process.id(),
         stated.index(),

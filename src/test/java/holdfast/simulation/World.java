@@ -307,7 +307,7 @@ final class World {
     Optional<ServerProcess> linked = target.process();
     boolean ofCore =
         !(frame instanceof PeerFrame.Forward
-            || frame instanceof PeerFrame.ForwardRefused
+            || frame instanceof PeerFrame.ForwardRejected
             || frame instanceof PeerFrame.Forwarded
             || frame instanceof PeerFrame.SnapshotOffer
             || frame instanceof PeerFrame.SnapshotRows

@@ -524,9 +524,9 @@ final class SqliteStoreTest {
   void theAppliedIndexNeverFallsOrPassesTheLog() {
     apply(2, () -> {});
     store.begin();
-    assertThrows(Check.Broken.class, () -> store.setApplied(1, 1, new byte[32]));
+    assertThrows(Check.InvariantException.class, () -> store.setApplied(1, 1, new byte[32]));
     store.setApplied(3, 3, new byte[32]);
-    assertThrows(Check.Broken.class, store::commit);
+    assertThrows(Check.InvariantException.class, store::commit);
     store.rollback();
   }
 }

@@ -78,7 +78,7 @@ public final class TimelineServer implements AutoCloseable {
       case Command.Members(long time, boolean outside, int version) ->
           CommandCodec.members(time, membership(), outside, version);
       case Command.Found(long time, String clusterId, byte[] tokenKey, int version) ->
-          CommandCodec.founding(time, clusterId, tokenKey, membership().members(), version);
+          CommandCodec.bootstrap(time, clusterId, tokenKey, membership().members(), version);
     };
   }
 

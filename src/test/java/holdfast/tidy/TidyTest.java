@@ -188,7 +188,7 @@ class TidyTest {
         noClasses()
             .that()
             .haveNameNotMatching(
-                ".*\\.(Emoji|EmojiList|EmojiNames|ErrorSentences|Workspace|SavedSessions|Script)(\\$.*)?")
+                ".*\\.(Emoji|EmojiList|EmojiNames|ErrorMessages|Workspace|SavedSessions|Script)(\\$.*)?")
             .should()
             .callMethod(JsonMapper.class, "shared")
             .orShould()

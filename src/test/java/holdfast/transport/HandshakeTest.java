@@ -222,7 +222,8 @@ class HandshakeTest {
                       "ab".repeat(32), "home", new HandshakeFrame.Versions(2, 2))));
       assertMentions(failure(accepted), "version", "protocol");
       LineReader in = new LineReader(sockets.near().getInputStream(), 4_096);
-      assertEquals(new HandshakeFrame.Refused("OTHER_PROTOCOL", "", Optional.empty()), receive(in));
+      assertEquals(
+          new HandshakeFrame.Rejected("OTHER_PROTOCOL", "", Optional.empty()), receive(in));
     }
     try (Sockets sockets = Sockets.pair()) {
       sockets
@@ -230,7 +231,7 @@ class HandshakeTest {
           .getOutputStream()
           .write(
               HandshakeCodec.encode(
-                  2, new HandshakeFrame.Refused("OTHER_PROTOCOL", "", Optional.empty())));
+                  2, new HandshakeFrame.Rejected("OTHER_PROTOCOL", "", Optional.empty())));
       assertMentions(dialFailure(sockets, settings(1, "s", "home"), 2), "version", "protocol");
     }
   }

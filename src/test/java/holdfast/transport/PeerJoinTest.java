@@ -76,7 +76,7 @@ class PeerJoinTest {
 
   @Test
   void aRefusalComesWithItsSentence() throws Exception {
-    assertEquals(new HandshakeFrame.JoinRefused("NO", "a test says so"), ask(6, "secret"));
+    assertEquals(new HandshakeFrame.JoinRejected("NO", "a test says so"), ask(6, "secret"));
   }
 
   @Test

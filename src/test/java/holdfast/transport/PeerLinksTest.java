@@ -358,7 +358,7 @@ class PeerLinksTest {
             PeerIdentity.ALL_COMMANDS,
             1,
             Optional.empty(),
-            DirectoryContent.NOTHING);
+            DirectoryContent.EMPTY);
     try (ServerSocket port = Sockets.server();
         Socket dialled = Sockets.connect(one.links().port())) {
       PeerSocket back = PeerSocket.dialled(dialled, settings.encryption(), within);

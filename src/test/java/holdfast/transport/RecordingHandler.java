@@ -23,7 +23,7 @@ final class RecordingHandler implements PeerLinks.Handler {
 
   volatile Optional<PeerLinks.Refusal> refusal = Optional.empty();
   volatile boolean badFrames;
-  volatile HandshakeFrame joinReply = new HandshakeFrame.JoinRefused("NO", "a test says so");
+  volatile HandshakeFrame joinReply = new HandshakeFrame.JoinRejected("NO", "a test says so");
 
   /// The next report; fails the test if none comes.
   String next() throws InterruptedException {

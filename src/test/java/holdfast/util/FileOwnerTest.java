@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class FileOwnerTest {
   private static final String OTHER = "nobody";
 
-  @TempDir Path folder;
+  @TempDir Path parent;
   private Path directory;
 
   @BeforeEach
   void makeADirectory() throws IOException {
-    directory = Files.createDirectory(folder.resolve("server-1"));
+    directory = Files.createDirectory(parent.resolve("server-1"));
   }
 
   private static UserPrincipal other() throws IOException {
@@ -36,21 +36,22 @@ final class FileOwnerTest {
   void accessErrorNamesTheOwnerAndTheRemedy() throws IOException {
     Path file = Files.createFile(directory.resolve("lock"));
     Files.setOwner(file, other());
-    String sentence = FileOwner.sentence(new AccessDeniedException(file.toString()));
-    Facts.assertMentions(sentence, file + " belongs to nobody", "root", "chown -R root " + directory);
+    String message = FileOwner.describe(new AccessDeniedException(file.toString()));
+    Facts.assertMentions(
+        message, file + " belongs to nobody", "root", "chown -R root " + directory);
   }
 
   @Test
   void rootMayNotRunAServerInAnotherUsersDirectory() throws IOException {
-    assertEquals(Optional.empty(), FileOwner.refusal(directory));
+    assertEquals(Optional.empty(), FileOwner.accessProblem(directory));
     Files.setOwner(directory, other());
-    String refusal = FileOwner.refusal(directory).orElseThrow();
-    assertTrue(refusal.contains("sudo -u nobody"), refusal);
+    String problem = FileOwner.accessProblem(directory).orElseThrow();
+    assertTrue(problem.contains("sudo -u nobody"), problem);
   }
 
   @Test
   void filesCreatedByRootGetTheOwnerOfTheirDirectory() throws IOException {
-    Files.setOwner(folder, other());
+    Files.setOwner(parent, other());
     Path file = Files.createFile(directory.resolve("holdfast.db"));
     FileOwner.inherit(directory);
     assertEquals(OTHER, Files.getOwner(directory).getName());

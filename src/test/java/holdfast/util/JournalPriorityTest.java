@@ -26,9 +26,9 @@ final class JournalPriorityTest {
   }
 
   @Test
-  void standardErrorIsTheJournalOnlyIfItIsTheStreamThatSystemdNames(@TempDir Path folder)
+  void standardErrorIsTheJournalOnlyIfItIsTheStreamThatSystemdNames(@TempDir Path directory)
       throws Exception {
-    Path file = Files.createFile(folder.resolve("err"));
+    Path file = Files.createFile(directory.resolve("err"));
     Map<String, Object> unix = Files.readAttributes(file, "unix:dev,ino");
     assertTrue(
         JournalPriority.isJournal(Optional.of(unix.get("dev") + ":" + unix.get("ino")), file));

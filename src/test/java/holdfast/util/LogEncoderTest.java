@@ -17,11 +17,11 @@ final class LogEncoderTest {
   private static final String TEXT = "two\nlines, \"quotes\" and ü";
 
   /// Logs a plain line, and a line with an exception.
-  static final class Talker {
-    private Talker() {}
+  static final class LoggingProcess {
+    private LoggingProcess() {}
 
     public static void main(String[] arguments) {
-      Logger log = LoggerFactory.getLogger(Talker.class);
+      Logger log = LoggerFactory.getLogger(LoggingProcess.class);
       log.info(TEXT);
       log.error("failed", new IllegalStateException("why"));
       ProcessEnd.halt(0);
@@ -34,7 +34,7 @@ final class LogEncoderTest {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-cp",
             System.getProperty("java.class.path"),
-            Talker.class.getName());
+            LoggingProcess.class.getName());
     java.environment().put("HOLDFAST_LOG_FORMAT", format);
     java.environment().remove("HOLDFAST_LOG");
     return new String(Processes.start(java).getErrorStream().readAllBytes(), UTF_8)
@@ -51,7 +51,7 @@ final class LogEncoderTest {
     assertTrue(first.get("time").asString().matches("\\d{4}-\\d\\d-\\d\\dT[\\d:]{8}\\.\\d{3}Z"));
     assertEquals("INFO", first.get("level").asString());
     assertEquals("main", first.get("thread").asString());
-    assertEquals(Talker.class.getName(), first.get("logger").asString());
+    assertEquals(LoggingProcess.class.getName(), first.get("logger").asString());
     assertEquals(TEXT, first.get("message").asString());
     assertTrue(first.get("exception") == null);
     String exception = json.readTree(lines.getLast()).get("exception").asString();

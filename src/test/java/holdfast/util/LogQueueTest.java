@@ -26,11 +26,11 @@ final class LogQueueTest {
   private static final Pattern DROPPED = Pattern.compile("dropped ([0-9]+) log lines");
 
   /// Logs `LINES` lines, prints a marker, waits for input, logs a last line and exits.
-  static final class Talker {
-    private Talker() {}
+  static final class LoggingProcess {
+    private LoggingProcess() {}
 
     public static void main(String[] arguments) throws IOException {
-      Logger log = LoggerFactory.getLogger(Talker.class);
+      Logger log = LoggerFactory.getLogger(LoggingProcess.class);
       for (int i = 0; i < LINES; i++) {
         log.info("line {} {}", i, "x".repeat(100));
       }
@@ -56,7 +56,7 @@ final class LogQueueTest {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-cp",
             System.getProperty("java.class.path"),
-            Talker.class.getName()));
+            LoggingProcess.class.getName()));
   }
 
   private static void awaitLogged(Process process) throws IOException {

@@ -37,7 +37,7 @@ final class ProcessEndTest {
                 Stream.of(writer.getStackTrace())
                     .anyMatch(frame -> frame.getMethodName().equals("writeBytes")));
       }
-      ProcessEnd.vitalThread("vital")
+      ProcessEnd.criticalThread("vital")
           .start(() -> {
             throw new IllegalStateException("on purpose");
           });
@@ -65,10 +65,10 @@ final class ProcessEndTest {
   @Test
   void failureOfACriticalThreadIsLoggedAndTerminatesTheProcess() throws Exception {
     Process process = start(classPath(), "log");
-    String told = new String(process.getErrorStream().readAllBytes(), UTF_8);
+    String stderr = new String(process.getErrorStream().readAllBytes(), UTF_8);
     assertEquals(1, process.waitFor());
-    assertTrue(told.contains("thread vital failed"), told);
-    assertTrue(told.contains("IllegalStateException: on purpose"), told);
+    assertTrue(stderr.contains("thread vital failed"), stderr);
+    assertTrue(stderr.contains("IllegalStateException: on purpose"), stderr);
   }
 
   @Test
@@ -78,9 +78,9 @@ final class ProcessEndTest {
             .filter(entry -> !entry.endsWith(".jar"))
             .collect(Collectors.joining(File.pathSeparator));
     Process process = start(withoutLogger);
-    String told = new String(process.getErrorStream().readAllBytes(), UTF_8);
+    String stderr = new String(process.getErrorStream().readAllBytes(), UTF_8);
     assertEquals(1, process.waitFor());
-    assertTrue(told.contains("IllegalStateException: on purpose"), told);
+    assertTrue(stderr.contains("IllegalStateException: on purpose"), stderr);
   }
 
   @Test

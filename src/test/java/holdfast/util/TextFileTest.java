@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class TextFileTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void aWorldReadableSecretCausesAWarning() throws Exception {
-    Path file = Files.writeString(folder.resolve("secret"), "secret");
+    Path file = Files.writeString(directory.resolve("secret"), "secret");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     assertMentions(TextFile.exposureWarning(file), "secret", "chmod o= " + file);
     // The group may be meant to read the secret, as in `root:holdfast`.

@@ -320,7 +320,7 @@ public class CommandCodecTest {
     byte[] key = new byte[32];
     key[0] = -1;
 
-    byte[] founding = CommandCodec.founding(TIME, "abcd", key, members, 1);
+    byte[] founding = CommandCodec.bootstrap(TIME, "abcd", key, members, 1);
     Command.Found found = (Command.Found) CommandCodec.decode(founding);
     assertEquals(TIME, found.time());
     assertEquals("abcd", found.clusterId());
@@ -433,8 +433,9 @@ public class CommandCodecTest {
   void aCommandIsStampedOnce() {
     byte[] stamped = CommandCodec.stamp(CommandCodec.noop(), TIME);
     assertEquals("{\"v\":1,\"time\":1790000000123,\"type\":\"NOOP\"}", text(stamped));
-    assertThrows(Check.Broken.class, () -> CommandCodec.stamp(stamped, TIME));
-    assertThrows(Check.Broken.class, () -> CommandCodec.stamp("{}".getBytes(UTF_8), TIME));
+    assertThrows(Check.InvariantException.class, () -> CommandCodec.stamp(stamped, TIME));
+    assertThrows(
+        Check.InvariantException.class, () -> CommandCodec.stamp("{}".getBytes(UTF_8), TIME));
   }
 
   private static String text(byte[] bytes) {

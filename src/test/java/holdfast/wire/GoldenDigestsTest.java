@@ -69,7 +69,7 @@ final class GoldenDigestsTest {
           switch (CommandCodec.decode(entry.bytes())) {
             case Command.Write write -> codec.commandOf(write);
             case Command.Found f ->
-                CommandCodec.founding(
+                CommandCodec.bootstrap(
                     f.time(),
                     f.clusterId(),
                     f.tokenKey(),

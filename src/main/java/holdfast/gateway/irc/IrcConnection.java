@@ -10,7 +10,7 @@ import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
 import holdfast.transport.LineHandler;
-import holdfast.wire.ErrorSentences;
+import holdfast.wire.ErrorMessages;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -88,7 +88,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
 
   /// The last line to a client.
   public static byte[] error(Response.Rejected reason) {
-    return ServerLine.closing(ErrorSentences.of(reason)).encode(Set.of());
+    return ServerLine.closing(ErrorMessages.of(reason)).encode(Set.of());
   }
 
   // ---- what the client sends

@@ -7,7 +7,7 @@ import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.gateway.irc.Reply.Refusal;
-import holdfast.wire.ErrorSentences;
+import holdfast.wire.ErrorMessages;
 import java.util.List;
 import java.util.Optional;
 
@@ -80,7 +80,7 @@ final class Messages {
         if (text.get().isBlank()) {
           reply.numeric(Numeric.NO_TEXT);
         } else {
-          reply.numeric(Numeric.CANNOT_SEND, target, "Not sent. " + ErrorSentences.of(e));
+          reply.numeric(Numeric.CANNOT_SEND, target, "Not sent. " + ErrorMessages.of(e));
         }
         return;
       } catch (Refusal e) {
@@ -141,7 +141,7 @@ final class Messages {
         reply.tryAsk(new ClientRequest.Typing(RequestHeader.PLAIN, to.get()), OkPayload.class);
       }
     } catch (InvalidRequestException e) {
-      reply.numeric(Numeric.CANNOT_SEND, to.get(), "Not done. " + ErrorSentences.of(e));
+      reply.numeric(Numeric.CANNOT_SEND, to.get(), "Not done. " + ErrorMessages.of(e));
     } catch (Refusal e) {
       reply.numeric(Numeric.CANNOT_SEND, to.get(), "Not done. " + e.getMessage());
     }

@@ -5,7 +5,7 @@ import holdfast.api.InvalidRequestException;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import holdfast.wire.ErrorSentences;
+import holdfast.wire.ErrorMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -224,7 +224,7 @@ final class People {
               RequestHeader.PLAIN, Optional.of(line.param(0).orElse("")), Optional.empty()),
           OkPayload.Written.class);
     } catch (InvalidRequestException e) {
-      reply.fail("SETNAME", "INVALID_REALNAME", ErrorSentences.of(e));
+      reply.fail("SETNAME", "INVALID_REALNAME", ErrorMessages.of(e));
     } catch (Reply.Refusal e) {
       reply.fail("SETNAME", "CANNOT_CHANGE_REALNAME", e.getMessage());
     }

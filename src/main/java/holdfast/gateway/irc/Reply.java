@@ -6,7 +6,7 @@ import holdfast.api.EventCursor;
 import holdfast.api.InvalidRequestException;
 import holdfast.api.OkPayload;
 import holdfast.api.service.Response;
-import holdfast.wire.ErrorSentences;
+import holdfast.wire.ErrorMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +77,7 @@ final class Reply {
     private final ErrorCode code;
 
     private Refusal(Response.Rejected refused) {
-      super(ErrorSentences.of(refused), null, false, false);
+      super(ErrorMessages.of(refused), null, false, false);
       this.code = refused.code();
     }
 
@@ -103,7 +103,7 @@ final class Reply {
       try {
         command.accept(this);
       } catch (InvalidRequestException e) {
-        numeric(Numeric.UNKNOWN_ERROR, "*", ErrorSentences.of(e));
+        numeric(Numeric.UNKNOWN_ERROR, "*", ErrorMessages.of(e));
       }
       if (index.isPresent() && !hasGivenUp) {
         awaitEvents(this::finish);

@@ -9,7 +9,7 @@ import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.gateway.irc.Reply.Refusal;
-import holdfast.wire.ErrorSentences;
+import holdfast.wire.ErrorMessages;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumSet;
@@ -186,7 +186,7 @@ final class SignIn {
           device);
       return Optional.empty();
     } catch (InvalidRequestException e) {
-      return Optional.of(ErrorSentences.of(e));
+      return Optional.of(ErrorMessages.of(e));
     } catch (Refusal e) {
       return Optional.of(e.getMessage());
     }
@@ -239,7 +239,7 @@ final class SignIn {
           new ClientRequest.Register(client.newWrite(), name, secret, Optional.empty(), true),
           OkPayload.class);
     } catch (InvalidRequestException e) {
-      reply.fail("REGISTER", "WEAK_PASSWORD", name, ErrorSentences.of(e));
+      reply.fail("REGISTER", "WEAK_PASSWORD", name, ErrorMessages.of(e));
       return;
     } catch (Refusal e) {
       if (e.code() == ErrorCode.USERNAME_TAKEN) {

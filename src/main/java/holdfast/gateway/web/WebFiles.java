@@ -2,8 +2,8 @@ package holdfast.gateway.web;
 
 import holdfast.api.service.RequestRejectedException;
 import holdfast.session.limits.WorkerPool;
-import holdfast.util.PageLibraries;
 import holdfast.util.ProgramLocation;
+import holdfast.util.WebLibraries;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -185,8 +185,8 @@ final class WebFiles implements AutoCloseable {
   }
 
   private static byte[] forBrowsers(String source) throws IOException {
-    if (PageLibraries.paths().contains(source)) {
-      return PageLibraries.read(source);
+    if (WebLibraries.paths().contains(source)) {
+      return WebLibraries.read(source);
     }
     if (source.endsWith(JSON_MODULE)) {
       return bytes("export default " + text(read(source.replace(JSON_MODULE, ".json"))));
@@ -248,7 +248,7 @@ final class WebFiles implements AutoCloseable {
     if (catalog.isPresent()) {
       return catalog.get();
     }
-    SortedSet<String> all = new TreeSet<>(PageLibraries.paths());
+    SortedSet<String> all = new TreeSet<>(WebLibraries.paths());
     for (String name : names()) {
       String source = "/" + name.substring(FOLDER.length());
       all.add(source.endsWith(".json") ? source + ".js" : source);

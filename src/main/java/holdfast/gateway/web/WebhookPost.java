@@ -17,7 +17,7 @@ import holdfast.gateway.http.Exchange;
 import holdfast.service.webhook.format.WebhookBody;
 import holdfast.service.webhook.format.WebhookHeaders;
 import holdfast.session.limits.WorkerPool;
-import holdfast.wire.ErrorSentences;
+import holdfast.wire.ErrorMessages;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -95,7 +95,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
       ClientRequest.PostWebhook.checkSecret(secret);
       exchange.checkBodyLength(BODY_BYTES_MAX);
     } catch (InvalidRequestException e) {
-      exchange.refuse(400, ErrorSentences.of(e));
+      exchange.refuse(400, ErrorMessages.of(e));
       return;
     } catch (Exchange.BodyException e) {
       exchange.refuse(e.status(), e.getMessage());
@@ -154,7 +154,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
       exchange.refuse(415, refused.message());
     } else {
       long seconds = TimeUnit.MILLISECONDS.toSeconds(refused.retryAfterMs().orElse(0)) + 1;
-      exchange.with("Retry-After", Long.toString(seconds)).refuse(503, ErrorSentences.of(refused));
+      exchange.with("Retry-After", Long.toString(seconds)).refuse(503, ErrorMessages.of(refused));
     }
   }
 

@@ -63,7 +63,11 @@ public record NodeSettings(
   }
 
   private static ReplicaSettings core(ServerConfig config) {
-    return ReplicaSettings.builder().electionTicks(ticks(config.electionTimeoutMin()), ticks(config.electionTimeoutMax())).heartbeatTicks(ticks(ServerConfig.HEARTBEAT)).survivorTicks(config.survivorTakeover().map(NodeSettings::ticks).orElse(0)).build();
+    return ReplicaSettings.builder()
+        .electionTicks(ticks(config.electionTimeoutMin()), ticks(config.electionTimeoutMax()))
+        .heartbeatTicks(ticks(ServerConfig.HEARTBEAT))
+        .survivorTicks(config.survivorTakeover().map(NodeSettings::ticks).orElse(0))
+        .build();
   }
 
   private static int ticks(Duration duration) {

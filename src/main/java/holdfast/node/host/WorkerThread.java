@@ -13,7 +13,7 @@ public final class WorkerThread implements Workers.Worker {
   private final Thread thread;
 
   private WorkerThread(String name, Workers.Work work) {
-    this.thread = ProcessEnd.vitalThread(name).daemon().start(() -> run(work));
+    this.thread = ProcessEnd.criticalThread(name).daemon().start(() -> run(work));
   }
 
   public static Workers.Worker start(String name, Workers.Work work) {

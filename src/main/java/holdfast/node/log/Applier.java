@@ -118,7 +118,7 @@ public final class Applier {
 
   /// The time of the newest log entry that has one, applied or not.
   public long newestTime(Replica replica) {
-    long known = Math.max(appliedIndex, replica.compacted().index());
+    long known = Math.max(appliedIndex, replica.compactedPosition().index());
     for (long index = replica.last().index(); index > known; index--) {
       LogEntry entry = replica.entries(index, 1, Long.MAX_VALUE).getFirst();
       OptionalLong time = CommandCodec.timeOf(entry.command());

@@ -97,7 +97,7 @@ public final class LogCompaction {
   }
 
   private static void moveStart(Replica replica, LogPosition start) {
-    if (start.index() > replica.compacted().index()) {
+    if (start.index() > replica.compactedPosition().index()) {
       replica.onCompacted(start);
     }
   }
@@ -108,7 +108,7 @@ public final class LogCompaction {
 
   private LogCut cut(Replica replica, boolean forLength) {
     long applied = applied(replica);
-    long deleted = replica.compacted().index();
+    long deleted = replica.compactedPosition().index();
     return LogCut.of(
         new LogCut.Facts(
             forLength ? store.logBytes() : 0,

@@ -95,7 +95,7 @@ public final class ClusterFounding {
         && !stored.memberships().isEmpty()
         && stored.compacted().equals(LogPosition.NONE)
         && stored.last().index() <= UNUSED_ENTRIES_MAX
-        && stored.doubtTerm() == 0
+        && stored.lostTailTerm() == 0
         && wasAlone(self, store);
   }
 

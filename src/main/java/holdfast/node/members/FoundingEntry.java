@@ -48,7 +48,7 @@ public final class FoundingEntry {
     String clusterId = host.newClusterId();
     byte[] tokenKey = new byte[TOKEN_KEY_BYTES];
     host.secrets().nextBytes(tokenKey);
-    return CommandCodec.founding(time, clusterId, tokenKey, founders.members(), version);
+    return CommandCodec.bootstrap(time, clusterId, tokenKey, founders.members(), version);
   }
 
   private Member withKey(Member member) {

@@ -144,7 +144,7 @@ public final class MembershipManager {
       ServerId id = member.id();
       PeerIdentity.Address there = reached.get(id);
       boolean isOurs = replica.role() == Role.PRIMARY || replica.primary().equals(Optional.of(id));
-      if (there == null || !isOurs || !replica.membership().founded()) {
+      if (there == null || !isOurs || !replica.membership().isBootstrapped()) {
         continue;
       }
       reached.remove(id);
@@ -210,11 +210,11 @@ public final class MembershipManager {
   }
 
   private void ask(long changeId, PendingChange one, List<Event> events) {
-    Optional<ChangeStep> step = replica.toward(one.change);
+    Optional<ChangeStep> step = replica.nextStep(one.change);
     if (step.isPresent()) {
       eventOf(step.get()).ifPresent(events::add);
       PeerFrame.ChangeReply reply = reply(changeId, step.get());
-      applyReply(one, reply.progress(), reply.sentence());
+      applyReply(one, reply.progress(), reply.reason());
       return;
     }
     replica
@@ -236,7 +236,7 @@ public final class MembershipManager {
 
   /// Another server requests a change. A server that is not primary does not answer.
   public Optional<Event> onChange(ServerId from, PeerFrame.Change asked) {
-    Optional<ChangeStep> step = replica.toward(asked.change());
+    Optional<ChangeStep> step = replica.nextStep(asked.change());
     step.ifPresent(next -> peers.send(from, reply(asked.changeId(), next)));
     return step.flatMap(this::eventOf);
   }
@@ -244,7 +244,7 @@ public final class MembershipManager {
   public void onReply(PeerFrame.ChangeReply reply) {
     PendingChange one = pendingChanges.get(reply.changeId());
     if (one != null) {
-      applyReply(one, reply.progress(), reply.sentence());
+      applyReply(one, reply.progress(), reply.reason());
     }
   }
 
@@ -252,14 +252,14 @@ public final class MembershipManager {
     PeerFrame.ChangeReply.Progress progress =
         switch (step) {
           case ChangeStep.Done _ -> PeerFrame.ChangeReply.Progress.DONE;
-          case ChangeStep.Refused _ -> PeerFrame.ChangeReply.Progress.REFUSED;
+          case ChangeStep.Rejected _ -> PeerFrame.ChangeReply.Progress.REFUSED;
           case ChangeStep.Later _, ChangeStep.Propose _, ChangeStep.HandOver _ ->
               PeerFrame.ChangeReply.Progress.LATER;
         };
     String sentence =
         switch (step) {
           case ChangeStep.Done _ -> "";
-          case ChangeStep.Refused(String why) -> why;
+          case ChangeStep.Rejected(String why) -> why;
           case ChangeStep.Later(String why) -> why;
           case ChangeStep.Propose _ -> "the change is not committed yet";
           case ChangeStep.HandOver _ -> "the primary role is being transferred first";
@@ -272,7 +272,7 @@ public final class MembershipManager {
       case ChangeStep.Propose(Membership next) -> Optional.of(proposalOf(next));
       case ChangeStep.HandOver(Optional<ServerId> target) ->
           Optional.of(new Event.TakeOverRequested(target));
-      case ChangeStep.Done _, ChangeStep.Later _, ChangeStep.Refused _ -> Optional.empty();
+      case ChangeStep.Done _, ChangeStep.Later _, ChangeStep.Rejected _ -> Optional.empty();
     };
   }
 
@@ -304,7 +304,7 @@ public final class MembershipManager {
   private void logCommitted() {
     Membership now = replica.appliedMembership();
     // The list of the configuration file is not a committed one.
-    if (logged.filter(Membership::founded).isPresent() && !logged.get().equals(now)) {
+    if (logged.filter(Membership::isBootstrapped).isPresent() && !logged.get().equals(now)) {
       List<String> changes = now.changesSince(logged.get());
       if (!changes.isEmpty()) {
         log.info("membership changed: {}; now {}", String.join(", ", changes), describe(now));
@@ -331,7 +331,7 @@ public final class MembershipManager {
     }
     return withMissingKeys(replica.membership())
         .filter(next -> replica.denialOf(next).isEmpty())
-        .or(replica::ownChange)
+        .or(replica::automaticChange)
         .or(() ->
             Optional.of(replica.appliedMembership())
                 .filter(same -> same.equals(replica.membership()) && !replica.handingOver())
@@ -370,7 +370,7 @@ public final class MembershipManager {
   /// membership also dials the members reported by the primary, so that it can answer a newer
   /// primary (thesis §4.1).
   private List<Member> dialTargets(List<Member> reported) {
-    List<Member> members = new ArrayList<>(replica.views().members());
+    List<Member> members = new ArrayList<>(replica.jointMembership().members());
     if (replica.role() != Role.PRIMARY) {
       Set<ServerId> known = members.stream().map(Member::id).collect(Collectors.toSet());
       reported.stream().filter(member -> !known.contains(member.id())).forEach(members::add);
@@ -417,7 +417,7 @@ public final class MembershipManager {
   /// A server without a cluster remembers every refusal: it may have lost its disk, and must not
   /// found another cluster.
   private void leaveIfRefused(long now, boolean joining) {
-    if (replica.membership().founded()) {
+    if (replica.membership().isBootstrapped()) {
       refusals.removeLapsed(now);
     }
     if (refusals.isEmpty()) {
@@ -429,20 +429,20 @@ public final class MembershipManager {
     }
     refusals
         .reasonToStop(
-            othersOf(replica.membership()), replica.primary().isPresent(), replica.solo(), now)
+            othersOf(replica.membership()), replica.primary().isPresent(), replica.isSolo(), now)
         .ifPresent(why ->
             onRefused.accept(
                 new Refusal(
                     why.code(),
                     why.sentence()
-                        + (replica.solo()
+                        + (replica.isSolo()
                             ? ". What this server accepted while it was alone is in its data directory only: keep that"
                             : ""))));
   }
 
   private List<ServerId> othersOf(Membership membership) {
     return membership.members().stream()
-        .filter(member -> member.voter() || replica.solo())
+        .filter(member -> member.voter() || replica.isSolo())
         .map(Member::id)
         .filter(id -> !id.equals(self))
         .toList();

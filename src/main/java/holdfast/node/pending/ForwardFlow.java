@@ -37,7 +37,7 @@ final class ForwardFlow {
 
   /// Whether another write may be sent.
   boolean hasRoom() {
-    return window.room() > 0;
+    return window.available() > 0;
   }
 
   /// Returns the number of the sending, for `onAnswered`.

@@ -3,9 +3,9 @@ package holdfast.node.pending;
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.node.members.ClusterClock;
-import holdfast.replication.Answer;
 import holdfast.replication.Event;
 import holdfast.replication.Replica;
+import holdfast.replication.ReplicaResponse;
 import holdfast.replication.Role;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.ServerId;
@@ -112,7 +112,7 @@ final class Proposals {
     if (refusal.isPresent()) {
       send(
           from,
-          new PeerFrame.ForwardRefused(
+          new PeerFrame.ForwardRejected(
               forward.term(), forward.session(), forward.number(), refusal.get(), expected));
     } else if (forward.number() == expected) {
       forwards.accepted(from, forward.session(), forward.number());
@@ -135,7 +135,7 @@ final class Proposals {
       return reason.map(ErrorCode::name);
     }
     return forward.number() > expected
-        ? Optional.of(PeerFrame.ForwardRefused.GAP)
+        ? Optional.of(PeerFrame.ForwardRejected.GAP)
         : Optional.empty();
   }
 
@@ -163,9 +163,9 @@ final class Proposals {
 
   // ---- answers of the core
 
-  void onAnswer(Answer answer) {
+  void onAnswer(ReplicaResponse answer) {
     switch (answer) {
-      case Answer.Appended(long proposalId, LogPosition position) -> {
+      case ReplicaResponse.Appended(long proposalId, LogPosition position) -> {
         ProposalOrigin origin = origins.remove(proposalId);
         if (readOnlyProposals.remove(proposalId)) {
           readOnlyIndex = position.index();
@@ -180,12 +180,12 @@ final class Proposals {
           }
         }
       }
-      case Answer.Refused(long proposalId, Answer.Reason reason) -> {
+      case ReplicaResponse.Rejected(long proposalId, ReplicaResponse.Reason reason) -> {
         readOnlyProposals.remove(proposalId);
         onRefused(origins.remove(proposalId), reason);
       }
-      case Answer.ReadReady(long readId, long index) -> onReadAnswer(readId, index);
-      case Answer.ReadRefused(long readId) -> onReadAnswer(readId, -1);
+      case ReplicaResponse.ReadReady(long readId, long index) -> onReadAnswer(readId, index);
+      case ReplicaResponse.ReadRejected(long readId) -> onReadAnswer(readId, -1);
     }
   }
 
@@ -196,7 +196,7 @@ final class Proposals {
     return !diskFull.getAsBoolean() && isWritableAfter.test(readOnlyIndex);
   }
 
-  private void onRefused(ProposalOrigin origin, Answer.Reason reason) {
+  private void onRefused(ProposalOrigin origin, ReplicaResponse.Reason reason) {
     ErrorCode code =
         switch (reason) {
           case NOT_PRIMARY, HANDING_OVER -> ErrorCode.NO_PRIMARY;
@@ -209,7 +209,7 @@ final class Proposals {
         forwards.refused(remote.from(), remote.session(), remote.number());
         send(
             remote.from(),
-            new PeerFrame.ForwardRefused(term, remote.session(), remote.number(), code.name(), 0));
+            new PeerFrame.ForwardRejected(term, remote.session(), remote.number(), code.name(), 0));
       }
       case ProposalOrigin.Own() -> {}
     }

@@ -6,9 +6,9 @@ import holdfast.node.host.Host;
 import holdfast.node.log.Applier;
 import holdfast.node.pending.Proposals.ProposalOrigin;
 import holdfast.node.status.SlowWriteLog;
-import holdfast.replication.Answer;
 import holdfast.replication.Event;
 import holdfast.replication.Replica;
+import holdfast.replication.ReplicaResponse;
 import holdfast.replication.log.ServerId;
 import holdfast.session.PendingWrite;
 import holdfast.session.WriteSession;
@@ -143,7 +143,7 @@ public final class RequestRouter {
   }
 
   /// Passes on the core's answer to a proposal or a read index.
-  public void onAnswer(Answer answer) {
+  public void onAnswer(ReplicaResponse answer) {
     proposals.onAnswer(answer);
   }
 
@@ -200,7 +200,7 @@ public final class RequestRouter {
           writes.onAcked(forwarded.session(), forwarded.number(), forwarded.acked());
         }
       }
-      case PeerFrame.ForwardRefused refused -> onForwardRefused(refused);
+      case PeerFrame.ForwardRejected refused -> onForwardRefused(refused);
       case PeerFrame.ReadIndex read -> {
         if (route.isLocal() && route.isOwnTimeline(read.term())) {
           core.accept(proposals.requestReadIndex(Optional.of(from), read.readId()));
@@ -218,11 +218,11 @@ public final class RequestRouter {
     }
   }
 
-  private void onForwardRefused(PeerFrame.ForwardRefused refused) {
+  private void onForwardRefused(PeerFrame.ForwardRejected refused) {
     if (refused.term() != route.term()) {
       return;
     }
-    if (refused.code().equals(PeerFrame.ForwardRefused.GAP)) {
+    if (refused.code().equals(PeerFrame.ForwardRejected.GAP)) {
       writes.onGap(refused.session(), refused.number(), refused.expected());
     } else {
       writes.onRefused(refused.session(), refused.number(), Proposals.refusalCode(refused.code()));

@@ -80,7 +80,7 @@ final class DigestComparison {
   /// outlives the database that it was about.
   void onDamageReported(ServerId server, boolean isDamaged) {
     if (isDamaged && membership.member(server).isPresent()) {
-      groups.put(server, new ScrubGroup(server, ScrubGroup.DAMAGED, false));
+      groups.put(server, new ScrubGroup(server, ScrubGroup.CORRUPT, false));
     } else if (isDamaged(server)) {
       groups.remove(server);
     }
@@ -125,7 +125,7 @@ final class DigestComparison {
 
   /// Whether `server` knows that its database is damaged.
   boolean isDamaged(ServerId server) {
-    return groups.containsKey(server) && groups.get(server).group() == ScrubGroup.DAMAGED;
+    return groups.containsKey(server) && groups.get(server).group() == ScrubGroup.CORRUPT;
   }
 
   /// Whether the last round has confirmed this server's rows: by a majority, or by all voters.

@@ -379,7 +379,7 @@ public final class Scrubber {
         groups.keySet().retainAll(replies.keySet());
       }
       // They cannot reach the index that is asked for.
-      replica.lacking().forEach(groups::remove);
+      replica.membersNeedingSnapshot().forEach(groups::remove);
       groups.keySet().removeIf(server -> replica.lacksState(server) || isDown(server));
       if (!hasEnoughServers()) {
         return false;
@@ -433,8 +433,8 @@ public final class Scrubber {
       List<String> kinds = new ArrayList<>();
       groups.replaceAll((server, group) -> {
         Optional<String> digest = replies.get(server).digest();
-        if (group == ScrubGroup.DAMAGED || digest.isEmpty()) {
-          return ScrubGroup.DAMAGED;
+        if (group == ScrubGroup.CORRUPT || digest.isEmpty()) {
+          return ScrubGroup.CORRUPT;
         }
         String kind = group + " " + digest.get();
         if (!kinds.contains(kind)) {
@@ -485,7 +485,7 @@ public final class Scrubber {
         log.info(
             "scrub: all rows are equal on servers {}, compared in {}",
             groups.keySet(),
-            Durations.text(nowNanos - begunNanos));
+            Durations.format(nowNanos - begunNanos));
       } else {
         counts = new Counts(counts.equal(), counts.differing() + 1);
       }

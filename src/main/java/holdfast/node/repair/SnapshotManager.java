@@ -150,11 +150,11 @@ public final class SnapshotManager {
   }
 
   /// What this server reports of its own database.
-  public PeerFrame.Doubt doubt() {
+  public PeerFrame.Corruption doubt() {
     return scrubber
         .map(Scrubber::trust)
-        .map(trust -> new PeerFrame.Doubt(trust.damage().isPresent(), trust.openRequest()))
-        .orElse(PeerFrame.Doubt.NONE);
+        .map(trust -> new PeerFrame.Corruption(trust.damage().isPresent(), trust.openRequest()))
+        .orElse(PeerFrame.Corruption.NONE);
   }
 
   /// Deletes old log files, if that is due.
@@ -171,7 +171,7 @@ public final class SnapshotManager {
 
   /// Takes what a backup reports of its database.
   public void onReport(ServerId from, PeerFrame.Report report) {
-    PeerFrame.Doubt doubt = report.doubt().orElse(PeerFrame.Doubt.NONE);
+    PeerFrame.Corruption doubt = report.doubt().orElse(PeerFrame.Corruption.NONE);
     onDoubt(from, doubt);
     scrubber.ifPresent(one -> one.onRequest(from, doubt.request()));
     if (digests.compare(from, report, applier::digestAt)) {
@@ -180,7 +180,7 @@ public final class SnapshotManager {
   }
 
   /// A server requests a comparison only for rows that its index contradicts (`IndexRepair`).
-  private void onDoubt(ServerId server, PeerFrame.Doubt doubt) {
+  private void onDoubt(ServerId server, PeerFrame.Corruption doubt) {
     digests.onDamageReported(server, doubt.damaged());
     digests.onContradictionReported(server, doubt.request() != 0);
   }
@@ -247,7 +247,7 @@ public final class SnapshotManager {
   /// replaced last, and only after the previous receiver has caught up.
   private List<ServerId> candidates() {
     List<ServerId> members = replica.membership().members().stream().map(Member::id).toList();
-    List<ServerId> wanting = new ArrayList<>(replica.lacking());
+    List<ServerId> wanting = new ArrayList<>(replica.membersNeedingSnapshot());
     members.stream().filter(replica::lacksState).forEach(wanting::add);
     if (catchingUp.isEmpty()) {
       members.stream().filter(digests::isDamaged).forEach(wanting::add);
@@ -257,7 +257,7 @@ public final class SnapshotManager {
 
   /// A server of another timeline acknowledges no heartbeats, so it is never up.
   private boolean isReachable(ServerId peer) {
-    return replica.isUp(peer) || (replica.strayed(peer) && statusTable.isLinked(peer));
+    return replica.isUp(peer) || (replica.isOnLowerTimeline(peer) && statusTable.isLinked(peer));
   }
 
   /// Has this server's rows compared with the others' first, so that damage is found before it is
@@ -276,14 +276,14 @@ public final class SnapshotManager {
   private void begin(ServerId peer, long nowNanos) {
     comparingNanos = Optional.empty();
     backoff.begun(peer, nowNanos);
-    boolean replaces = !replica.lacking().contains(peer);
+    boolean replaces = !replica.membersNeedingSnapshot().contains(peer);
     long logIndex =
-        replica.strayed(peer)
+        replica.isOnLowerTimeline(peer)
             ? EntryId.indexOf(store.chat().timelines().firstIds().getLast()) - 1
-            : replaces ? 0 : replica.compacted().index();
+            : replaces ? 0 : replica.compactedPosition().index();
     // A member that has installed the snapshot declines a repeated offer only if it finds this
     // entry.
-    long logTerm = replica.termAt(logIndex).orElse(replica.compacted().term());
+    long logTerm = replica.termAt(logIndex).orElse(replica.compactedPosition().term());
     PeerFrame.SnapshotOffer offer =
         new PeerFrame.SnapshotOffer(replica.term(), logTerm, logIndex, replaces);
     SnapshotTransfer transfer =
@@ -297,7 +297,8 @@ public final class SnapshotManager {
   private boolean isOver(Sending current, long nowNanos) {
     SnapshotTransfer transfer = current.transfer();
     long silenceMax =
-        isReachable(transfer.to()) || replica.lacking().stream().noneMatch(this::isReachable)
+        isReachable(transfer.to())
+                || replica.membersNeedingSnapshot().stream().noneMatch(this::isReachable)
             ? SILENCE_NANOS_MAX
             : ABSENCE_NANOS_MAX;
     boolean silent = nowNanos - current.heardNanos() > silenceMax;
@@ -411,7 +412,7 @@ public final class SnapshotManager {
     sending.ifPresent(current -> warnings.add(progress(current.transfer())));
     if (replica.role() == Role.PRIMARY) {
       digests.warning().ifPresent(warnings::add);
-      for (ServerId peer : replica.lacking()) {
+      for (ServerId peer : replica.membersNeedingSnapshot()) {
         if (sending.filter(current -> current.transfer().to().equals(peer)).isEmpty()) {
           warnings.add(new Condition.SnapshotNeeded(peer, Cause.TOO_FAR_BEHIND, Optional.empty()));
         }
@@ -439,7 +440,7 @@ public final class SnapshotManager {
     Cause cause = transfer.replaces() ? replaced : Cause.TOO_FAR_BEHIND;
     return new Condition.SnapshotNeeded(
         transfer.to(),
-        replica.strayed(transfer.to()) ? Cause.EARLIER_TIMELINE : cause,
+        replica.isOnLowerTimeline(transfer.to()) ? Cause.EARLIER_TIMELINE : cause,
         Optional.of(PERCENT * transfer.reachedIndex() / Math.max(1, applier.appliedIndex())));
   }
 
@@ -448,7 +449,7 @@ public final class SnapshotManager {
   /// Whether the offer is of a later timeline that parted from this one before this server's log
   /// begins: `from` was away for longer than the log is kept.
   public boolean isFromLongAgo(ServerId from, PeerFrame.SnapshotOffer offer) {
-    return isMove(from, offer.term()) && offer.logIndex() < replica.compacted().index();
+    return isMove(from, offer.term()) && offer.logIndex() < replica.compactedPosition().index();
   }
 
   public void onOffer(ServerId from, PeerFrame.SnapshotOffer offer) {
@@ -477,7 +478,7 @@ public final class SnapshotManager {
   /// Whether `from` is the primary of a later timeline, which this server is joining (survivor rule
   /// 7).
   private boolean isMove(ServerId from, long term) {
-    return replica.superseded().equals(Optional.of(from))
+    return replica.higherTimelinePrimary().equals(Optional.of(from))
         && Timeline.of(term).compareTo(Timeline.of(replica.term())) > 0;
   }
 

@@ -132,7 +132,7 @@ final class SnapshotTransfer implements Workers.Work {
     try {
       long now = nanoTime.getAsLong();
       request.getAndSet(Optional.empty()).ifPresent(asked -> onReached(asked, now));
-      if (next.isPresent() && window.room() > 0) {
+      if (next.isPresent() && window.available() > 0) {
         sendNext(next.get());
         return 0;
       }
@@ -177,7 +177,7 @@ final class SnapshotTransfer implements Workers.Work {
       source = Optional.of(snapshots.source(offer.term(), withLog));
     }
     Optional<SnapshotPart> part =
-        source.get().next(after.reached(), after.continues(), window.room());
+        source.get().next(after.reached(), after.continues(), window.available());
     position = position.or(source.get()::position);
     next = part.filter(read -> !read.last()).map(read -> new Request(read.to(), true));
     part.ifPresent(read -> {

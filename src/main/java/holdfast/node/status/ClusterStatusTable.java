@@ -180,7 +180,7 @@ public final class ClusterStatusTable {
   /// no report of the present term.
   public long heldByVoters(Replica replica) {
     if (replica.role() == Role.PRIMARY) {
-      return replica.heldByVoters();
+      return replica.minVoterMatchIndex();
     }
     Optional<ServerStatus> primary =
         replica
@@ -192,7 +192,8 @@ public final class ClusterStatusTable {
     }
     return reported.values().stream()
         .filter(row -> !row.equals(primary.get()) && !row.serverId().equals(self.toString()))
-        .filter(row -> row.voter() && row.up() && row.lastIndex() >= replica.compacted().index())
+        .filter(row ->
+            row.voter() && row.up() && row.lastIndex() >= replica.compactedPosition().index())
         // Entries after the applied index may differ from the primary's.
         .mapToLong(ServerStatus::appliedIndex)
         .min()
@@ -438,8 +439,9 @@ public final class ClusterStatusTable {
     if (replica.primary().isPresent()) {
       return Optional.empty();
     }
-    if (replica.superseded().isPresent()) {
-      return Optional.of(new Condition.JoiningTimeline(self, replica.superseded().get()));
+    if (replica.higherTimelinePrimary().isPresent()) {
+      return Optional.of(
+          new Condition.JoiningTimeline(self, replica.higherTimelinePrimary().get()));
     }
     Membership membership = replica.membership();
     List<ServerId> unlinked =
@@ -454,7 +456,7 @@ public final class ClusterStatusTable {
       return Optional.of(
           new Condition.NoQuorum(self, reachable, voters, membership.quorum(), silent, refusing));
     }
-    if (replica.isInDoubt()) {
+    if (replica.mayHaveLostEntries()) {
       return Optional.of(new Condition.Abstaining(self));
     }
     return unheard(membership, reachable)

@@ -85,7 +85,7 @@ public final class ClusterViews {
             replica.term(),
             replica.primary(),
             replica.membership(),
-            replica.views(),
+            replica.jointMembership(),
             replica.appliedMembership().retired(),
             store.clusterId(),
             List.of(),
@@ -243,13 +243,13 @@ public final class ClusterViews {
             // Until its first entry is on other disks, the death of a founder leaves no cluster.
             store.clusterId().isPresent() ? replica.primary() : Optional.empty(),
             replica.membership(),
-            replica.views(),
+            replica.jointMembership(),
             replica.appliedMembership().retired(),
             store.clusterId(),
             rows,
             tolerated,
             awaitingFiles,
-            replica.solo(),
+            replica.isSolo(),
             why.map(Condition::text),
             diagnosis.fault().map(Condition::text),
             diagnosis.avoided(),
@@ -355,7 +355,7 @@ public final class ClusterViews {
       long wallMs,
       long syncMs,
       PeerFrame.Rescue rescue,
-      PeerFrame.Doubt doubt) {
+      PeerFrame.Corruption doubt) {
     return new PeerFrame.Report(
         lagMs(replica, applier),
         wallMs,
@@ -366,7 +366,7 @@ public final class ClusterViews {
         Optional.of(host.stats()),
         syncMs,
         rescue.equals(PeerFrame.Rescue.NONE) ? Optional.empty() : Optional.of(rescue),
-        doubt.equals(PeerFrame.Doubt.NONE) ? Optional.empty() : Optional.of(doubt),
+        doubt.equals(PeerFrame.Corruption.NONE) ? Optional.empty() : Optional.of(doubt),
         Optional.of(files.heldIndex()));
   }
 

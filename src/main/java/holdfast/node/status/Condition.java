@@ -164,7 +164,7 @@ public sealed interface Condition {
     @Override
     public String text() {
       return "server %s could not make the daily backup and tries again every %s: %s"
-          .formatted(server, Durations.text(retryAfter.toNanos()), reason);
+          .formatted(server, Durations.format(retryAfter.toNanos()), reason);
     }
   }
 

@@ -82,7 +82,7 @@ public final class ElectionLog {
       log.info(
           "server {} answers late: {} after this server stepped down",
           from,
-          Durations.text(now - unansweredNanos.get()));
+          Durations.format(now - unansweredNanos.get()));
       unansweredNanos = Optional.empty();
     }
   }
@@ -147,14 +147,16 @@ public final class ElectionLog {
       why = isSelf ? "it transfers the role" : "it transfers the role to server " + successor.get();
     } else if (hasDied) {
       why = "its process has ended";
-    } else if (replica.superseded().isPresent()) {
-      why = "server %s is primary of a later timeline".formatted(replica.superseded().get());
+    } else if (replica.higherTimelinePrimary().isPresent()) {
+      why =
+          "server %s is primary of a later timeline"
+              .formatted(replica.higherTimelinePrimary().get());
     } else if (!isSelf && replica.primary().isPresent()) {
       why =
           "server %s was elected in term %s"
               .formatted(replica.primary().get(), Timeline.termText(replica.term()));
     } else if (!isSelf) {
-      why = "no heartbeat for " + Durations.text(now - heardNanos);
+      why = "no heartbeat for " + Durations.format(now - heardNanos);
     } else if (replica.term() > term) {
       why = "another server stands for election in term " + Timeline.termText(replica.term());
     } else {
@@ -178,7 +180,7 @@ public final class ElectionLog {
             answered == null
                 ? "server %s has not answered".formatted(voter)
                 : "server %s last answered %s ago"
-                    .formatted(voter, Durations.text(now - answered)));
+                    .formatted(voter, Durations.format(now - answered)));
       }
     }
     return String.join(", ", answers);
@@ -188,7 +190,7 @@ public final class ElectionLog {
     long now = nanoTime.getAsLong();
     boolean isSelf = found.equals(self);
     Optional<Long> gapNanos = lostNanos.map(since -> now - since);
-    String gap = gapNanos.map(nanos -> "; no primary for " + Durations.text(nanos)).orElse("");
+    String gap = gapNanos.map(nanos -> "; no primary for " + Durations.format(nanos)).orElse("");
     history.onFound(term, found, isSelf ? voters() : Set.of(), gapNanos);
     log.info(
         "{} in term {}: server {} is primary{}{}",

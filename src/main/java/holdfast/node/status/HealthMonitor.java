@@ -74,7 +74,7 @@ public final class HealthMonitor {
       long held = replica.matchIndex(id);
       Goal goal = goals.get(id);
       // Servers that are down, or need a snapshot, have warnings of their own.
-      boolean follows = replica.isUp(id) && !replica.lacking().contains(id);
+      boolean follows = replica.isUp(id) && !replica.membersNeedingSnapshot().contains(id);
       if (id.equals(self) || !follows || goal == null || held >= goal.index()) {
         goals.put(id, new Goal(replica.commitIndex(), nowNanos, held));
       } else if (nowNanos - goal.sinceNanos() >= LAG_NANOS_MIN) {
@@ -88,7 +88,7 @@ public final class HealthMonitor {
     long held = replica.matchIndex(id);
     long lacked = goal.index() - goal.held();
     long lacks = replica.commitIndex() - held;
-    double fullLineBits = replica.fullLine(id) * ticksPerSecond * BITS_PER_BYTE;
+    double fullLineBits = replica.saturatedBandwidth(id) * ticksPerSecond * BITS_PER_BYTE;
     return lacks < lacked
         ? new Condition.CatchingUp(id, PERCENT * (lacked - lacks) / lacked, lacks, fullLineBits)
         : new Condition.Behind(

@@ -139,12 +139,12 @@ public final class SlowWriteLog {
         .ifPresent(more ->
             log.warn(
                 "slow write: {}: queue {}, disk {}, quorum {}{}, apply {}; log index {}{}",
-                Durations.text(now - step.arrivedNanos),
-                Durations.text(step.begunNanos - step.arrivedNanos),
-                Durations.text(step.syncedNanos - step.begunNanos),
-                Durations.text(step.committedNanos - step.syncedNanos),
+                Durations.format(now - step.arrivedNanos),
+                Durations.format(step.begunNanos - step.arrivedNanos),
+                Durations.format(step.syncedNanos - step.begunNanos),
+                Durations.format(step.committedNanos - step.syncedNanos),
                 step.missing.isEmpty() ? "" : " (waited for servers " + step.missing + ")",
-                Durations.text(now - step.committedNanos),
+                Durations.format(now - step.committedNanos),
                 step.lastIndex,
                 more));
   }
@@ -159,7 +159,7 @@ public final class SlowWriteLog {
 
   private void onPrimary(long now) {
     if (outageNanos.isPresent()) {
-      log.info("over after {}: {}", Durations.text(now - outageNanos.getAsLong()), OUTAGE);
+      log.info("over after {}: {}", Durations.format(now - outageNanos.getAsLong()), OUTAGE);
       outageNanos = OptionalLong.empty();
     }
   }
@@ -198,7 +198,7 @@ public final class SlowWriteLog {
             .ifPresent(more ->
                 log.warn(
                     "slow write: a client waited {} for the primary, server {}; see its log{}",
-                    Durations.text(longest),
+                    Durations.format(longest),
                     primary.get(),
                     more));
       }

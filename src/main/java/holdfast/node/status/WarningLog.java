@@ -60,7 +60,7 @@ final class WarningLog {
         long lasted = span.lastNanos() - span.firstNanos();
         log.info(
             "over{}: {}",
-            lasted > 0 ? " after " + Durations.text(lasted) : "",
+            lasted > 0 ? " after " + Durations.format(lasted) : "",
             span.first().text());
       }
     }

@@ -67,7 +67,8 @@ public final class SurvivorTakeover {
     if (refused.getAsBoolean() && !isForced) {
       return Optional.empty();
     }
-    Optional<Membership> list = isForced ? replica.foundableByForce() : replica.foundable();
+    Optional<Membership> list =
+        isForced ? replica.forcedSoloMembership() : replica.soloMembership();
     if (list.isPresent() && isForced) {
       log.warn(
           "server {} continues alone by order of an operator; writes that only other servers have are missing",
@@ -88,7 +89,7 @@ public final class SurvivorTakeover {
     Optional<Membership> list =
         takeover.isEmpty() || refused.getAsBoolean() || !replica.membership().counts(self)
             ? Optional.empty()
-            : replica.foundableByForce();
+            : replica.forcedSoloMembership();
     list.ifPresent(_ ->
         log.warn(
             "server {} was away for longer than the log is kept: server {} founds a later timeline for it to join",
@@ -98,7 +99,8 @@ public final class SurvivorTakeover {
   }
 
   private Event founding(Membership list, boolean isForced) {
-    return new Event.TimelineFounded(CommandCodec.members(stamp.getAsLong(), list, true), isForced);
+    return new Event.TimelineProposed(
+        CommandCodec.members(stamp.getAsLong(), list, true), isForced);
   }
 
   // ---- requests of operators
@@ -126,25 +128,25 @@ public final class SurvivorTakeover {
     if (operatorRequest.isPresent()) {
       return Optional.of("another operator's request is still running");
     }
-    if (replica.solo()) {
+    if (replica.isSolo()) {
       return Optional.empty();
     }
     return existingPrimary()
         .or(() ->
-            replica.foundableByForce().isEmpty()
+            replica.forcedSoloMembership().isEmpty()
                 ? Optional.of("server %s has not joined its cluster yet".formatted(self))
                 : Optional.empty());
   }
 
   /// Whether this server continues alone and its disk has recorded that.
   private boolean isAlone() {
-    return replica.solo() && replica.committedInOwnTerm();
+    return replica.isSolo() && replica.committedInOwnTerm();
   }
 
   /// The primary, if there is one. Then this server must not continue alone.
   private Optional<String> existingPrimary() {
     return replica
-        .superseded()
+        .higherTimelinePrimary()
         .map("server %s is primary of a later timeline, which this server is joining"::formatted)
         .or(() ->
             replica
@@ -166,7 +168,7 @@ public final class SurvivorTakeover {
       return Optional.of(new ChangeResult.Done());
     }
     boolean late = now - wish.deadlineNanos() >= 0;
-    if (replica.solo()) {
+    if (replica.isSolo()) {
       return late
           ? Optional.of(
               new ChangeResult.Unknown(
@@ -191,7 +193,7 @@ public final class SurvivorTakeover {
     }
     List<ServerId> absent = absent();
     List<ServerId> voters = replica.membership().voters();
-    if (replica.solo()) {
+    if (replica.isSolo()) {
       return List.of(new Condition.Alone(self, withoutVote(), absent));
     }
     return !absent.isEmpty() && voters.size() == 2
@@ -214,14 +216,14 @@ public final class SurvivorTakeover {
   /// Advice for an operator who has only this server left. Follows the reason for having no
   /// primary.
   public Optional<Condition> advice() {
-    if (takeover.isEmpty() || replica.superseded().isPresent()) {
+    if (takeover.isEmpty() || replica.higherTimelinePrimary().isPresent()) {
       return Optional.empty();
     }
-    if (replica.foundableOnceSilent()) {
+    if (replica.canGoSoloOnceSilent()) {
       List<ServerId> others =
           replica.membership().voters().stream().filter(voter -> !voter.equals(self)).toList();
       return Optional.of(new Condition.TakeoverPending(self, others, takeover.get()));
     }
-    return replica.foundableByForce().map(_ -> new Condition.TakeoverNeedsOperator(self));
+    return replica.forcedSoloMembership().map(_ -> new Condition.TakeoverNeedsOperator(self));
   }
 }

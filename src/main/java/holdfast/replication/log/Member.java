@@ -11,10 +11,10 @@ import java.util.Optional;
 /// A member of the cluster.
 ///
 /// @param key the random identity of its data directory (128 bits in hex), or empty until the log
-///     records it. After bootstrap, only votes and acknowledgements from members with a key count,
-///     because a server that has lost its disk may have forgotten its vote.
+///   records it. After bootstrap, only votes and acknowledgements from members with a key count,
+///   because a server that has lost its disk may have forgotten its vote.
 /// @param moved whether an operator changed the address after the member was added, so that older
-///     configuration files may have an outdated address
+///   configuration files may have an outdated address
 public record Member(
     @JsonProperty("server_id") ServerId id,
     String host,

@@ -29,7 +29,10 @@ public record Membership(long index, long term, List<Member> members, List<Serve
     }
     members = List.copyOf(sorted);
     for (Member member : members) {
-      Check.that(!retired.contains(member.id()), "server id %s is retired and cannot be reused", member.id());
+      Check.that(
+          !retired.contains(member.id()),
+          "server id %s is retired and cannot be reused",
+          member.id());
     }
   }
 
@@ -44,7 +47,7 @@ public record Membership(long index, long term, List<Member> members, List<Serve
   }
 
   /// Returns whether this membership comes from a log entry, and not from the configuration file.
-  public boolean founded() {
+  public boolean isBootstrapped() {
     return index > 0;
   }
 
@@ -78,7 +81,9 @@ public record Membership(long index, long term, List<Member> members, List<Serve
   /// Returns whether votes and acknowledgements from `id` count. It must be a voter whose key is in
   /// the log. Before bootstrap, every configured voter counts.
   public boolean counts(ServerId id) {
-    return member(id).map(m -> m.voter() && (!founded() || m.key().isPresent())).orElse(false);
+    return member(id)
+        .map(m -> m.voter() && (!isBootstrapped() || m.key().isPresent()))
+        .orElse(false);
   }
 
   /// Returns whether `id` belonged to a former member.
@@ -105,13 +110,13 @@ public record Membership(long index, long term, List<Member> members, List<Serve
   }
 
   /// Returns whether both have the same members and retired ids, regardless of their log positions.
-  public boolean statesSame(Membership other) {
+  public boolean hasSameMembers(Membership other) {
     return members.equals(other.members) && retired.equals(other.retired);
   }
 
   /// Returns whether this membership starts a new timeline, given the previous membership `before`.
-  boolean foundsAfter(Membership before) {
-    return before.founded() && !Timeline.of(term).equals(Timeline.of(before.term));
+  boolean startsTimelineAfter(Membership before) {
+    return before.isBootstrapped() && !Timeline.of(term).equals(Timeline.of(before.term));
   }
 
   /// Describes the changes to members, votes and addresses since `before`, for log messages.
@@ -133,7 +138,8 @@ public record Membership(long index, long term, List<Member> members, List<Serve
         changes.add(
             "server %s %s"
                 .formatted(
-                    member.id(), member.voter() ? "has caught up and is now a voter" : "is no longer a voter"));
+                    member.id(),
+                    member.voter() ? "has caught up and is now a voter" : "is no longer a voter"));
       }
       if (!member.sameAddress(old.get())) {
         changes.add(

@@ -21,24 +21,25 @@ public final class MembershipHistory {
   private long knownCommittedIndex;
 
   private long appliedIndex;
-  private JointMembership views;
+  private JointMembership joint;
 
   MembershipHistory(
-      Membership configured, List<Membership> stated, MembershipReader reader, long appliedIndex) {
+      Membership configured, List<Membership> stored, MembershipReader reader, long appliedIndex) {
     this.configured = configured;
-    this.memberships = new ArrayList<>(stated);
+    this.memberships = new ArrayList<>(stored);
     this.reader = reader;
-    Check.that(!configured.founded(), "configured members carry log index %d", configured.index());
-    for (int i = 1; i < stated.size(); i++) {
+    Check.that(
+        !configured.isBootstrapped(), "configured members carry log index %d", configured.index());
+    for (int i = 1; i < stored.size(); i++) {
       Check.that(
-          stated.get(i - 1).index() < stated.get(i).index(),
+          stored.get(i - 1).index() < stored.get(i).index(),
           "memberships out of order at log index %d",
-          stated.get(i).index());
+          stored.get(i).index());
     }
     this.commitIndex = appliedIndex;
     this.knownCommittedIndex = appliedIndex;
     this.appliedIndex = appliedIndex;
-    this.views = viewsNow();
+    this.joint = computeJoint();
   }
 
   /// Returns the effective membership.
@@ -48,14 +49,14 @@ public final class MembershipHistory {
 
   /// Returns the memberships whose majorities are currently needed for a commit. Returns the same
   /// object until they change.
-  public JointMembership views() {
-    return views;
+  public JointMembership joint() {
+    return joint;
   }
 
   /// Computes the joint membership. The membership just before the latest one is certainly
   /// committed, because a primary appends a change only after the previous one is committed. This
   /// server may not have learned of that commit yet.
-  private JointMembership viewsNow() {
+  private JointMembership computeJoint() {
     Membership latest = latest();
     if (latest.index() <= knownCommittedIndex) {
       return JointMembership.of(latest);
@@ -64,7 +65,7 @@ public final class MembershipHistory {
         memberships.size() > 1 ? memberships.get(memberships.size() - 2) : configured;
     // The creator of a timeline has all entries of the previous timeline, and needs no
     // acknowledgement from its voters.
-    boolean one = before.voters().equals(latest.voters()) || latest.foundsAfter(before);
+    boolean one = before.voters().equals(latest.voters()) || latest.startsTimelineAfter(before);
     return one ? JointMembership.of(latest) : new JointMembership(before, latest);
   }
 
@@ -98,7 +99,7 @@ public final class MembershipHistory {
               membership.index(),
               membership.term());
           memberships.add(membership);
-          views = viewsNow();
+          joint = computeJoint();
         });
   }
 
@@ -109,7 +110,7 @@ public final class MembershipHistory {
     while (!memberships.isEmpty() && memberships.getLast().index() >= index) {
       memberships.removeLast();
     }
-    views = viewsNow();
+    joint = computeJoint();
   }
 
   /// Sets this server's commit index.
@@ -124,7 +125,7 @@ public final class MembershipHistory {
     boolean newlyCommitted = latest().index() > knownCommittedIndex && latest().index() <= index;
     knownCommittedIndex = Math.max(knownCommittedIndex, index);
     if (newlyCommitted) {
-      views = viewsNow();
+      joint = computeJoint();
     }
   }
 

@@ -1,7 +1,7 @@
 package holdfast.replication.log;
 
 import holdfast.util.Check;
-import holdfast.util.ProcessEnd.LostData;
+import holdfast.util.ProcessEnd.DataLoss;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ public final class ReplicatedLog {
 
   private final boolean hasState;
 
-  private LogPosition compacted;
+  private LogPosition compactedPosition;
   private LogPosition last;
   private long syncedIndex;
   private long appliedIndex;
@@ -39,7 +39,7 @@ public final class ReplicatedLog {
   /// See `StoredLog.lostTailTerm`. Invariant: this is 0, or at least the term of the last entry. It
   /// is reset when an entry of a later term is appended, because no lost entry can follow such an
   /// entry.
-  private long doubtTerm;
+  private long lostTailTerm;
 
   /// See `Event.ApplyStopped`.
   private boolean isApplyStopped;
@@ -58,9 +58,9 @@ public final class ReplicatedLog {
             stored.configured(), stored.memberships(), membershipReader, stored.appliedIndex());
     this.cacheBytesMax = cacheBytesMax;
     this.hasState = stored.hasState();
-    this.compacted = stored.compacted();
+    this.compactedPosition = stored.compacted();
     this.last = stored.last();
-    this.doubtTerm = last.term() > stored.doubtTerm() ? 0 : stored.doubtTerm();
+    this.lostTailTerm = last.term() > stored.lostTailTerm() ? 0 : stored.lostTailTerm();
     this.syncedIndex = last.index();
     this.appliedIndex = stored.appliedIndex();
     this.commitIndex = stored.appliedIndex();
@@ -70,18 +70,18 @@ public final class ReplicatedLog {
       runs.put(first.index(), first.term());
     }
     Check.that(
-        compacted.index() <= appliedIndex && appliedIndex <= last.index(),
+        compactedPosition.index() <= appliedIndex && appliedIndex <= last.index(),
         "stored log: compacted %s, applied %d, last %s",
-        compacted,
+        compactedPosition,
         appliedIndex,
         last);
     Check.that(
-        last.equals(compacted)
-            || (runs.firstKey() == compacted.index() + 1
+        last.equals(compactedPosition)
+            || (runs.firstKey() == compactedPosition.index() + 1
                 && runs.lastEntry().getValue() == last.term()),
         "stored log: terms %s do not cover %s to %s",
         runs,
-        compacted,
+        compactedPosition,
         last);
     commit(stored.commitIndex());
   }
@@ -100,24 +100,24 @@ public final class ReplicatedLog {
   }
 
   /// Returns whether this log may lack entries that the server has acknowledged.
-  public boolean isInDoubt() {
-    return doubtTerm > 0;
+  public boolean mayHaveLostEntries() {
+    return lostTailTerm > 0;
   }
 
   /// Returns the latest position at which this log could have ended before any corruption.
   /// Candidates' logs are compared with this position, so that this server grants only votes that
   /// it would also have granted with the lost entries.
   public LogPosition lastPossible() {
-    return isInDoubt() ? new LogPosition(doubtTerm, Long.MAX_VALUE) : last;
+    return mayHaveLostEntries() ? new LogPosition(lostTailTerm, Long.MAX_VALUE) : last;
   }
 
   /// Accepts the loss of any entries that may be missing.
-  public void endDoubt() {
-    doubtTerm = 0;
+  public void acceptLoss() {
+    lostTailTerm = 0;
   }
 
-  public LogPosition compacted() {
-    return compacted;
+  public LogPosition compactedPosition() {
+    return compactedPosition;
   }
 
   public long syncedIndex() {
@@ -135,10 +135,10 @@ public final class ReplicatedLog {
   /// Returns the term of the entry at `index`, or empty if it is compacted or beyond the end of the
   /// log. Index 0 has term 0.
   public Optional<Long> termAt(long index) {
-    if (index == compacted.index()) {
-      return Optional.of(compacted.term());
+    if (index == compactedPosition.index()) {
+      return Optional.of(compactedPosition.term());
     }
-    if (index < compacted.index() || index > last.index()) {
+    if (index < compactedPosition.index() || index > last.index()) {
       return Optional.empty();
     }
     return Optional.of(runs.floorEntry(index).getValue());
@@ -146,14 +146,15 @@ public final class ReplicatedLog {
 
   public LogPosition positionAt(long index) {
     Optional<Long> term = termAt(index);
-    Check.that(term.isPresent(), "no term for index %d of %s to %s", index, compacted, last);
+    Check.that(
+        term.isPresent(), "no term for index %d of %s to %s", index, compactedPosition, last);
     return new LogPosition(term.orElseThrow(), index);
   }
 
   /// Returns whether the log has the entry at `position`. Compacted entries are committed, so they
   /// match any primary's log (Leader Completeness, thesis §3.6.3).
   public boolean matches(LogPosition position) {
-    return position.index() < compacted.index()
+    return position.index() < compactedPosition.index()
         || termAt(position.index()).equals(Optional.of(position.term()));
   }
 
@@ -192,8 +193,8 @@ public final class ReplicatedLog {
     window.append(entry);
     unsaved.add(entry);
     last = entry.position();
-    if (entry.term() > doubtTerm) {
-      endDoubt();
+    if (entry.term() > lostTailTerm) {
+      acceptLoss();
     }
     memberships.append(entry);
   }
@@ -229,7 +230,10 @@ public final class ReplicatedLog {
     window.removeFrom(index);
     runs.tailMap(index, true).clear();
     memberships.truncateFrom(index);
-    last = runs.isEmpty() ? compacted : new LogPosition(runs.lastEntry().getValue(), index - 1);
+    last =
+        runs.isEmpty()
+            ? compactedPosition
+            : new LogPosition(runs.lastEntry().getValue(), index - 1);
     syncedIndex = Math.min(syncedIndex, last.index());
   }
 
@@ -250,8 +254,8 @@ public final class ReplicatedLog {
     if (!matches(position)) {
       return;
     }
-    long handedOut = unsaved.isEmpty() ? last.index() : unsaved.getFirst().index() - 1;
-    syncedIndex = Math.max(syncedIndex, Math.min(position.index(), handedOut));
+    long lastSaved = unsaved.isEmpty() ? last.index() : unsaved.getFirst().index() - 1;
+    syncedIndex = Math.max(syncedIndex, Math.min(position.index(), lastSaved));
     trim();
   }
 
@@ -295,11 +299,11 @@ public final class ReplicatedLog {
   /// corrupt on disk.
   public List<LogEntry> entries(long fromIndex, int entriesMax, long bytesMax) {
     Check.that(
-        fromIndex > compacted.index() && fromIndex <= last.index() && entriesMax >= 1,
+        fromIndex > compactedPosition.index() && fromIndex <= last.index() && entriesMax >= 1,
         "%d entries from %d of a log from %s to %s",
         entriesMax,
         fromIndex,
-        compacted,
+        compactedPosition,
         last);
     if (!window.holds(fromIndex)) {
       return entriesOnDisk(fromIndex, entriesMax, bytesMax);
@@ -340,17 +344,17 @@ public final class ReplicatedLog {
 
   public void onCompacted(LogPosition upTo) {
     Check.that(
-        upTo.index() <= cachedIndex && upTo.index() >= compacted.index() && matches(upTo),
+        upTo.index() <= cachedIndex && upTo.index() >= compactedPosition.index() && matches(upTo),
         "compact to %s, applied and synced is %d, compacted %s",
         upTo,
         cachedIndex,
-        compacted);
+        compactedPosition);
     long firstKept = upTo.index() + 1;
     if (firstKept <= last.index()) {
       runs.put(firstKept, runs.floorEntry(firstKept).getValue());
     }
     runs.headMap(firstKept, false).clear();
-    compacted = upTo;
+    compactedPosition = upTo;
     while (window.firstIndex() < firstKept && window.holds(window.firstIndex())) {
       removeFirst();
     }
@@ -370,17 +374,20 @@ public final class ReplicatedLog {
 
   private void removeFirst() {
     LogEntry removed = window.removeFirst();
-    Check.that(removed.index() <= cachedIndex, "entry %s was evicted before it was applied and synced", removed);
+    Check.that(
+        removed.index() <= cachedIndex,
+        "entry %s was evicted before it was applied and synced",
+        removed);
     cachedBytes -= removed.command().length;
   }
 
   public void checkInvariants() {
     Check.that(
-        compacted.index() <= appliedIndex
+        compactedPosition.index() <= appliedIndex
             && appliedIndex <= commitIndex
             && commitIndex <= last.index(),
         "compacted %s, applied %d, committed %d, last %s",
-        compacted,
+        compactedPosition,
         appliedIndex,
         commitIndex,
         last);
@@ -401,7 +408,7 @@ public final class ReplicatedLog {
 
   /// Thrown if this server's log or the primary's lacks acknowledged entries, because a disk has
   /// lost data or was restored from an older copy. A vote may have been lost, too (thesis §3.8).
-  public static final class EntriesLostException extends IllegalStateException implements LostData {
+  public static final class EntriesLostException extends IllegalStateException implements DataLoss {
     private static final long serialVersionUID = 1L;
 
     /// @param acknowledged the last index that this server has acknowledged to the primary

@@ -9,7 +9,7 @@ import java.util.Objects;
 /// @param from the opaque position at which this part starts, or an empty string for the first part
 /// @param to the opaque position at which this part ends
 /// @param schema the schema version if the snapshot starts or restarts with this part, and 0
-///     otherwise
+///   otherwise
 /// @param last whether this part completes a consistent snapshot
 /// @param bytes the approximate size of the whole snapshot
 /// @param rows the packed row changes

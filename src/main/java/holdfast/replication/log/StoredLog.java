@@ -6,21 +6,21 @@ import java.util.List;
 ///
 /// @param hardState the last saved term and vote
 /// @param compacted the position just before the first retained entry, or `NONE` if nothing was
-///     compacted
+///   compacted
 /// @param last the position of the last entry, or `compacted` if no entry is retained
 /// @param terms the first position of each run of entries with the same term, ascending; covers
-///     `compacted.index()+1 .. last.index()`
+///   `compacted.index()+1 .. last.index()`
 /// @param memberships the memberships that are in effect or that a truncation may restore,
-///     ascending by index. The first may be at or before `compacted`. Empty before bootstrap.
+///   ascending by index. The first may be at or before `compacted`. Empty before bootstrap.
 /// @param configured the members from the configuration file, in effect while `memberships` is
-///     empty
+///   empty
 /// @param appliedIndex the index of the last applied command
 /// @param commitIndex the last index known to be committed; at least `appliedIndex`
 /// @param hasState false if the server has lost its database and cannot rebuild it from the log. It
-///     then applies nothing, and `appliedIndex` equals `commitIndex`.
+///   then applies nothing, and `appliedIndex` equals `commitIndex`.
 /// @param lostTailTerm the server's term when it lost the end of its log to corruption, or 0 if
-///     that has not happened. It may have acknowledged entries of this or earlier terms that it no
-///     longer has.
+///   that has not happened. It may have acknowledged entries of this or earlier terms that it no
+///   longer has.
 public record StoredLog(
     HardState hardState,
     LogPosition compacted,
@@ -31,7 +31,7 @@ public record StoredLog(
     long appliedIndex,
     long commitIndex,
     boolean hasState,
-    long doubtTerm) {
+    long lostTailTerm) {
   public StoredLog {
     terms = List.copyOf(terms);
     memberships = List.copyOf(memberships);

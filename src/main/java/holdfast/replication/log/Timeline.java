@@ -10,27 +10,27 @@ import java.util.Comparator;
 ///
 /// @param number 0 to 4095, higher than any number that the creator had seen
 /// @param creator the id of the server that created it, or 0 for the first timeline and for one
-///     that an operator created
-public record Timeline(int number, int founder) implements Comparable<Timeline> {
+///   that an operator created
+public record Timeline(int number, int creator) implements Comparable<Timeline> {
   /// The number of low-order bits of a term that count elections.
   public static final int TERM_BITS = 29;
 
   /// The number of low-order bits of a timeline that identify its creator.
-  public static final int FOUNDER_BITS = 12;
+  public static final int CREATOR_BITS = 12;
 
   private static final int NUMBER_MAX = (1 << 12) - 1;
   private static final Comparator<Timeline> ORDER =
-      Comparator.comparingInt(Timeline::number).thenComparingInt(Timeline::founder);
+      Comparator.comparingInt(Timeline::number).thenComparingInt(Timeline::creator);
 
   public Timeline {
     Check.that(number >= 0 && number <= NUMBER_MAX, "timeline number %d", number);
-    Check.that(founder >= 0 && founder <= ServerId.MAX, "timeline creator %d", founder);
+    Check.that(creator >= 0 && creator <= ServerId.MAX, "timeline creator %d", creator);
   }
 
   /// Returns the timeline of `term`.
   public static Timeline of(long term) {
     long bits = term >>> TERM_BITS;
-    return new Timeline((int) (bits >>> FOUNDER_BITS), (int) (bits & ServerId.MAX));
+    return new Timeline((int) (bits >>> CREATOR_BITS), (int) (bits & ServerId.MAX));
   }
 
   /// Formats a term for display. In the first timeline this is a plain number. In other timelines
@@ -41,9 +41,9 @@ public record Timeline(int number, int founder) implements Comparable<Timeline> 
     if (timeline.number() == 0) {
       return Long.toString(count);
     }
-    return timeline.founder() == 0
+    return timeline.creator() == 0
         ? timeline.number() + ":" + count
-        : timeline.number() + "." + timeline.founder() + ":" + count;
+        : timeline.number() + "." + timeline.creator() + ":" + count;
   }
 
   /// Returns the term after `term`, in the same timeline.
@@ -55,7 +55,7 @@ public record Timeline(int number, int founder) implements Comparable<Timeline> 
 
   /// Returns the first term of this timeline.
   public long firstTerm() {
-    return ((long) number << FOUNDER_BITS | founder) << TERM_BITS | 1;
+    return ((long) number << CREATOR_BITS | creator) << TERM_BITS | 1;
   }
 
   @Override
@@ -65,6 +65,6 @@ public record Timeline(int number, int founder) implements Comparable<Timeline> 
 
   @Override
   public String toString() {
-    return number + "." + founder;
+    return number + "." + creator;
   }
 }

@@ -12,16 +12,16 @@ import java.util.function.Predicate;
 ///
 /// @param current the latest membership, which is committed
 /// @param responsive tests whether a member acknowledged a heartbeat recently and is not known to
-///     have died
+///   have died
 /// @param inSync tests whether a member can acknowledge new entries now (`Replica.isInSync`)
 /// @param staysInSync tests whether a learner has been in sync for `ReplicaSettings.caughtUpTicks`
 /// @param survivor whether all voters of a new membership must be in sync, and not just a quorum.
-///     In survivor mode, a voter that failed during the change would block the others (survivor
-///     rule 2).
+///   In survivor mode, a voter that failed during the change would block the others (survivor rule
+///   2).
 public record MemberRules(
     ServerId self,
-    Membership now,
-    Predicate<ServerId> answers,
+    Membership current,
+    Predicate<ServerId> responsive,
     Predicate<ServerId> inSync,
     Predicate<ServerId> staysInSync,
     boolean survivor) {
@@ -30,7 +30,7 @@ public record MemberRules(
   public Optional<ChangeDenial> denialOf(Membership wanted) {
     List<ServerId> changed = new ArrayList<>();
     for (Member member : wanted.members()) {
-      Optional<Member> before = now.member(member.id());
+      Optional<Member> before = current.member(member.id());
       if (before.isEmpty()) {
         changed.add(member.id());
       } else if (!before.get().equals(member)) {
@@ -42,8 +42,8 @@ public record MemberRules(
         }
       }
     }
-    Membership expected = now;
-    for (Member member : now.members()) {
+    Membership expected = current;
+    for (Member member : current.members()) {
       if (wanted.member(member.id()).isEmpty()) {
         changed.add(member.id());
         expected = expected.without(member.id());
@@ -56,17 +56,17 @@ public record MemberRules(
   }
 
   private Optional<ChangeDenial> denialOf(Membership wanted, ServerId id) {
-    Optional<Member> before = now.member(id);
+    Optional<Member> before = current.member(id);
     Optional<Member> after = wanted.member(id);
-    boolean votedBefore = now.isVoter(id);
+    boolean votedBefore = current.isVoter(id);
     boolean votes = wanted.isVoter(id);
-    if (before.isEmpty() && now.isRetired(id)) {
+    if (before.isEmpty() && current.isRetired(id)) {
       return Optional.of(ChangeDenial.ID_RETIRED);
     }
     if (before.isEmpty() && votes) {
       return Optional.of(ChangeDenial.NOT_A_LEARNER);
     }
-    if (before.isEmpty() && now.members().size() >= Membership.MEMBERS_MAX) {
+    if (before.isEmpty() && current.members().size() >= Membership.MEMBERS_MAX) {
       return Optional.of(ChangeDenial.TOO_MANY);
     }
     if (before.isPresent()
@@ -81,7 +81,7 @@ public record MemberRules(
     if (id.equals(self) && votedBefore && !votes) {
       return Optional.of(ChangeDenial.IS_PRIMARY);
     }
-    return votedBefore != votes && !isServed(wanted)
+    return votedBefore != votes && !hasEnoughInSync(wanted)
         ? Optional.of(ChangeDenial.TOO_FEW_IN_SYNC)
         : Optional.empty();
   }
@@ -89,17 +89,18 @@ public record MemberRules(
   /// Returns whether enough voters of `wanted` are in sync to commit it and later entries. A
   /// learner that is being promoted does not count, unless there is only one voter: if it failed
   /// immediately, the others must be able to continue.
-  private boolean isServed(Membership wanted) {
+  private boolean hasEnoughInSync(Membership wanted) {
     if (survivor) {
       return wanted.voters().stream().allMatch(inSync);
     }
-    boolean oneVoter = now.voters().size() == 1;
-    return Quorum.reached(wanted, voter -> inSync.test(voter) && (oneVoter || now.isVoter(voter)));
+    boolean oneVoter = current.voters().size() == 1;
+    return Quorum.reached(
+        wanted, voter -> inSync.test(voter) && (oneVoter || current.isVoter(voter)));
   }
 
   // ---- the next step of a change
 
-  public ChangeStep toward(MemberChange change) {
+  public ChangeStep nextStep(MemberChange change) {
     return switch (change) {
       case MemberChange.Add(Member member) -> toAdd(member);
       case MemberChange.Remove(ServerId id) -> toRemove(id);
@@ -110,23 +111,23 @@ public record MemberRules(
   }
 
   private ChangeStep toAdd(Member wanted) {
-    Optional<Member> present = now.member(wanted.id());
+    Optional<Member> present = current.member(wanted.id());
     if (present.isEmpty()) {
-      return refusalToAdd(wanted)
-          .<ChangeStep>map(ChangeStep.Refused::new)
-          .orElseGet(() -> new ChangeStep.Propose(now.with(wanted.withVote(false))));
+      return reasonNotToAdd(wanted)
+          .<ChangeStep>map(ChangeStep.Rejected::new)
+          .orElseGet(() -> new ChangeStep.Propose(current.with(wanted.withVote(false))));
     }
     Member member = present.get();
     boolean otherKey =
         wanted.key().isPresent() && member.key().isPresent() && !wanted.key().equals(member.key());
     if (otherKey) {
-      return new ChangeStep.Refused(
-          "server %s is already a member, with a different data directory".formatted(wanted.id())
+      return new ChangeStep.Rejected(
+          "server %s is already a member, with another data directory".formatted(wanted.id())
               + "; the new one may be missing votes and messages. Restore the old directory or,"
               + " if it is lost, replace the member with a new server that has an unused id");
     }
     if (!member.sameAddress(wanted) && wanted.key().isEmpty()) {
-      return new ChangeStep.Refused(
+      return new ChangeStep.Rejected(
           "server %s is already a member at %s:%d:%d; to change its address, use `holdfast move`"
               .formatted(wanted.id(), member.host(), member.clientPort(), member.peerPort()));
     }
@@ -137,16 +138,17 @@ public record MemberRules(
     return toChange(member, next);
   }
 
-  private Optional<String> refusalToAdd(Member wanted) {
-    if (now.isRetired(wanted.id())) {
+  private Optional<String> reasonNotToAdd(Member wanted) {
+    if (current.isRetired(wanted.id())) {
       return Optional.of(
           "the id %s belonged to a former member, and ids are never reused; choose a new one"
               .formatted(wanted.id()));
     }
-    if (now.members().size() >= Membership.MEMBERS_MAX) {
-      return Optional.of("the cluster already has the maximum of %d members".formatted(now.members().size()));
+    if (current.members().size() >= Membership.MEMBERS_MAX) {
+      return Optional.of(
+          "the cluster already has the maximum of %d members".formatted(current.members().size()));
     }
-    for (Member member : now.members()) {
+    for (Member member : current.members()) {
       if (wanted.key().isPresent() && wanted.key().equals(member.key())) {
         return Optional.of(
             "this data directory belongs to server %s: a new server needs an empty one"
@@ -157,7 +159,7 @@ public record MemberRules(
   }
 
   private Optional<String> collision(Member wanted) {
-    for (Member member : now.members()) {
+    for (Member member : current.members()) {
       if (!member.id().equals(wanted.id()) && member.collidesWith(wanted)) {
         return Optional.of(
             "the address %s:%d:%d shares a port with server %s"
@@ -168,9 +170,9 @@ public record MemberRules(
   }
 
   private ChangeStep toMove(MemberChange.Move move) {
-    Optional<Member> present = now.member(move.subject());
+    Optional<Member> present = current.member(move.subject());
     return present.isEmpty()
-        ? noMember(move.subject())
+        ? notAMember(move.subject())
         : toChange(
             present.get(), present.get().movedTo(move.host(), move.clientPort(), move.peerPort()));
   }
@@ -180,20 +182,20 @@ public record MemberRules(
       return new ChangeStep.Done();
     }
     return collision(next)
-        .<ChangeStep>map(ChangeStep.Refused::new)
-        .orElseGet(() -> new ChangeStep.Propose(now.with(next)));
+        .<ChangeStep>map(ChangeStep.Rejected::new)
+        .orElseGet(() -> new ChangeStep.Propose(current.with(next)));
   }
 
   private ChangeStep toRemove(ServerId id) {
-    if (now.isRetired(id)) {
+    if (current.isRetired(id)) {
       return new ChangeStep.Done();
     }
-    if (now.member(id).isEmpty()) {
-      return noMember(id);
+    if (current.member(id).isEmpty()) {
+      return notAMember(id);
     }
-    Membership wanted = now.without(id);
-    if (now.isVoter(id) && !isServed(wanted)) {
-      return new ChangeStep.Refused(tooFew(id, wanted));
+    Membership wanted = current.without(id);
+    if (current.isVoter(id) && !hasEnoughInSync(wanted)) {
+      return new ChangeStep.Rejected(tooFew(id, wanted));
     }
     return id.equals(self)
         ? new ChangeStep.HandOver(Optional.empty())
@@ -209,7 +211,7 @@ public record MemberRules(
     for (ServerId voter : voters) {
       if (!inSync.test(voter)) {
         remedies.add(
-            answers.test(voter)
+            responsive.test(voter)
                 ? notInSync(voter) + ": wait until it has caught up"
                 : "server %s is not responding: start it, or remove it first".formatted(voter));
       }
@@ -231,32 +233,33 @@ public record MemberRules(
   /// quorum never grows. The successor is validated before the removal.
   private ChangeStep toReplace(ServerId id, Member successor) {
     if (id.equals(successor.id())) {
-      return new ChangeStep.Refused(
+      return new ChangeStep.Rejected(
           "server %s cannot replace itself: ids are never reused".formatted(id));
     }
-    if (now.member(id).isEmpty()) {
-      return now.isRetired(id) ? toAdd(successor) : noMember(id);
+    if (current.member(id).isEmpty()) {
+      return current.isRetired(id) ? toAdd(successor) : notAMember(id);
     }
-    Optional<String> refusal =
-        now.member(successor.id()).isPresent()
+    Optional<String> rejection =
+        current.member(successor.id()).isPresent()
             ? Optional.empty()
-            : new MemberRules(self, now.without(id), answers, inSync, staysInSync, survivor)
-                .refusalToAdd(successor);
-    return refusal.<ChangeStep>map(ChangeStep.Refused::new).orElseGet(() -> toRemove(id));
+            : new MemberRules(self, current.without(id), responsive, inSync, staysInSync, survivor)
+                .reasonNotToAdd(successor);
+    return rejection.<ChangeStep>map(ChangeStep.Rejected::new).orElseGet(() -> toRemove(id));
   }
 
   private ChangeStep toTransfer(ServerId id) {
     if (id.equals(self)) {
       return new ChangeStep.Done();
     }
-    if (now.member(id).isEmpty()) {
-      return noMember(id);
+    if (current.member(id).isEmpty()) {
+      return notAMember(id);
     }
-    if (!now.counts(id)) {
-      return new ChangeStep.Refused("server %s is not a voter, so it cannot be primary".formatted(id));
+    if (!current.counts(id)) {
+      return new ChangeStep.Rejected(
+          "server %s is not a voter, so it cannot be primary".formatted(id));
     }
-    if (!answers.test(id)) {
-      return new ChangeStep.Refused(
+    if (!responsive.test(id)) {
+      return new ChangeStep.Rejected(
           "server %s is not responding, so it cannot be primary now".formatted(id));
     }
     return inSync.test(id)
@@ -264,15 +267,15 @@ public record MemberRules(
         : new ChangeStep.Later(notInSync(id));
   }
 
-  private static ChangeStep noMember(ServerId id) {
-    return new ChangeStep.Refused("server %s is not a member".formatted(id));
+  private static ChangeStep notAMember(ServerId id) {
+    return new ChangeStep.Rejected("server %s is not a member".formatted(id));
   }
 
   /// Returns the membership that demotes the first voter that is `gone`. At least two voters always
   /// remain.
   public Optional<Membership> demotion(Predicate<ServerId> gone) {
-    for (Member member : now.members()) {
-      Membership wanted = now.with(member.withVote(false));
+    for (Member member : current.members()) {
+      Membership wanted = current.with(member.withVote(false));
       boolean may = member.voter() && !member.id().equals(self) && wanted.voters().size() >= 2;
       if (may && gone.test(member.id()) && denialOf(wanted).isEmpty()) {
         return Optional.of(wanted);
@@ -283,8 +286,8 @@ public record MemberRules(
 
   /// Returns the membership that promotes the first eligible learner.
   public Optional<Membership> promotion() {
-    for (Member member : now.members()) {
-      Membership wanted = now.with(member.withVote(true));
+    for (Member member : current.members()) {
+      Membership wanted = current.with(member.withVote(true));
       if (!member.voter() && member.key().isPresent() && denialOf(wanted).isEmpty()) {
         return Optional.of(wanted);
       }
@@ -322,7 +325,7 @@ public record MemberRules(
     record Done() implements ChangeStep {}
 
     /// The change cannot start yet, or is in progress. The caller must retry.
-    record Later(String why) implements ChangeStep {}
+    record Later(String reason) implements ChangeStep {}
 
     /// The caller must submit `Event.ChangeProposed` with this membership, and then retry.
     record Propose(Membership wanted) implements ChangeStep {}
@@ -332,6 +335,6 @@ public record MemberRules(
     record HandOver(Optional<ServerId> target) implements ChangeStep {}
 
     /// The change is not allowed. `reason` is a message for the operator.
-    record Refused(String sentence) implements ChangeStep {}
+    record Rejected(String reason) implements ChangeStep {}
   }
 }

@@ -27,9 +27,9 @@ public final class Quorum {
 
   /// Returns the highest index that a quorum of both memberships holds. This is the candidate for
   /// the new commit index.
-  public static long index(JointMembership views, ToLongFunction<ServerId> match) {
-    long index = index(views.latest(), match);
-    return views.pending() ? Math.min(index, index(views.before(), match)) : index;
+  public static long index(JointMembership joint, ToLongFunction<ServerId> match) {
+    long index = index(joint.latest(), match);
+    return joint.pending() ? Math.min(index, index(joint.before(), match)) : index;
   }
 
   /// Returns the highest index that a quorum of `membership` holds, given each voter's match index,

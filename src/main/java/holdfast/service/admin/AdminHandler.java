@@ -236,7 +236,8 @@ public final class AdminHandler {
   // ---- a damaged log
 
   private OkPayload acceptLoss() throws RequestRejectedException, InterruptedException {
-    Condition isInDoubt = () -> replicaExecutor.call((driver, _) -> driver.core().isInDoubt());
+    Condition isInDoubt =
+        () -> replicaExecutor.call((driver, _) -> driver.core().mayHaveLostEntries());
     if (!isInDoubt.holds()) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,

@@ -80,7 +80,7 @@ final class DifferenceRequests {
     try {
       store.trust().clearDamage();
     } catch (IOException e) {
-      throw new RequestRejectedException(ErrorCode.INTERNAL, "not done: " + FileOwner.sentence(e));
+      throw new RequestRejectedException(ErrorCode.INTERNAL, "not done: " + FileOwner.describe(e));
     }
   }
 }

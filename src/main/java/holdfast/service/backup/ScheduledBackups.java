@@ -142,7 +142,7 @@ public final class ScheduledBackups {
   }
 
   private void onFailure(Exception cause) {
-    String reason = cause instanceof IOException e ? FileOwner.sentence(e) : cause.getMessage();
+    String reason = cause instanceof IOException e ? FileOwner.describe(e) : cause.getMessage();
     warn(failure, new Condition.BackupFailed(self, RETRY_AFTER, reason));
   }
 
@@ -223,7 +223,7 @@ public final class ScheduledBackups {
           "daily backup: copied and verified {} accounts and {} messages in {}",
           made.accounts(),
           made.messages(),
-          Durations.text(System.nanoTime() - begunNanos));
+          Durations.format(System.nanoTime() - begunNanos));
       incomplete = Optional.of(backup);
       completeNewest();
       prune(backup);
@@ -254,7 +254,7 @@ public final class ScheduledBackups {
         // A server that shares the folder may have completed it at the same time.
         look(files);
         return incomplete.map(
-            still -> new Condition.BackupFilesFailed(self, still.file(), FileOwner.sentence(e)));
+            still -> new Condition.BackupFilesFailed(self, still.file(), FileOwner.describe(e)));
       }
     }
 
@@ -263,7 +263,7 @@ public final class ScheduledBackups {
         files.prune(Instant.ofEpochMilli(schedule.due(made.begun().toEpochMilli())));
         notPruned.set(Optional.empty());
       } catch (IOException e) {
-        warn(notPruned, new Condition.BackupsNotPruned(self, FileOwner.sentence(e)));
+        warn(notPruned, new Condition.BackupsNotPruned(self, FileOwner.describe(e)));
       }
     }
 

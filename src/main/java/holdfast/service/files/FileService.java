@@ -357,7 +357,7 @@ public final class FileService {
   }
 
   private RequestRejectedException diskFailure(IOException e) {
-    log.warn("cannot store a file in {}: {}", directory.folder(), FileOwner.sentence(e));
+    log.warn("cannot store a file in {}: {}", directory.folder(), FileOwner.describe(e));
     return new RequestRejectedException(
         ErrorCode.INTERNAL, "the file cannot be stored; see the server log");
   }
@@ -386,7 +386,7 @@ public final class FileService {
           ? directory.read(file, at, Math.min(length, ClientRequest.PIECE_BYTES_MAX))
           : new byte[0];
     } catch (IOException e) {
-      log.warn("cannot read {}: {}", directory.path(file), FileOwner.sentence(e));
+      log.warn("cannot read {}: {}", directory.path(file), FileOwner.describe(e));
       return new byte[0];
     }
   }
@@ -478,7 +478,7 @@ public final class FileService {
         hurry(file, Optional.of(from));
       }
     } catch (IOException e) {
-      log.warn("cannot sync {}: {}", directory.path(file), FileOwner.sentence(e));
+      log.warn("cannot sync {}: {}", directory.path(file), FileOwner.describe(e));
     }
   }
 }

@@ -193,7 +193,7 @@ public final class OidcProvider implements Workers.Work {
       byte[] pair = (encode(config.clientId()) + ":" + encode(secret)).getBytes(UTF_8);
       return Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
     } catch (IOException e) {
-      throw new ProviderException("oidc.secret.file cannot be read: " + FileOwner.sentence(e));
+      throw new ProviderException("oidc.secret.file cannot be read: " + FileOwner.describe(e));
     } catch (RequestRejectedException e) {
       throw new ProviderException("oidc.secret.file cannot be read: " + e.getMessage());
     }

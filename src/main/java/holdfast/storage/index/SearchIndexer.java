@@ -73,7 +73,7 @@ public final class SearchIndexer implements AutoCloseable {
     this.main = main;
     this.index = index;
     throttle = new BackgroundThrottle(this::appliedId, System::nanoTime, LockSupport::parkNanos);
-    thread = ProcessEnd.vitalThread("search-index").daemon().unstarted(this::run);
+    thread = ProcessEnd.criticalThread("search-index").daemon().unstarted(this::run);
   }
 
   public void start() {

@@ -273,7 +273,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     background =
         settings.background()
             ? Optional.of(
-                Executors.newFixedThreadPool(2, ProcessEnd.vitalThread("log").daemon().factory()))
+                Executors.newFixedThreadPool(
+                    2, ProcessEnd.criticalThread("log").daemon().factory()))
             : Optional.empty();
   }
 

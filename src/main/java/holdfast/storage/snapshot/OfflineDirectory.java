@@ -71,7 +71,7 @@ public record OfflineDirectory(
           stored.commitIndex(),
           sqlite.number("SELECT time FROM state"),
           stored.memberships().getLast(),
-          stored.doubtTerm() > 0);
+          stored.lostTailTerm() > 0);
     } catch (DiskFullException | DiskFailedException e) {
       throw new StoreException(
           Kind.REFUSED, "%s cannot be read: %s".formatted(directory, e.getMessage()), e);

@@ -61,7 +61,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /// Locks the directory for a server, unless this user must not run one there.
   public static DataDirectory lockOwn(Path directory) throws IOException, StoreException {
-    Optional<String> refusal = FileOwner.refusal(directory);
+    Optional<String> refusal = FileOwner.accessProblem(directory);
     if (refusal.isPresent()) {
       throw new StoreException(Kind.DISK, refusal.get());
     }
@@ -85,7 +85,7 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       throw new StoreException(
           Kind.DISK,
-          "data directory %s cannot be used: %s".formatted(wanted, FileOwner.sentence(e)),
+          "data directory %s cannot be used: %s".formatted(wanted, FileOwner.describe(e)),
           e);
     }
   }

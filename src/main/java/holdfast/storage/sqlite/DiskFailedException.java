@@ -1,13 +1,13 @@
 package holdfast.storage.sqlite;
 
-import holdfast.util.ProcessEnd.LostData;
+import holdfast.util.ProcessEnd.DataLoss;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /// The disk or a file on it failed. After a failed sync, earlier writes may be lost although a
 /// second sync succeeds. So the server must stop at once, without retrying or acknowledging
 /// anything more.
-public final class DiskFailedException extends RuntimeException implements LostData {
+public final class DiskFailedException extends RuntimeException implements DataLoss {
   private static final long serialVersionUID = 1L;
 
   private final transient Optional<Path> damagedFile;

@@ -29,7 +29,7 @@ public final class StoreException extends Exception {
     // The message of an AccessDeniedException is only a path.
     String reason =
         cause instanceof AccessDeniedException denied
-            ? FileOwner.sentence(denied)
+            ? FileOwner.describe(denied)
             : cause.getMessage();
     return new StoreException(Kind.DISK, sentence + ": " + reason, cause);
   }

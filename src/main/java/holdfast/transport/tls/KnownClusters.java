@@ -1,7 +1,7 @@
 package holdfast.transport.tls;
 
 import holdfast.util.TextFile;
-import holdfast.util.UserFolders;
+import holdfast.util.UserDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -25,7 +25,7 @@ public final class KnownClusters {
   /// The file of the user who runs this: `$XDG_CONFIG_HOME/holdfast/known_clusters`, by default
   /// below `~/.config`.
   public static KnownClusters ofUser(Map<String, String> environment) {
-    return new KnownClusters(UserFolders.config(environment).resolve(FILE));
+    return new KnownClusters(UserDirectories.config(environment).resolve(FILE));
   }
 
   public Path file() {

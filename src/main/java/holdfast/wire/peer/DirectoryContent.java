@@ -11,21 +11,21 @@ import java.util.Optional;
 ///
 /// @param logEntries the index of the last log entry
 /// @param putAside the name of quarantined data or of an unfinished restore, if the directory is
-///     otherwise empty
+///   otherwise empty
 /// @param databaseLost see `StoredLog.hasState`
 public record DirectoryContent(
     @JsonInclude(NON_DEFAULT) long logEntries,
     @JsonInclude(NON_DEFAULT) long accounts,
     Optional<String> putAside,
     @JsonInclude(NON_DEFAULT) boolean databaseLost) {
-  public static final DirectoryContent NOTHING = new DirectoryContent(0, 0, Optional.empty());
+  public static final DirectoryContent EMPTY = new DirectoryContent(0, 0, Optional.empty());
 
   public DirectoryContent(long logEntries, long accounts, Optional<String> putAside) {
     this(logEntries, accounts, putAside, false);
   }
 
   /// Formats the counts, for example as `51,204 log entries and 12 accounts`.
-  public String amounts() {
+  public String formatCounts() {
     return String.format(
         Locale.ROOT,
         "%,d log %s and %,d %s",

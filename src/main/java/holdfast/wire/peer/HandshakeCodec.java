@@ -30,7 +30,7 @@ public final class HandshakeCodec {
       return accepted
           ? new HandshakeFrame.Joined(
               require("cluster_id", clusterId), CommandCodec.distinct(require("members", members)))
-          : new HandshakeFrame.JoinRefused(require("code", code), require("reason", reason));
+          : new HandshakeFrame.JoinRejected(require("code", code), require("reason", reason));
     }
   }
 
@@ -49,7 +49,7 @@ public final class HandshakeCodec {
       return new JoinReply(
           true, Optional.of(clusterId), Optional.of(members), Optional.empty(), Optional.empty());
     }
-    if (frame instanceof HandshakeFrame.JoinRefused(String code, String reason)) {
+    if (frame instanceof HandshakeFrame.JoinRejected(String code, String reason)) {
       return new JoinReply(
           false, Optional.empty(), Optional.empty(), Optional.of(code), Optional.of(reason));
     }
@@ -62,9 +62,9 @@ public final class HandshakeCodec {
       case HandshakeFrame.Welcome _ -> "PEER_WELCOME";
       case HandshakeFrame.Proof _ -> "PEER_PROOF";
       case HandshakeFrame.Identity _ -> "PEER_IDENTITY";
-      case HandshakeFrame.Refused _ -> "PEER_REFUSED";
+      case HandshakeFrame.Rejected _ -> "PEER_REFUSED";
       case HandshakeFrame.Join _ -> "JOIN";
-      case HandshakeFrame.Joined _, HandshakeFrame.JoinRefused _ -> "JOIN_REPLY";
+      case HandshakeFrame.Joined _, HandshakeFrame.JoinRejected _ -> "JOIN_REPLY";
     };
   }
 
@@ -82,7 +82,7 @@ public final class HandshakeCodec {
       case "PEER_WELCOME" -> frame.payload(HandshakeFrame.Welcome.class);
       case "PEER_PROOF" -> frame.payload(HandshakeFrame.Proof.class);
       case "PEER_IDENTITY" -> frame.payload(HandshakeFrame.Identity.class);
-      case "PEER_REFUSED" -> frame.payload(HandshakeFrame.Refused.class);
+      case "PEER_REFUSED" -> frame.payload(HandshakeFrame.Rejected.class);
       case "JOIN" -> {
         HandshakeFrame.Join join = frame.payload(HandshakeFrame.Join.class);
         if (join.host().isEmpty()) {

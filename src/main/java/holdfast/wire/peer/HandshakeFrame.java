@@ -27,7 +27,7 @@ public sealed interface HandshakeFrame {
   /// PEER_PROOF, sent first by the dialer and then by the acceptor.
   ///
   /// @param before a second proof that uses the previous secret, sent only by a dialer during
-  ///     secret rotation
+  ///   secret rotation
   record Proof(String proof, Optional<String> before) implements HandshakeFrame {}
 
   /// PEER_IDENTITY, sent by the dialer. The acceptor accepts the link by responding with its own
@@ -38,10 +38,10 @@ public sealed interface HandshakeFrame {
   ///
   /// @param reason a message for the operator; empty before the proofs are exchanged
   /// @param identity the acceptor's identity, if the proofs were exchanged and it belongs to a
-  ///     cluster
-  record Refused(String code, String reason, @JsonUnwrapped Optional<PeerIdentity> identity)
+  ///   cluster
+  record Rejected(String code, String reason, @JsonUnwrapped Optional<PeerIdentity> identity)
       implements HandshakeFrame {
-    public Refused {
+    public Rejected {
       identity = identity.filter(by -> by.clusterId().isPresent());
     }
   }
@@ -64,7 +64,7 @@ public sealed interface HandshakeFrame {
   }
 
   /// JOIN_REPLY with `accepted` false. `reason` is a message for the operator.
-  record JoinRefused(String code, String reason) implements HandshakeFrame {}
+  record JoinRejected(String code, String reason) implements HandshakeFrame {}
 
   /// The inclusive range of versions that a server can read.
   record Versions(int min, int max) {

@@ -47,7 +47,7 @@ public final class PeerCodec {
           streamed(self, "FORWARD", f.term(), json -> ReplicationCodecs.write(f, json));
       case PeerFrame.Forwarded f ->
           line(self, "FORWARD_REPLY", f.term(), PeerPayloads.ForwardReply.of(f));
-      case PeerFrame.ForwardRefused f ->
+      case PeerFrame.ForwardRejected f ->
           line(self, "FORWARD_REPLY", f.term(), PeerPayloads.ForwardReply.of(f));
       case PeerFrame.ReadIndex f -> bound(self, f.term(), f);
       case PeerFrame.ReadIndexReply f ->

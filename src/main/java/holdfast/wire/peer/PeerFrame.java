@@ -79,7 +79,7 @@ public sealed interface PeerFrame {
   /// @param rescue its writes from an earlier timeline, if any
   /// @param doubt known or suspected corruption of its database, if any
   /// @param filesIndex the log index up to which it has the files of all commands, except for lost
-  ///     files. Version 1.0.0 does not send this field
+  ///   files. Version 1.0.0 does not send this field
   record Report(
       long lagMs,
       long time,
@@ -90,17 +90,18 @@ public sealed interface PeerFrame {
       @JsonUnwrapped Optional<ServerStats> vitals,
       @JsonInclude(NON_DEFAULT) long syncMs,
       @JsonUnwrapped Optional<Rescue> rescue,
-      Optional<Doubt> doubt,
+      Optional<Corruption> doubt,
       Optional<Long> filesIndex) {}
 
   /// Known or suspected corruption of a backup's database.
   ///
   /// @param damaged whether the database is known to be corrupt, so that the backup needs a
-  ///     snapshot
+  ///   snapshot
   /// @param request requests a comparison of all rows, once for each distinct value; 0 if no
-  ///     comparison is requested
-  record Doubt(@JsonInclude(NON_DEFAULT) boolean damaged, @JsonInclude(NON_DEFAULT) long request) {
-    public static final Doubt NONE = new Doubt(false, 0);
+  ///   comparison is requested
+  record Corruption(
+      @JsonInclude(NON_DEFAULT) boolean damaged, @JsonInclude(NON_DEFAULT) long request) {
+    public static final Corruption NONE = new Corruption(false, 0);
   }
 
   /// Counts a server's writes from an earlier timeline: those that are `waiting` to be logged
@@ -128,7 +129,7 @@ public sealed interface PeerFrame {
 
   /// The primary did not append a forwarded write. The code `GAP` means that an earlier write is
   /// missing, and that the sender must forward again from the number `expected`.
-  record ForwardRefused(long term, long session, long number, String code, long expected)
+  record ForwardRejected(long term, long session, long number, String code, long expected)
       implements RequestFrame {
     public static final String GAP = "GAP";
   }
@@ -141,10 +142,10 @@ public sealed interface PeerFrame {
   /// The primary offers a snapshot.
   ///
   /// @param logIndex a member that has the entry with this index and `logTerm` needs no snapshot.
-  ///     For a member of an earlier timeline, this is the last index before the current timeline
+  ///   For a member of an earlier timeline, this is the last index before the current timeline
   /// @param replaces whether the member's log is complete, but its database is lost or corrupt.
-  ///     Version 1.0.0 decides this for the member, as of `logIndex`; later versions send 0 as the
-  ///     index
+  ///   Version 1.0.0 decides this for the member, as of `logIndex`; later versions send 0 as the
+  ///   index
   record SnapshotOffer(
       @JacksonInject("term") long term, long logTerm, long logIndex, boolean replaces)
       implements PeerFrame {}
@@ -182,12 +183,12 @@ public sealed interface PeerFrame {
 
   /// The primary's response to CHANGE.
   ///
-  /// @param sentence the reason why the change is not done, or an empty string if it is done
+  /// @param reason the reason why the change is not done, or an empty string if it is done
   record ChangeReply(
       @JacksonInject("term") long term,
       long changeId,
       Progress progress,
-      @JsonProperty("reason") String sentence)
+      @JsonProperty("reason") String reason)
       implements PeerFrame {
     /// The state of the change.
     public enum Progress {
@@ -259,7 +260,7 @@ public sealed interface PeerFrame {
   /// The result of the last complete scrub round, which began at the log index `index`.
   ///
   /// @param number the number of the round's last SCRUB_ASK, or 0 if the round ran in an earlier
-  ///     term
+  ///   term
   record ScrubResult(
       long term, long index, List<ScrubGroup> groups, @JsonInclude(NON_DEFAULT) long number)
       implements ScrubFrame {}
@@ -268,10 +269,10 @@ public sealed interface PeerFrame {
   /// `CORRUPT`.
   ///
   /// @param unverified whether the server's rows came from a snapshot that no round has confirmed
-  ///     yet. Such rows would share any corruption of their source, so they do not count towards a
-  ///     majority
+  ///   yet. Such rows would share any corruption of their source, so they do not count towards a
+  ///   majority
   record ScrubGroup(ServerId serverId, int group, @JsonInclude(NON_DEFAULT) boolean unverified) {
-    public static final int DAMAGED = 0;
+    public static final int CORRUPT = 0;
   }
 
   /// A frame about attached files. Files are immutable, so these frames need no term and are valid

@@ -15,7 +15,7 @@ import java.util.Optional;
 /// @param memberKey the random identity of its data directory, 128 bits in hex
 /// @param bootId a random id that changes with every restart
 /// @param commandVersions the command versions that it can read, starting with the version that its
-///     cluster uses
+///   cluster uses
 /// @param frameVersion the newest peer frame version that it can read
 /// @param address its listening address, if it announces one
 /// @param content a summary of its data directory
@@ -56,7 +56,7 @@ public record PeerIdentity(
   /// Creates the identity of a server that has no cluster yet, or whose cluster uses command
   /// version 1.
   public PeerIdentity(Optional<String> clusterId, String memberKey, String bootId) {
-    this(clusterId, memberKey, bootId, ALL_COMMANDS, DirectoryContent.NOTHING);
+    this(clusterId, memberKey, bootId, ALL_COMMANDS, DirectoryContent.EMPTY);
   }
 
   /// Returns a copy that announces `own` as its address, or no address if `own` is empty.
@@ -87,6 +87,6 @@ public record PeerIdentity(
   /// Describes the server's cluster and data, for example `cluster ab12cd34 with 51,204 log entries
   /// and 12 accounts`.
   public String clusterText() {
-    return clusterName() + " with " + content.amounts();
+    return clusterName() + " with " + content.formatCounts();
   }
 }

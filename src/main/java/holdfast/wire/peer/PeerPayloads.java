@@ -94,7 +94,7 @@ final class PeerPayloads {
           Optional.empty());
     }
 
-    static ForwardReply of(PeerFrame.ForwardRefused f) {
+    static ForwardReply of(PeerFrame.ForwardRejected f) {
       return new ForwardReply(
           f.session(),
           f.number(),
@@ -107,7 +107,7 @@ final class PeerPayloads {
 
     PeerFrame frame(long term) throws FrameException {
       if (code.isPresent()) {
-        return new PeerFrame.ForwardRefused(
+        return new PeerFrame.ForwardRejected(
             term, session, number, code.get(), require("expected", expected));
       }
       return new PeerFrame.Forwarded(
@@ -152,17 +152,16 @@ final class PeerPayloads {
     }
 
     PeerFrame frame(long term) throws FrameException {
-      MemberChange asked =
+      MemberChange requested =
           switch (change) {
             case "ADD" -> fields.add(subject, memberKey);
             case "REMOVE" -> new MemberChange.Remove(subject);
             case "MOVE" -> fields.move(subject);
             case "REPLACE" -> fields.replace(subject, memberKey);
             case "TRANSFER" -> new MemberChange.Transfer(subject);
-            default ->
-                throw FrameException.badRequest("`change` is not supported by this version");
+            default -> throw FrameException.badRequest("`change` is not supported by this version");
           };
-      return new PeerFrame.Change(term, changeId, asked);
+      return new PeerFrame.Change(term, changeId, requested);
     }
   }
 }

@@ -29,7 +29,7 @@ final class PeerReader {
           PeerFrame.VoteResponse.class,
           PeerFrame.Forward.class,
           PeerFrame.Forwarded.class,
-          PeerFrame.ForwardRefused.class,
+          PeerFrame.ForwardRejected.class,
           PeerFrame.ReadIndexReply.class,
           PeerFrame.Typing.class,
           PeerFrame.Change.class);

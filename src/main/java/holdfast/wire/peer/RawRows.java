@@ -14,23 +14,23 @@ final class RawRows {
   private static final byte[] NO_ROWS = {};
 
   /// Encloses the JSON text, which never contains a zero byte.
-  private static final byte BORDER = 0;
+  private static final byte DELIMITER = 0;
 
   private static final byte ESCAPE = 0x1b;
 
   /// An escaped byte is XORed with this mask.
-  private static final byte CHANGE = 0x40;
+  private static final byte ESCAPE_MASK = 0x40;
 
   private RawRows() {}
 
   /// Returns the offset of the delimiter after the JSON text, or 0 if the line is not in this
   /// format.
-  private static int border(byte[] line) {
-    if (line.length == 0 || line[0] != BORDER) {
+  private static int jsonEnd(byte[] line) {
+    if (line.length == 0 || line[0] != DELIMITER) {
       return 0;
     }
     for (int i = 1; i < line.length; i++) {
-      if (line[i] == BORDER) {
+      if (line[i] == DELIMITER) {
         return i;
       }
     }
@@ -38,7 +38,7 @@ final class RawRows {
   }
 
   static boolean isRaw(byte[] line) {
-    return border(line) > 0;
+    return jsonEnd(line) > 0;
   }
 
   private static boolean isEscaped(byte value) {
@@ -52,14 +52,14 @@ final class RawRows {
             self, new PeerFrame.SnapshotRows(frame.term(), withRows(frame.part(), NO_ROWS)));
     ByteArrayOutputStream line =
         new ByteArrayOutputStream(head.length + rows.length + rows.length / 50 + 2);
-    line.write(BORDER);
+    line.write(DELIMITER);
     // Omit the newline.
     line.write(head, 0, head.length - 1);
-    line.write(BORDER);
+    line.write(DELIMITER);
     for (byte value : rows) {
       if (isEscaped(value)) {
         line.write(ESCAPE);
-        line.write(value ^ CHANGE);
+        line.write(value ^ ESCAPE_MASK);
       } else {
         line.write(value);
       }
@@ -69,20 +69,20 @@ final class RawRows {
   }
 
   static PeerCodec.PeerReceived decode(byte[] line) throws FrameException {
-    int border = border(line);
-    PeerCodec.PeerReceived head = PeerReader.read(Arrays.copyOfRange(line, 1, border));
+    int end = jsonEnd(line);
+    PeerCodec.PeerReceived head = PeerReader.read(Arrays.copyOfRange(line, 1, end));
     if (!(head.frame() instanceof PeerFrame.SnapshotRows frame)) {
-      throw bad();
+      throw invalidFrame();
     }
-    byte[] rows = new byte[line.length - border - 1];
+    byte[] rows = new byte[line.length - end - 1];
     int length = 0;
-    for (int i = border + 1; i < line.length; i++) {
+    for (int i = end + 1; i < line.length; i++) {
       byte value = line[i];
       if (value == ESCAPE) {
         i++;
-        value = i < line.length ? (byte) (line[i] ^ CHANGE) : 0;
+        value = i < line.length ? (byte) (line[i] ^ ESCAPE_MASK) : 0;
         if (!isEscaped(value)) {
-          throw bad();
+          throw invalidFrame();
         }
       }
       rows[length++] = value;
@@ -94,7 +94,7 @@ final class RawRows {
         head.decoded());
   }
 
-  private static FrameException bad() {
+  private static FrameException invalidFrame() {
     return new FrameException(ErrorCode.BAD_FRAME, "invalid binary SNAPSHOT_ROWS frame");
   }
 

@@ -1,5 +1,5 @@
 // What people read when a request fails. errors.json has one sentence per error code, which the console and IRC
-// clients show, too (ErrorSentences.java). In a sentence, {message|…} stands for the server's own message, or for the
+// clients show, too (ErrorMessages.java). In a sentence, {message|…} stands for the server's own message, or for the
 // text after the bar if that message is meant for programs; {wait|…} stands for the time to wait.
 
 import SENTENCES from './errors.json' with { type: 'json' };

@@ -1,4 +1,4 @@
-// Preact, its hooks and htm's templates as one module. PageLibraries.java lists the files beside it.
+// Preact, its hooks and htm's templates as one module. WebLibraries.java lists the files beside it.
 
 import htm from './htm.js';
 import { h } from './preact-core.js';

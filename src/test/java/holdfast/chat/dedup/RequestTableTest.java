@@ -137,10 +137,10 @@ final class RequestTableTest {
     RequestTable table = new RequestTable(ChatLimits.defaults());
     table.add(new DedupEntry(2, 10, 1, new Digest(1, 1), new Digest(1, 1)));
     assertThrows(
-        Check.Broken.class,
+        Check.InvariantException.class,
         () -> table.add(new DedupEntry(2, 10, 1, new Digest(1, 2), new Digest(1, 1))));
     assertThrows(
-        Check.Broken.class,
+        Check.InvariantException.class,
         () -> table.add(new DedupEntry(3, 9, 1, new Digest(1, 2), new Digest(1, 1))));
   }
 

@@ -63,8 +63,8 @@ final class TimelinesTest {
   @Test
   void timelinesMustAscend() {
     assertEquals(HISTORY, new Timelines(List.of(id(1, 3, 100))).with(id(2, 0, 140)));
-    assertThrows(Check.Broken.class, () -> HISTORY.with(id(2, 0, 150)));
-    assertThrows(Check.Broken.class, () -> HISTORY.with(id(3, 0, 140)));
+    assertThrows(Check.InvariantException.class, () -> HISTORY.with(id(2, 0, 150)));
+    assertThrows(Check.InvariantException.class, () -> HISTORY.with(id(3, 0, 140)));
   }
 
   @Test

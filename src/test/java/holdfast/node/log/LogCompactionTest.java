@@ -93,7 +93,7 @@ final class LogCompactionTest {
     nanos += LogCompaction.AGE_CHECK_NANOS;
     compaction.onTime(nanos, replica);
     compaction.run(replica);
-    return replica.compacted().index();
+    return replica.compactedPosition().index();
   }
 
   @Test

@@ -154,9 +154,9 @@ final class MembershipManagerTest {
     TestCore solo =
         new TestCore(ReplicaSettings.builder().survivorTicks(TICKS).build(), 2, "1 2 3", "1 2 3l");
     solo.tick(TICKS);
-    Membership alone = solo.replica.foundable().orElseThrow();
-    solo.step(new Event.TimelineFounded(CommandCodec.members(1, alone, true), false));
-    assertTrue(solo.replica.solo());
+    Membership alone = solo.replica.soloMembership().orElseThrow();
+    solo.step(new Event.TimelineProposed(CommandCodec.members(1, alone, true), false));
+    assertTrue(solo.replica.isSolo());
     return members(solo);
   }
 

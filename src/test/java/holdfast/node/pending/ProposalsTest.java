@@ -20,8 +20,8 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
 import holdfast.node.members.ClusterClock;
 import holdfast.node.pending.Proposals.ProposalOrigin;
-import holdfast.replication.Answer;
 import holdfast.replication.Event;
+import holdfast.replication.ReplicaResponse;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.Role;
 import holdfast.replication.log.Member;
@@ -182,7 +182,7 @@ final class ProposalsTest {
   }
 
   private static Sent refused(ServerId to, long number, String code, long expected) {
-    return new Sent(to, new PeerFrame.ForwardRefused(TERM, LANE, number, code, expected));
+    return new Sent(to, new PeerFrame.ForwardRejected(TERM, LANE, number, code, expected));
   }
 
   private static List<String> requestsOf(Optional<Event> taken) throws Exception {
@@ -249,7 +249,7 @@ final class ProposalsTest {
   void forwardAfterAGapIsRefusedWithTheMissingNumber() throws Exception {
     forward(TWO, LANE, 1);
     forward(TWO, LANE, 3);
-    assertEquals(List.of(refused(TWO, 3, PeerFrame.ForwardRefused.GAP, 2)), takeSent());
+    assertEquals(List.of(refused(TWO, 3, PeerFrame.ForwardRejected.GAP, 2)), takeSent());
     forward(TWO, LANE, 2);
     forward(TWO, LANE, 3);
     assertEquals(List.of(), takeSent());
@@ -279,7 +279,7 @@ final class ProposalsTest {
     proposals.onForward(
         TWO, new PeerFrame.Forward(TERM - 1, LANE, 1, body("old"), AckLevel.MAJORITY));
     assertEquals(
-        List.of(new Sent(TWO, new PeerFrame.ForwardRefused(TERM - 1, LANE, 1, "NO_PRIMARY", 1))),
+        List.of(new Sent(TWO, new PeerFrame.ForwardRejected(TERM - 1, LANE, 1, "NO_PRIMARY", 1))),
         takeSent());
     core.losePrimaryRole();
     forward(TWO, LANE, 1);
@@ -315,7 +315,7 @@ final class ProposalsTest {
     pass();
     assertEquals(List.of(refused(TWO, 2, "BUSY", 0), refused(TWO, 3, "BUSY", 0)), takeSent());
     forward(TWO, LANE, 3);
-    assertEquals(List.of(refused(TWO, 3, PeerFrame.ForwardRefused.GAP, 2)), takeSent());
+    assertEquals(List.of(refused(TWO, 3, PeerFrame.ForwardRejected.GAP, 2)), takeSent());
     core.hold(TWO, THREE);
     forward(TWO, LANE, 2);
     pass();
@@ -500,9 +500,9 @@ final class ProposalsTest {
 
     proposals.onRoleChanged(TERM, false);
     proposals.completeAckAlls(core.applied());
-    proposals.onAnswer(new Answer.ReadReady(other, 2));
+    proposals.onAnswer(new ReplicaResponse.ReadReady(other, 2));
     assertEquals(List.of(), takeSent());
-    proposals.onAnswer(new Answer.ReadReady(own, 2));
+    proposals.onAnswer(new ReplicaResponse.ReadReady(own, 2));
     assertTrue(done.isDone(), "the core itself answers this server's own reads");
   }
 
@@ -518,7 +518,7 @@ final class ProposalsTest {
     core.hold(TWO, THREE);
     proposals.onRoleChanged(TERM, true);
     proposals.completeAckAlls(core.applied());
-    proposals.onAnswer(new Answer.ReadReady(other, 2));
+    proposals.onAnswer(new ReplicaResponse.ReadReady(other, 2));
     assertEquals(2, takeSent().size());
     forward(TWO, LANE, 1);
     assertTrue(proposals.isEmpty(), "the numbering must continue");

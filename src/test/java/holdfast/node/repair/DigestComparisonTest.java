@@ -55,7 +55,7 @@ final class DigestComparisonTest {
   }
 
   private static ScrubGroup group(ServerId server, char kind) {
-    int group = kind == '!' ? ScrubGroup.DAMAGED : Character.toUpperCase(kind);
+    int group = kind == '!' ? ScrubGroup.CORRUPT : Character.toUpperCase(kind);
     return new ScrubGroup(server, group, Character.isLowerCase(kind));
   }
 

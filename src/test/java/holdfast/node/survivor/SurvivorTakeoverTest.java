@@ -89,13 +89,13 @@ final class SurvivorTakeoverTest {
   /// Checks the entry that founds the timeline.
   private static Command.Members checkFounding(Optional<Event> event, boolean forced)
       throws Exception {
-    Event.TimelineFounded founded = (Event.TimelineFounded) event.orElseThrow();
+    Event.TimelineProposed founded = (Event.TimelineProposed) event.orElseThrow();
     assertEquals(forced, founded.forced());
     assertTrue(
         new CommandCodec()
             .membershipOf(new LogEntry(3, 1, founded.command()))
             .orElseThrow()
-            .statesSame(TestCore.membership(ALONE)));
+            .hasSameMembers(TestCore.membership(ALONE)));
     return (Command.Members) CommandCodec.decode(founded.command());
   }
 
@@ -112,7 +112,7 @@ final class SurvivorTakeoverTest {
     Command.Members command = checkFounding(founding, false);
     assertTrue(command.outside(), "requests of the others must be kept");
     core.step(founding.orElseThrow());
-    assertTrue(core.replica.solo());
+    assertTrue(core.replica.isSolo());
     assertEquals(Optional.empty(), takeover.onTime(0), "once");
   }
 
@@ -154,21 +154,21 @@ final class SurvivorTakeoverTest {
     long later = new Timeline(5, 3).firstTerm();
     for (TestCore each : List.of(core, learner)) {
       each.hear(THREE, new PeerMessage.Heartbeat(later, 1, 1, ElectionTiming.UNKNOWN));
-      assertEquals(Optional.of(THREE), each.replica.superseded());
+      assertEquals(Optional.of(THREE), each.replica.higherTimelinePrimary());
     }
     assertEquals(Optional.empty(), takeoverOf(learner).outrank(THREE));
     Optional<Event> founding = takeoverOf(core).outrank(THREE);
     checkFounding(founding, true);
     core.step(founding.orElseThrow());
-    assertTrue(core.replica.solo());
+    assertTrue(core.replica.isSolo());
     assertEquals(new Timeline(6, 1), Timeline.of(core.replica.term()));
-    assertEquals(Optional.empty(), core.replica.superseded());
+    assertEquals(Optional.empty(), core.replica.higherTimelinePrimary());
   }
 
   @Test
   void noServerContinuesAloneWhenTheSettingIsOff() {
     TestCore core = silent(oneOfTwo());
-    assertTrue(core.replica.foundable().isPresent(), "the core would allow it");
+    assertTrue(core.replica.soloMembership().isPresent(), "the core would allow it");
     SurvivorTakeover takeover = off(core);
     assertEquals(Optional.empty(), takeover.onTime(0));
     assertMentions(refusal(survive(takeover)), "survivor.takeover", "server 1", "`restore`");

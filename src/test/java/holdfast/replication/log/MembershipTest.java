@@ -16,13 +16,13 @@ final class MembershipTest {
     Membership first = new Membership(1, List.of(member(1, true), member(2, true)));
     Membership replaced = first.without(new ServerId(2)).with(member(6, false));
     assertEquals(
-        List.of("server 2 is removed", "server 6 is added as a learner"),
+        List.of("server 2 was removed", "server 6 was added as a learner"),
         replaced.changesSince(first));
     assertEquals(
-        List.of("server 6 has caught up and votes"),
+        List.of("server 6 has caught up and is now a voter"),
         replaced.with(member(6, true)).changesSince(replaced));
     assertEquals(
-        List.of("server 1 is at there:3:4"),
+        List.of("server 1 is now at there:3:4"),
         first.with(member(1, true).movedTo("there", 3, 4)).changesSince(first));
     assertEquals(List.of(), first.with(member(1, true).withKey("ab")).changesSince(first));
   }

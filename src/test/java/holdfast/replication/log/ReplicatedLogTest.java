@@ -119,7 +119,7 @@ final class ReplicatedLogTest {
     sync();
     apply(20);
     disk.set(4, entry(5, 9, "rotten"));
-    assertThrows(Check.Broken.class, () -> log.entries(5, 1, 100));
+    assertThrows(Check.InvariantException.class, () -> log.entries(5, 1, 100));
   }
 
   @Test
@@ -154,11 +154,11 @@ final class ReplicatedLogTest {
     sync();
     apply(8);
     log.onCompacted(at(5, 2));
-    assertEquals(at(5, 2), log.compacted());
+    assertEquals(at(5, 2), log.compactedPosition());
     assertEquals(Optional.empty(), log.termAt(4));
     assertEquals(Optional.of(2L), log.termAt(5));
     assertEquals(Optional.of(2L), log.termAt(6));
-    assertThrows(Check.Broken.class, () -> log.entries(5, 1, 1));
+    assertThrows(Check.InvariantException.class, () -> log.entries(5, 1, 1));
     assertTrue(log.matches(at(2, 1)), "what is compacted is committed and cannot differ");
     log.onCompacted(at(8, 2));
     assertEquals(at(8, 2), log.last());
@@ -171,10 +171,10 @@ final class ReplicatedLogTest {
   void onlyAppliedAndSyncedEntriesAreCompacted() {
     append(1, 3);
     apply(2);
-    assertThrows(Check.Broken.class, () -> log.onCompacted(at(2, 1)));
+    assertThrows(Check.InvariantException.class, () -> log.onCompacted(at(2, 1)));
     sync();
     log.onCompacted(at(2, 1));
-    assertThrows(Check.Broken.class, () -> log.onCompacted(at(3, 1)));
+    assertThrows(Check.InvariantException.class, () -> log.onCompacted(at(3, 1)));
   }
 
   @Test
@@ -235,13 +235,14 @@ final class ReplicatedLogTest {
         case 4 -> test.apply(random.nextLong(log.commitIndex(), model.size() + 1));
         default -> {
           long most = Math.min(log.syncedIndex(), log.appliedIndex());
-          if (most > log.compacted().index()) {
-            log.onCompacted(log.positionAt(random.nextLong(log.compacted().index(), most + 1)));
+          if (most > log.compactedPosition().index()) {
+            log.onCompacted(
+                log.positionAt(random.nextLong(log.compactedPosition().index(), most + 1)));
           }
         }
       }
       log.checkInvariants();
-      for (long i = log.compacted().index() + 1; i <= model.size(); i++) {
+      for (long i = log.compactedPosition().index() + 1; i <= model.size(); i++) {
         boolean readable = log.inMemory(i) || i <= test.disk.size();
         assertTrue(readable, "index %d of seed %d".formatted(i, seed));
         assertEquals(model.get((int) i - 1), log.entries(i, 1, 1).getFirst());

@@ -51,9 +51,9 @@ final class TimelineTest {
   @Test
   void idsCarryTheSameTimelineAsTerms() {
     assertEquals(EntryId.TERM_BITS, Timeline.TERM_BITS);
-    assertEquals(EntryId.FOUNDER_BITS, Timeline.FOUNDER_BITS);
+    assertEquals(EntryId.FOUNDER_BITS, Timeline.CREATOR_BITS);
     long id = EntryId.of(LATER.firstTerm(), 9);
-    assertEquals(LATER.number() << Timeline.FOUNDER_BITS | LATER.founder(), EntryId.timelineOf(id));
+    assertEquals(LATER.number() << Timeline.CREATOR_BITS | LATER.creator(), EntryId.timelineOf(id));
     long operators = EntryId.firstTermAfter(LATER.firstTerm());
     assertEquals(new Timeline(4, 0), Timeline.of(operators));
   }

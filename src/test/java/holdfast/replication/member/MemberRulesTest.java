@@ -44,7 +44,7 @@ final class MemberRulesTest {
   }
 
   private static String refusal(ChangeStep step) {
-    return assertInstanceOf(ChangeStep.Refused.class, step).sentence();
+    return assertInstanceOf(ChangeStep.Rejected.class, step).reason();
   }
 
   private static Membership proposal(ChangeStep step) {
@@ -112,31 +112,31 @@ final class MemberRulesTest {
         Optional.of(ChangeDenial.TOO_FEW_IN_SYNC), denial(rules("1 2 3", List.of(2)), "1 x2 3"));
     assertEquals(Optional.empty(), denial(rules("1 2 3", List.of(2)), "1 2 x3"));
     assertMentions(
-        refusal(rules("1 2 3", List.of(2)).toward(new MemberChange.Remove(id(2)))),
+        refusal(rules("1 2 3", List.of(2)).nextStep(new MemberChange.Remove(id(2)))),
         "server 2",
         "2 voters",
         "1 of",
         "need 2",
         "server 3",
-        "not answer");
+        "not responding");
   }
 
   @Test
   void aVoterThatAnswersButIsNotInSyncDoesNotStandInForAnother() {
     MemberRules rules = rules("1 2 3", List.of(2, 3), List.of(2));
     assertMentions(
-        refusal(rules.toward(new MemberChange.Remove(id(2)))),
+        refusal(rules.nextStep(new MemberChange.Remove(id(2)))),
         "server 2",
         "2 voters",
         "1 of",
         "need 2",
         "server 3",
         "not in sync");
-    assertEquals(membership(9, "1 2 x3"), proposal(rules.toward(new MemberChange.Remove(id(3)))));
+    assertEquals(membership(9, "1 2 x3"), proposal(rules.nextStep(new MemberChange.Remove(id(3)))));
     assertEquals(Optional.of(ChangeDenial.TOO_FEW_IN_SYNC), denial(rules, "1 x2 3"));
     assertMentions(
-        assertInstanceOf(ChangeStep.Later.class, rules.toward(new MemberChange.Transfer(id(3))))
-            .why(),
+        assertInstanceOf(ChangeStep.Later.class, rules.nextStep(new MemberChange.Transfer(id(3))))
+            .reason(),
         "server 3",
         "not in sync");
   }
@@ -165,32 +165,36 @@ final class MemberRulesTest {
   @Test
   void anAddedMemberStartsAsALearner() {
     MemberChange add = new MemberChange.Add(member(5, true, true));
-    assertEquals(membership(9, "1 2 3 5l"), proposal(rules("1 2 3").toward(add)));
-    assertEquals(new ChangeStep.Done(), rules("1 2 3 5l").toward(add));
-    assertEquals(new ChangeStep.Done(), rules("1 2 3 5").toward(add));
+    assertEquals(membership(9, "1 2 3 5l"), proposal(rules("1 2 3").nextStep(add)));
+    assertEquals(new ChangeStep.Done(), rules("1 2 3 5l").nextStep(add));
+    assertEquals(new ChangeStep.Done(), rules("1 2 3 5").nextStep(add));
   }
 
   @Test
   void aRetiredIdIsRefused() {
-    assertMentions(refusal(rules("1 2 3 x5").toward(new MemberChange.Add(FIVE))), "id 5", "reused");
     assertMentions(
-        refusal(rules("1 2 3 x5").toward(new MemberChange.Replace(id(3), FIVE))), "id 5", "reused");
+        refusal(rules("1 2 3 x5").nextStep(new MemberChange.Add(FIVE))), "id 5", "reused");
+    assertMentions(
+        refusal(rules("1 2 3 x5").nextStep(new MemberChange.Replace(id(3), FIVE))),
+        "id 5",
+        "reused");
   }
 
   @Test
   void aMemberWithAnotherDirectoryIsToldHowToReplaceIt() {
-    String sentence = refusal(rules("1 2 3 5").toward(new MemberChange.Add(FIVE.withKey("other"))));
-    assertTrue(sentence.contains("under an id never used before"), sentence);
+    String sentence =
+        refusal(rules("1 2 3 5").nextStep(new MemberChange.Add(FIVE.withKey("other"))));
+    assertTrue(sentence.contains("an unused id"), sentence);
     assertEquals(
         new ChangeStep.Done(),
-        rules("1 2 3 5").toward(new MemberChange.Add(member(5, false, false))),
+        rules("1 2 3 5").nextStep(new MemberChange.Add(member(5, false, false))),
         "whoever announces it knows no key");
   }
 
   @Test
   void aDirectoryIsUsedUnderOneIdOnly() {
     assertMentions(
-        refusal(rules("1 2 3").toward(new MemberChange.Add(FIVE.withKey("key3")))),
+        refusal(rules("1 2 3").nextStep(new MemberChange.Add(FIVE.withKey("key3")))),
         "data directory",
         "server 3");
   }
@@ -198,17 +202,17 @@ final class MemberRulesTest {
   @Test
   void twoMembersCannotShareAPort() {
     Member there = member(5, false, true).movedTo("127.0.0.1", 9000, 8083);
-    String sentence = "a port of 127.0.0.1:9000:8083 is that of server 3";
-    assertEquals(sentence, refusal(rules("1 2 3").toward(new MemberChange.Add(there))));
+    String sentence = "the address 127.0.0.1:9000:8083 shares a port with server 3";
+    assertEquals(sentence, refusal(rules("1 2 3").nextStep(new MemberChange.Add(there))));
     assertEquals(
         sentence,
-        refusal(rules("1 2 3 5").toward(new MemberChange.Move(id(5), "127.0.0.1", 9000, 8083))));
+        refusal(rules("1 2 3 5").nextStep(new MemberChange.Move(id(5), "127.0.0.1", 9000, 8083))));
   }
 
   @Test
   void aMemberThatReturnsAtAnotherAddressIsMoved() {
     Member elsewhere = FIVE.movedTo("10.0.0.9", 1, 2);
-    Membership moved = proposal(rules("1 2 3 5").toward(new MemberChange.Add(elsewhere)));
+    Membership moved = proposal(rules("1 2 3 5").nextStep(new MemberChange.Add(elsewhere)));
     assertEquals("10.0.0.9", moved.member(id(5)).orElseThrow().host());
     assertTrue(moved.isVoter(id(5)), "and keeps its vote");
   }
@@ -216,29 +220,30 @@ final class MemberRulesTest {
   @Test
   void aMoveChangesTheAddress() {
     MemberChange move = new MemberChange.Move(id(2), "10.0.0.9", 1, 2);
-    Membership moved = proposal(rules("1 2 3").toward(move));
+    Membership moved = proposal(rules("1 2 3").nextStep(move));
     assertEquals(Optional.empty(), rules("1 2 3").denialOf(moved));
     assertEquals(
         new ChangeStep.Done(),
         new MemberRules(id(1), moved, peer -> true, peer -> true, peer -> true, false)
-            .toward(move));
+            .nextStep(move));
     assertEquals(
         "server 7 is not a member",
-        refusal(rules("1 2 3").toward(new MemberChange.Move(id(7), "10.0.0.9", 1, 2))));
+        refusal(rules("1 2 3").nextStep(new MemberChange.Move(id(7), "10.0.0.9", 1, 2))));
   }
 
   @Test
   void aRemovalRetiresTheId() {
     MemberChange remove = new MemberChange.Remove(id(3));
-    assertEquals(membership(9, "1 2 x3"), proposal(rules("1 2 3").toward(remove)));
-    assertEquals(new ChangeStep.Done(), rules("1 2 x3").toward(remove));
+    assertEquals(membership(9, "1 2 x3"), proposal(rules("1 2 3").nextStep(remove)));
+    assertEquals(new ChangeStep.Done(), rules("1 2 x3").nextStep(remove));
     assertEquals(
-        "server 7 is not a member", refusal(rules("1 2 3").toward(new MemberChange.Remove(id(7)))));
+        "server 7 is not a member",
+        refusal(rules("1 2 3").nextStep(new MemberChange.Remove(id(7)))));
     assertMentions(
-        refusal(rules("1 2l").toward(new MemberChange.Remove(id(1)))), "server 1", "only voter");
+        refusal(rules("1 2l").nextStep(new MemberChange.Remove(id(1)))), "server 1", "only voter");
     assertEquals(
         membership(9, "1 2 3 x4"),
-        proposal(rules("1 2 3 4l", List.of(2)).toward(new MemberChange.Remove(id(4)))),
+        proposal(rules("1 2 3 4l", List.of(2)).nextStep(new MemberChange.Remove(id(4)))),
         "a learner is never missed");
   }
 
@@ -246,22 +251,22 @@ final class MemberRulesTest {
   void aPrimaryHandsOverBeforeItIsRemoved() {
     assertEquals(
         new ChangeStep.HandOver(Optional.empty()),
-        rules("1 2 3").toward(new MemberChange.Remove(id(1))));
+        rules("1 2 3").nextStep(new MemberChange.Remove(id(1))));
   }
 
   @Test
   void aReplacementRemovesFirstAndThenAdds() {
     MemberChange replace = new MemberChange.Replace(id(3), FIVE);
-    assertEquals(membership(9, "1 2 x3"), proposal(rules("1 2 3").toward(replace)));
-    assertEquals(membership(9, "1 2 x3 5l"), proposal(rules("1 2 x3").toward(replace)));
-    assertEquals(new ChangeStep.Done(), rules("1 2 x3 5l").toward(replace));
+    assertEquals(membership(9, "1 2 x3"), proposal(rules("1 2 3").nextStep(replace)));
+    assertEquals(membership(9, "1 2 x3 5l"), proposal(rules("1 2 x3").nextStep(replace)));
+    assertEquals(new ChangeStep.Done(), rules("1 2 x3 5l").nextStep(replace));
     assertMentions(
-        refusal(rules("1 2 3").toward(new MemberChange.Replace(id(3), member(3, false, true)))),
+        refusal(rules("1 2 3").nextStep(new MemberChange.Replace(id(3), member(3, false, true)))),
         "server 3",
         "itself");
     assertEquals(
         "server 7 is not a member",
-        refusal(rules("1 2 3").toward(new MemberChange.Replace(id(7), FIVE))));
+        refusal(rules("1 2 3").nextStep(new MemberChange.Replace(id(7), FIVE))));
   }
 
   @Test
@@ -269,20 +274,23 @@ final class MemberRulesTest {
     Member there = member(5, false, true).movedTo("127.0.0.1", 8093, 8083);
     assertEquals(
         membership(9, "1 2 x3"),
-        proposal(rules("1 2 3").toward(new MemberChange.Replace(id(3), there))));
+        proposal(rules("1 2 3").nextStep(new MemberChange.Replace(id(3), there))));
   }
 
   @Test
   void aTransferHandsOverToALiveVoter() {
     MemberChange transfer = new MemberChange.Transfer(id(2));
-    assertEquals(new ChangeStep.HandOver(Optional.of(id(2))), rules("1 2 3").toward(transfer));
-    assertEquals(new ChangeStep.Done(), rules("1 2 3").toward(new MemberChange.Transfer(id(1))));
-    assertMentions(refusal(rules("1 2 3", List.of(3)).toward(transfer)), "server 2", "not answer");
+    assertEquals(new ChangeStep.HandOver(Optional.of(id(2))), rules("1 2 3").nextStep(transfer));
+    assertEquals(new ChangeStep.Done(), rules("1 2 3").nextStep(new MemberChange.Transfer(id(1))));
     assertMentions(
-        refusal(rules("1 2 3 4l").toward(new MemberChange.Transfer(id(4)))), "server 4", "no vote");
+        refusal(rules("1 2 3", List.of(3)).nextStep(transfer)), "server 2", "not responding");
+    assertMentions(
+        refusal(rules("1 2 3 4l").nextStep(new MemberChange.Transfer(id(4)))),
+        "server 4",
+        "not a voter");
     assertEquals(
         "server 7 is not a member",
-        refusal(rules("1 2 3").toward(new MemberChange.Transfer(id(7)))));
+        refusal(rules("1 2 3").nextStep(new MemberChange.Transfer(id(7)))));
   }
 
   @Test
@@ -294,7 +302,7 @@ final class MemberRulesTest {
     String more = many + " 100l";
     assertEquals(Optional.of(ChangeDenial.TOO_MANY), denial(rules(many.toString()), more));
     assertEquals(
-        "there are 64 members: no more are taken",
-        refusal(rules(many.toString()).toward(new MemberChange.Add(member(100, false, true)))));
+        "the cluster already has the maximum of 64 members",
+        refusal(rules(many.toString()).nextStep(new MemberChange.Add(member(100, false, true)))));
   }
 }

@@ -400,7 +400,7 @@ final class LogFilesTest {
     HardState later = new HardState(2, Optional.empty());
     log.replace(new LogSummary(new LogPosition(1, 9)), later, log.cluster(), _ -> List.of());
     reopen();
-    assertEquals(1, log.storedLog(CONFIGURED, 9).doubtTerm());
+    assertEquals(1, log.storedLog(CONFIGURED, 9).lostTailTerm());
     log.endDoubt();
     reopen();
     assertEquals(0, log.doubtTerm());
@@ -521,9 +521,9 @@ final class LogFilesTest {
     create(8 << 10);
     log.append(hardState, List.of(entry(1, 2, "a"), entry(2, 2, "b")), 1);
     for (LogEntry wrong : List.of(entry(4, 2, "gap"), entry(3, 1, "older"), entry(1, 3, "other"))) {
-      assertThrows(Check.Broken.class, () -> log.append(hardState, List.of(wrong), 1));
+      assertThrows(Check.InvariantException.class, () -> log.append(hardState, List.of(wrong), 1));
     }
-    assertThrows(Check.Broken.class, () -> log.append(hardState, List.of(), 3));
+    assertThrows(Check.InvariantException.class, () -> log.append(hardState, List.of(), 3));
   }
 
   @Test

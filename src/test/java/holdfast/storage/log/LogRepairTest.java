@@ -96,7 +96,7 @@ final class LogRepairTest {
             stored.compacted().index(),
             stored.last().index(),
             stored.hasState(),
-            stored.doubtTerm()));
+            stored.lostTailTerm()));
   }
 
   @ParameterizedTest

@@ -285,7 +285,7 @@ final class SqliteRescuedWritesTest {
     RescuedCommand second = rescuedWrites.next().orElseThrow();
     rescuedWrites.unreplayable(second.position(), "no");
     assertEquals(1, rescuedWrites.unreplayableCount());
-    assertThrows(Check.Broken.class, () -> rescuedWrites.settled(first.position()));
+    assertThrows(Check.InvariantException.class, () -> rescuedWrites.settled(first.position()));
     loser.reopen();
     assertEquals(Optional.empty(), loser.store.rescue().next());
     assertEquals(1, loser.store.rescue().unreplayableCount());

@@ -25,7 +25,7 @@ public class HandshakeCodecTest {
         new HandshakeFrame.Versions(1, 2),
         1,
         Optional.empty(),
-        DirectoryContent.NOTHING);
+        DirectoryContent.EMPTY);
   }
 
   public static List<HandshakeFrame> frames() {
@@ -36,15 +36,15 @@ public class HandshakeCodecTest {
         new HandshakeFrame.Proof("abcd", Optional.of("ef01")),
         new HandshakeFrame.Identity(IDENTITY),
         new HandshakeFrame.Identity(ofVersion110(Optional.empty())),
-        new HandshakeFrame.Refused("OTHER_KEY", "why, in a sentence", Optional.empty()),
+        new HandshakeFrame.Rejected("OTHER_KEY", "why, in a sentence", Optional.empty()),
         new HandshakeFrame.Join(IDENTITY, "2001:db8::6", 8096, 8086),
         new HandshakeFrame.Joined(
             "c1",
             List.of(
                 new Member(new ServerId(1), "a", 1, 2, true, Optional.of("key")),
                 new Member(new ServerId(6), "b", 3, 4, false, Optional.empty()))),
-        new HandshakeFrame.JoinRefused("REFUSED", "why, in a sentence"),
-        new HandshakeFrame.Refused("OTHER_KEY", "why, in a sentence", Optional.of(IDENTITY)),
+        new HandshakeFrame.JoinRejected("REFUSED", "why, in a sentence"),
+        new HandshakeFrame.Rejected("OTHER_KEY", "why, in a sentence", Optional.of(IDENTITY)),
         new HandshakeFrame.Identity(
             new PeerIdentity(
                 Optional.empty(),
@@ -62,7 +62,7 @@ public class HandshakeCodecTest {
                 new HandshakeFrame.Versions(1, 2),
                 2,
                 Optional.empty(),
-                DirectoryContent.NOTHING)),
+                DirectoryContent.EMPTY)),
         new HandshakeFrame.Identity(
             new PeerIdentity(
                 Optional.of("cl"),
@@ -71,7 +71,7 @@ public class HandshakeCodecTest {
                 new HandshakeFrame.Versions(1, 2),
                 2,
                 Optional.of(new PeerIdentity.Address("10.0.0.3", 8091, 8081)),
-                DirectoryContent.NOTHING)));
+                DirectoryContent.EMPTY)));
   }
 
   @ParameterizedTest

@@ -147,7 +147,7 @@ public class PeerCodecTest {
         new PeerFrame.DiskFull(0, true),
         new PeerFrame.Typing(0, BIG, ConversationId.direct(4, BIG)),
         new PeerFrame.Typing(0, 4, ConversationId.room(9)),
-        new PeerFrame.ForwardRefused(7, 3, 9, "GAP", 8),
+        new PeerFrame.ForwardRejected(7, 3, 9, "GAP", 8),
         new PeerFrame.ReadIndex(7, 12),
         new PeerFrame.ReadIndexReply(7, 12, 44),
         new PeerFrame.ReadIndexReply(7, 12, 0),
@@ -204,7 +204,7 @@ public class PeerCodecTest {
                 Optional.empty(),
                 0,
                 Optional.empty(),
-                Optional.of(new PeerFrame.Doubt(true, 2)),
+                Optional.of(new PeerFrame.Corruption(true, 2)),
                 Optional.of(40L))));
   }
 
@@ -319,7 +319,9 @@ public class PeerCodecTest {
 
   @Test
   void aHeartbeatWithoutItsOwnFrameIsABug() {
-    assertThrows(Check.Broken.class, () -> PeerCodec.encode(SELF, new PeerFrame.Core(HEARTBEAT)));
+    assertThrows(
+        Check.InvariantException.class,
+        () -> PeerCodec.encode(SELF, new PeerFrame.Core(HEARTBEAT)));
   }
 
   @ParameterizedTest

@@ -5,7 +5,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
 import holdfast.api.RequestHeader;
 import holdfast.api.service.RequestRejectedException;
-import holdfast.wire.ErrorSentences;
+import holdfast.wire.ErrorMessages;
 
 /// The message that a webhook's body stands for.
 ///
@@ -24,7 +24,7 @@ public record WebhookMessage(String text, boolean notifiesRoom) {
     try {
       return new ClientRequest.PostWebhook(header, secret, text, notifiesRoom);
     } catch (InvalidRequestException e) {
-      throw new RequestRejectedException(ErrorCode.BAD_REQUEST, ErrorSentences.of(e));
+      throw new RequestRejectedException(ErrorCode.BAD_REQUEST, ErrorMessages.of(e));
     }
   }
 }

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /// The JavaScript libraries that the web client loads from WebJars. The versions must match
 /// `pom.xml`.
-public final class PageLibraries {
+public final class WebLibraries {
   /// Maps each URL path to its WebJar resource.
   private static final Map<String, String> RESOURCES =
       Map.of(
@@ -17,7 +17,7 @@ public final class PageLibraries {
           "/lib/preact-core.js", "webjars/preact/10.28.0/dist/preact.module.js",
           "/lib/preact-hooks.js", "webjars/preact/10.28.0/hooks/dist/hooks.module.js");
 
-  private PageLibraries() {}
+  private WebLibraries() {}
 
   /// Returns the URL paths from which the web client imports libraries.
   public static Set<String> paths() {
@@ -27,7 +27,7 @@ public final class PageLibraries {
   /// Returns the script at one of `paths`.
   public static byte[] read(String path) throws IOException {
     String name = "/META-INF/resources/" + RESOURCES.get(path);
-    try (InputStream content = PageLibraries.class.getResourceAsStream(name)) {
+    try (InputStream content = WebLibraries.class.getResourceAsStream(name)) {
       if (content == null) {
         throw new IOException("missing class path resource " + name);
       }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// What people read when a request fails.
-final class ErrorSentencesTest {
+final class ErrorMessagesTest {
   /// Messages as servers send them to programs.
   private static final List<String> FOR_PROGRAMS =
       List.of(
@@ -29,7 +29,7 @@ final class ErrorSentencesTest {
   @EnumSource(ErrorCode.class)
   void everyErrorHasASentenceWithoutWordsOfTheProtocol(ErrorCode code) {
     for (String message : FOR_PROGRAMS) {
-      String sentence = ErrorSentences.of(code, message, Duration.ZERO);
+      String sentence = ErrorMessages.of(code, message, Duration.ZERO);
       assertFalse(sentence.matches(".*(`|[a-z]_[a-z]|[{}|]|\\btoken).*"), sentence);
       for (String word : sentence.split("\\W+", -1)) {
         assertFalse(RequestTypes.names().contains(word), sentence);
@@ -40,7 +40,7 @@ final class ErrorSentencesTest {
   @Test
   void anUnderscoreIsNoField() {
     String sentence =
-        ErrorSentences.of(ErrorCode.BAD_REQUEST, "use digits, `_` or `-`", Duration.ZERO);
+        ErrorMessages.of(ErrorCode.BAD_REQUEST, "use digits, `_` or `-`", Duration.ZERO);
     assertEquals("Use digits, _ or -.", sentence);
   }
 
@@ -59,6 +59,6 @@ final class ErrorSentencesTest {
             + " | Too many attempts. Try again in a moment.",
       })
   void theSentenceSaysWhatToDo(ErrorCode code, String message, long waitMs, String sentence) {
-    assertEquals(sentence, ErrorSentences.of(code, message, Duration.ofMillis(waitMs)));
+    assertEquals(sentence, ErrorMessages.of(code, message, Duration.ofMillis(waitMs)));
   }
 }

@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Builds the user-facing message for a failed request. The templates are in `errors.json`, which
 /// the web client also loads. Its `errors.js` documents the placeholders and fills them in by the
 /// same rules.
-public final class ErrorSentences {
+public final class ErrorMessages {
   private static final String FILE = "/holdfast/web/core/errors.json";
   private static final Pattern FIELD = Pattern.compile("`([a-z][a-z_]*)`");
   private static final Pattern VALUE = Pattern.compile("\\{(\\w+)\\|(.+)}");
@@ -26,12 +26,12 @@ public final class ErrorSentences {
 
   private static final Duration MINUTES_FROM = Duration.ofSeconds(90);
 
-  private static final Map<String, String> SENTENCES = read();
+  private static final Map<String, String> TEMPLATES = read();
 
-  private ErrorSentences() {}
+  private ErrorMessages() {}
 
   private static Map<String, String> read() {
-    try (InputStream file = ErrorSentences.class.getResourceAsStream(FILE)) {
+    try (InputStream file = ErrorMessages.class.getResourceAsStream(FILE)) {
       return JsonMapper.shared().readValue(file, new TypeReference<Map<String, String>>() {});
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -39,9 +39,9 @@ public final class ErrorSentences {
   }
 
   /// Returns the message for a rejected request.
-  public static String of(Response.Rejected refused) {
+  public static String of(Response.Rejected rejected) {
     return of(
-        refused.code(), refused.message(), Duration.ofMillis(refused.retryAfterMs().orElse(0)));
+        rejected.code(), rejected.message(), Duration.ofMillis(rejected.retryAfterMs().orElse(0)));
   }
 
   /// Returns the message for a request that violates the protocol.
@@ -54,19 +54,19 @@ public final class ErrorSentences {
   /// @param message the message from the protocol, which may be too technical for users
   /// @param wait the time until a retry may succeed, or zero if unknown
   public static String of(ErrorCode code, String message, Duration wait) {
-    String said =
+    String detail =
         FIELD
             .matcher(message)
             .replaceAll(field -> "the " + nameOf(field.group(1)))
             .replace("`", "");
-    Matcher value = VALUE.matcher(SENTENCES.get(code.name()));
+    Matcher value = VALUE.matcher(TEMPLATES.get(code.name()));
     String text =
-        value.replaceFirst(found -> {
+        value.replaceFirst(match -> {
           String known =
-              found.group(1).equals("wait")
+              match.group(1).equals("wait")
                   ? duration(wait)
-                  : PROTOCOL_WORD.matcher(said).find() ? "" : said;
-          return Matcher.quoteReplacement(known.isEmpty() ? found.group(2) : known);
+                  : PROTOCOL_WORD.matcher(detail).find() ? "" : detail;
+          return Matcher.quoteReplacement(known.isEmpty() ? match.group(2) : known);
         });
     String end = text.endsWith(".") ? "" : ".";
     return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1) + end;

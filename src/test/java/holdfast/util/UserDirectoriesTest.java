@@ -9,14 +9,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("changes user.home")
-final class UserFoldersTest {
+final class UserDirectoriesTest {
   @Test
   void noDirectoryDependsOnTheWorkingDirectory() {
     String home = System.setProperty("user.home", "?");
     try {
-      assertTrue(UserFolders.config(Map.of()).isAbsolute());
-      assertTrue(UserFolders.state(Map.of("XDG_STATE_HOME", "state")).isAbsolute());
-      assertEquals(Path.of("/etc/holdfast"), UserFolders.config(Map.of("XDG_CONFIG_HOME", "/etc")));
+      assertTrue(UserDirectories.config(Map.of()).isAbsolute());
+      assertTrue(UserDirectories.state(Map.of("XDG_STATE_HOME", "state")).isAbsolute());
+      assertEquals(
+          Path.of("/etc/holdfast"), UserDirectories.config(Map.of("XDG_CONFIG_HOME", "/etc")));
     } finally {
       System.setProperty("user.home", home);
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
 
 /// Creates `@TempDir` directories in memory, if the machine has a suitable file system. On a disk,
 /// fsync takes most of a test's time. Tests with real processes (`*IT`) always use the disk.
-public final class TempFolders implements TempDirFactory {
+public final class TempDirectories implements TempDirFactory {
   private static final Path MEMORY = Path.of("/dev/shm");
 
   /// Several times the space that the tests use when they run in parallel.
@@ -31,12 +31,12 @@ public final class TempFolders implements TempDirFactory {
   }
 
   /// Returns whether `directory` has enough space, and allows scripts to run.
-  private static boolean isSuitable(Path folder) {
+  private static boolean isSuitable(Path directory) {
     try {
-      Path probe = Files.createTempFile(folder, "junit-", ".probe");
+      Path probe = Files.createTempFile(directory, "junit-", ".probe");
       boolean runsScripts = probe.toFile().setExecutable(true) && Files.isExecutable(probe);
       Files.delete(probe);
-      return runsScripts && Files.getFileStore(folder).getUsableSpace() >= FREE_BYTES_MIN;
+      return runsScripts && Files.getFileStore(directory).getUsableSpace() >= FREE_BYTES_MIN;
     } catch (IOException e) {
       return false;
     }

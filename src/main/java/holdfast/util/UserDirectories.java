@@ -6,11 +6,11 @@ import java.util.Optional;
 
 /// Locates the user's directories according to the XDG Base Directory Specification. The results
 /// never depend on the working directory.
-public final class UserFolders {
+public final class UserDirectories {
   /// Debian's conventional home directory for a user who has none. It is not writable.
   private static final Path NO_HOME = Path.of("/nonexistent");
 
-  private UserFolders() {}
+  private UserDirectories() {}
 
   /// Returns the home directory, or `/nonexistent` if there is none. Java reports `?` for a user
   /// without `HOME` and without an entry in `/etc/passwd`, as in many containers.
@@ -20,15 +20,15 @@ public final class UserFolders {
 
   /// Returns Holdfast's directory in `$XDG_CONFIG_HOME`, by default in `~/.config`.
   public static Path config(Map<String, String> environment) {
-    return folder(environment.getOrDefault("XDG_CONFIG_HOME", ""), ".config");
+    return directory(environment.getOrDefault("XDG_CONFIG_HOME", ""), ".config");
   }
 
   /// Returns Holdfast's directory in `$XDG_STATE_HOME`, by default in `~/.local/state`.
   public static Path state(Map<String, String> environment) {
-    return folder(environment.getOrDefault("XDG_STATE_HOME", ""), ".local/state");
+    return directory(environment.getOrDefault("XDG_STATE_HOME", ""), ".local/state");
   }
 
-  private static Path folder(String configured, String inHome) {
+  private static Path directory(String configured, String inHome) {
     return absolute(configured).orElseGet(() -> home().resolve(inHome)).resolve("holdfast");
   }
 

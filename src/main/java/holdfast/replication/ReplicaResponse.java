@@ -3,20 +3,20 @@ package holdfast.replication;
 import holdfast.replication.log.LogPosition;
 
 /// The replica's responses to proposals and reads from its own server.
-public sealed interface Answer {
+public sealed interface ReplicaResponse {
   /// The proposal was appended at `position`. It is committed once the commit index reaches that
   /// index, provided that the entry there still has this term.
-  record Appended(long proposalId, LogPosition position) implements Answer {}
+  record Appended(long proposalId, LogPosition position) implements ReplicaResponse {}
 
   /// The proposal was not appended.
-  record Refused(long proposalId, Reason reason) implements Answer {}
+  record Rejected(long proposalId, Reason reason) implements ReplicaResponse {}
 
   /// The read may be served once `index` is applied.
-  record ReadReady(long readId, long index) implements Answer {}
+  record ReadReady(long readId, long index) implements ReplicaResponse {}
 
   /// The read cannot be confirmed, because this server is not primary or too many reads are
   /// waiting.
-  record ReadRefused(long readId) implements Answer {}
+  record ReadRejected(long readId) implements ReplicaResponse {}
 
   /// Why a proposal was not appended.
   enum Reason {

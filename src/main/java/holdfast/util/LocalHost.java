@@ -13,12 +13,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /// The names and addresses of this machine.
-public final class OwnHost {
-  private OwnHost() {}
+public final class LocalHost {
+  private LocalHost() {}
 
   /// Returns whether `host`, a name or an address, refers to this machine.
-  public static boolean has(String host) {
-    return addresses(host).stream().anyMatch(OwnHost::isOurs);
+  public static boolean matches(String host) {
+    return addresses(host).stream().anyMatch(LocalHost::isLocal);
   }
 
   /// Returns the addresses of `host`, or an empty list if it cannot be resolved.
@@ -33,23 +33,23 @@ public final class OwnHost {
   /// Returns the address at which other hosts can most likely reach this machine. That is the
   /// source address of the default route, or else any address that is neither loopback nor
   /// link-local.
-  public static String onNetwork() {
+  public static String networkAddress() {
     try (DatagramSocket socket = new DatagramSocket()) {
       // Connecting a UDP socket selects a route without sending a packet.
       socket.connect(new InetSocketAddress("192.0.2.1", 9));
-      return text(socket.getLocalAddress());
+      return format(socket.getLocalAddress());
     } catch (IOException | UncheckedIOException e) {
-      return anyOnNetwork();
+      return anyNetworkAddress();
     }
   }
 
-  private static String anyOnNetwork() {
+  private static String anyNetworkAddress() {
     try {
       return NetworkInterface.networkInterfaces()
           .flatMap(NetworkInterface::inetAddresses)
           .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
           .min(Comparator.comparingInt(address -> address instanceof Inet4Address ? 0 : 1))
-          .map(OwnHost::text)
+          .map(LocalHost::format)
           .orElse("127.0.0.1");
     } catch (SocketException e) {
       return "127.0.0.1";
@@ -57,11 +57,11 @@ public final class OwnHost {
   }
 
   /// Formats an address without the scope suffix (`%eth0`) that Java appends to some addresses.
-  private static String text(InetAddress address) {
+  private static String format(InetAddress address) {
     return address.getHostAddress().replaceFirst("%.*", "");
   }
 
-  private static boolean isOurs(InetAddress address) {
+  private static boolean isLocal(InetAddress address) {
     try {
       return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     } catch (SocketException e) {
