@@ -26,22 +26,29 @@ final class IdTokenVerifier {
     "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"
   };
 
-  private static final String BAD_SIGNATURE = "its signature matches none of the provider's keys";
 
   private final OidcConfig config;
   private final InstantSource clock;
 
-  /// An ID token is invalid. Unlike the message of jose4j, this one does not contain the token.
+  /// Thrown for an invalid ID token. Unlike jose4j's exceptions, it never includes the token in its
+  /// message.
   static final class InvalidTokenException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    private final boolean isBadSignature;
+    
     private InvalidTokenException(String reason) {
-      super(reason, null, false, false);
+    this(reason, false);
     }
-
-    /// Whether the token may be valid with newer keys.
+    
+    private InvalidTokenException(String reason, boolean isBadSignature) {
+    super(reason, null, false, false);
+    this.isBadSignature = isBadSignature;
+    }
+    
+    /// Returns true if the signature matched no key, so that newer keys may still verify it.
     boolean isBadSignature() {
-      return getMessage().equals(BAD_SIGNATURE);
+    return isBadSignature;
     }
   }
 
@@ -70,10 +77,10 @@ final class IdTokenVerifier {
               .build()
               .processToClaims(token);
     } catch (InvalidJwtException e) {
-      throw new InvalidTokenException(reason(e));
+      throw withoutToken(e);
     }
     if (!nonce.equals(claims.getClaimValue("nonce"))) {
-      throw new InvalidTokenException("its nonce is that of another sign-in");
+      throw new InvalidTokenException("its nonce belongs to another sign-in");
     }
     if (claims.hasClaim("azp") && !config.clientId().equals(claims.getClaimValue("azp"))) {
       throw new InvalidTokenException("its authorized party is not oidc.client");
@@ -85,17 +92,17 @@ final class IdTokenVerifier {
     return claims.getClaimsMap();
   }
 
-  private static String reason(InvalidJwtException e) {
+  private static InvalidTokenException withoutToken(InvalidJwtException e) {
     int code = e.getErrorDetails().stream().mapToInt(d -> d.getErrorCode()).findFirst().orElse(0);
     return switch (code) {
       case ErrorCodes.EXPIRED, ErrorCodes.NOT_YET_VALID ->
-          "it has expired, or is not valid yet; check the clocks";
+          new InvalidTokenException("it has expired, or is not valid yet; check the clocks");
       case ErrorCodes.AUDIENCE_INVALID, ErrorCodes.AUDIENCE_MISSING ->
-          "its audience is not oidc.client";
-      case ErrorCodes.ISSUER_INVALID, ErrorCodes.ISSUER_MISSING -> "its issuer is not oidc.issuer";
+          new InvalidTokenException("its audience is not oidc.client");
+      case ErrorCodes.ISSUER_INVALID, ErrorCodes.ISSUER_MISSING -> new InvalidTokenException("its issuer is not oidc.issuer");
       case ErrorCodes.EXPIRATION_MISSING, ErrorCodes.SUBJECT_MISSING, ErrorCodes.MALFORMED_CLAIM ->
-          "a required claim is missing or malformed";
-      default -> BAD_SIGNATURE;
+          new InvalidTokenException("a required claim is missing or malformed");
+      default -> new InvalidTokenException("its signature matches none of the provider's keys", true);
     };
   }
 }
