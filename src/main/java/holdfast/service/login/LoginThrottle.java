@@ -4,6 +4,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.util.LogThrottle;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,43 +15,26 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Limits password guessing: after several wrong passwords for an account from one address, or from
-/// all unknown addresses together, further ones are refused for a minute. Addresses from which the
-/// account has logged in before are counted separately, so that strangers cannot lock the owner
-/// out. Thread-safe.
+/// Limits password guessing. After several wrong passwords for an account, from one address or from
+/// all unknown addresses together, further attempts are rejected for a minute. Addresses from which
+/// the account has logged in before are counted separately, so that an attacker cannot lock the
+/// owner out. Thread-safe.
 ///
-/// A password counts before it is compared: while as many are being compared as may still be wrong,
-/// the next one waits for their results.
+/// Attempts in flight count against the limit, too. If they could use it up by failing, the next
+/// attempt waits for their results.
 final class LoginThrottle {
-  /// Wrong passwords for one account from one address within the window; then refused.
-  private static final int FAILURES_MAX = 5;
-
-  /// Wrong invite codes from one address within the window. They are random, with 54 bits or more,
-  /// and a whole class may have one address.
-  private static final int WRONG_CODES_MAX = 100;
-
-  /// Failed single sign-ons from one address within the window.
-  private static final int SSO_FAILURES_MAX = 30;
-
-  /// Wrong passwords for one account within the window from all addresses that are not known.
-  private static final int FAILURES_OF_STRANGERS_MAX = 20;
-
+  /// Length of the window in which failures are counted.
   private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /// Time that an attempt waits for the results of others; then BUSY.
+  /// How long an attempt waits for the results of other attempts before it fails with BUSY.
   private static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-  /// Sources counted at a time. Each is a comparison within the window, of which a server does far
-  /// fewer. If there are more all the same, nobody new may try: what is recent is never forgotten.
+  /// Maximum number of counters. Each counter stands for a password comparison within the window,
+  /// and a server performs far fewer. If the limit is reached anyway, new sources are rejected:
+  /// recent failures are never evicted.
   private static final int SOURCES_MAX = 65_536;
 
-  private static final String STRANGERS = "strangers";
-
-  // Neither is the name of an account.
-  private static final String CODES = "invite codes";
-  private static final String SSO = "single sign-on";
-
-  /// At most one line about refused logins in this time.
+  /// Minimum interval between two log lines about rejected logins.
   private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
 
   private static final Logger log = LoggerFactory.getLogger(LoginThrottle.class);
@@ -64,41 +48,50 @@ final class LoginThrottle {
   /// Guarded by `lock`.
   private final Map<Source, Count> counts = new HashMap<>();
 
-  /// @param username whose password it is; or `CODES`, or `SSO`
-  /// @param origin as `ClientChannel.origin`, or `STRANGERS`
-  private record Source(String username, String origin) implements Comparable<Source> {
-    /// Keeps a lookup fast when clients choose names with equal hashes: `HashMap` then uses a tree.
-    @Override
-    public int compareTo(Source other) {
-      int byName = username.compareTo(other.username);
-      return byName != 0 ? byName : origin.compareTo(other.origin);
-    }
-
-    int failuresMax() {
-      return switch (username) {
-        case CODES -> WRONG_CODES_MAX;
-        case SSO -> SSO_FAILURES_MAX;
-        default -> origin.equals(STRANGERS) ? FAILURES_OF_STRANGERS_MAX : FAILURES_MAX;
-      };
-    }
-
-    String failures() {
-      return switch (username) {
-        case CODES -> "wrong invite codes from your address";
-        case SSO -> "failed single sign-ons from your address";
-        default -> "failed logins for this name";
-      };
-    }
+  /// What is counted, and how many failures are allowed within the window.
+  private enum Kind {
+  /// Wrong passwords for one account from one address.
+  PASSWORD(5, "failed logins for this name"),
+  /// Wrong passwords for one account from all unknown addresses together.
+  PASSWORD_FROM_UNKNOWN_ADDRESSES(20, "failed logins for this name"),
+  /// Wrong invite codes from one address. The limit is high because codes have at least 54 random
+  /// bits, and a whole classroom may share one address.
+  INVITE_CODE(100, "wrong invite codes from your address"),
+  /// Failed single sign-ons from one address.
+  SSO(30, "failed single sign-ons from your address");
+  
+  private final int failuresMax;
+  private final String description;
+  
+  Kind(int failuresMax, String description) {
+  this.failuresMax = failuresMax;
+  this.description = description;
+  }
+  }
+  
+  /// The key of a counter.
+  ///
+  /// @param username the account name, or empty for kinds that are not counted by account
+  /// @param origin the client's address, or empty for kinds that are not counted by address
+  private record Source(Kind kind, String username, String origin) implements Comparable<Source> {
+  private static final Comparator<Source> ORDER =
+  Comparator.comparing(Source::kind).thenComparing(Source::username).thenComparing(Source::origin);
+  
+  /// Lets `HashMap` use a tree, which keeps lookups fast if clients choose colliding names.
+  @Override
+  public int compareTo(Source other) {
+  return ORDER.compare(this, other);
+  }
   }
 
   /// The attempts of one source.
   private static final class Count {
-    /// Wrong passwords since `firstNanos`.
+    /// Number of failures since `firstNanos`.
     private int failures;
 
     private long firstNanos;
 
-    /// Attempts without a result yet.
+    /// Number of attempts in flight.
     private int pending;
 
     void fail(long now) {
@@ -125,9 +118,10 @@ final class LoginThrottle {
     this.nanoTime = nanoTime;
   }
 
-  /// One password to compare. If it is closed without a result, it does not count.
+  /// One attempt in flight. It does not count if it is closed without a result.
   final class Attempt implements AutoCloseable {
-    /// The address, and unless it is known, the strangers.
+    /// The counter of the client's address, followed by the shared counter if that address is
+    /// unknown.
     private final List<Source> sources;
 
     private Attempt(List<Source> sources) {
@@ -173,27 +167,28 @@ final class LoginThrottle {
     }
   }
 
-  /// Begins an attempt. Blocks the calling (virtual) thread while too many others are undecided.
+  /// Begins a password attempt. Blocks the calling virtual thread while too many other attempts are
+  /// in flight.
   ///
   /// @throws RequestRejectedException RATE_LIMITED after too many wrong passwords
   Attempt begin(String username, String origin)
       throws RequestRejectedException, InterruptedException {
-    Source own = new Source(username, origin);
+    Source own = new Source(Kind.PASSWORD, username, origin);
     return begin(
         known.contains(username, origin)
             ? List.of(own)
-            : List.of(own, new Source(username, STRANGERS)));
+            : List.of(own, new Source(Kind.PASSWORD_FROM_UNKNOWN_ADDRESSES, username, "")));
   }
 
-  /// Begins an attempt with an invite code, as above. Codes are counted for each address: a count
-  /// for all would let strangers lock everybody out.
+  /// Begins an attempt with an invite code. Codes are counted only per address, because a global
+  /// limit would let an attacker lock everyone out.
   Attempt beginCode(String origin) throws RequestRejectedException, InterruptedException {
-    return begin(List.of(new Source(CODES, origin)));
+    return begin(List.of(new Source(Kind.INVITE_CODE, "", origin)));
   }
 
   /// Begins an attempt with a provider's authorization code. These are counted per address, too.
   Attempt beginSso(String origin) throws RequestRejectedException, InterruptedException {
-    return begin(List.of(new Source(SSO, origin)));
+    return begin(List.of(new Source(Kind.SSO, "", origin)));
   }
 
   private Attempt begin(List<Source> sources)
@@ -204,7 +199,7 @@ final class LoginThrottle {
       while (!mayBegin(sources, nanoTime.getAsLong())) {
         if (left <= 0) {
           throw new RequestRejectedException(
-              ErrorCode.BUSY, "too many logins for this name at once; repeat in a few seconds");
+              ErrorCode.BUSY, "too many logins for this name at once; try again in a few seconds");
         }
         left = attemptEnded.awaitNanos(left);
       }
@@ -215,12 +210,12 @@ final class LoginThrottle {
     }
   }
 
-  /// Marks the address as one from which the account logs in.
+  /// Records that the account has logged in from this address.
   void know(String username, String origin) {
     known.add(username, origin);
   }
 
-  /// Returns false if the results of other attempts decide.
+  /// Returns false if the attempt must wait for the results of attempts in flight.
   private boolean mayBegin(List<Source> sources, long now) throws RequestRejectedException {
     boolean isFree = true;
     for (Source source : sources) {
@@ -230,10 +225,10 @@ final class LoginThrottle {
         continue;
       }
       count.forgetOld(now);
-      if (count.failures >= source.failuresMax()) {
+      if (count.failures >= source.kind().failuresMax) {
         throw refused(source, count.failures, WINDOW_NANOS - (now - count.firstNanos));
       }
-      isFree &= count.failures + count.pending < source.failuresMax();
+      isFree &= count.failures + count.pending < source.kind().failuresMax;
     }
     return isFree;
   }
@@ -247,7 +242,7 @@ final class LoginThrottle {
     if (counts.size() >= SOURCES_MAX) {
       throw new RequestRejectedException(
           ErrorCode.RATE_LIMITED,
-          "too many failed logins at this server; repeat after retry_after_ms",
+          "too many failed logins at this server; retry after retry_after_ms",
           TimeUnit.NANOSECONDS.toMillis(WINDOW_NANOS));
     }
   }
@@ -257,13 +252,13 @@ final class LoginThrottle {
         .next(nanoTime.getAsLong())
         .ifPresent(more ->
             log.warn(
-                "logins from {} are refused for up to a minute: {} passwords for one name were wrong{}",
-                source.origin(),
+                "logins from {} are rejected for up to a minute after {} failed attempts{}",
+                source.origin().isEmpty() ? "unknown addresses" : source.origin(),
                 failures,
                 more));
     return new RequestRejectedException(
         ErrorCode.RATE_LIMITED,
-        "too many %s; repeat after retry_after_ms".formatted(source.failures()),
+        "too many %s; retry after retry_after_ms".formatted(source.kind().description),
         TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
   }
 }
