@@ -22,7 +22,7 @@ test('a refusal is told in words for people, with the time to wait', () => {
   assert.equal(told('NOT_A_MEMBER', 'you are not in #team; JOIN_ROOM first'), 'You are not in this room. Join it first.');
   assert.equal(told('FORBIDDEN', '#den is private; ask to be invited'), '#den is private; ask to be invited.');
   assert.equal(told('BAD_REQUEST', '`text` must have 1 to 8192 characters'), 'The text must have 1 to 8192 characters.');
-  assert.equal(told('RATE_LIMITED', 'repeat after retry_after_ms', 11_001), 'Too many attempts. Try again in 12 s.');
+  assert.equal(told('RATE_LIMITED', 'retry after retry_after_ms', 11_001), 'Too many attempts. Try again in 12 s.');
   assert.equal(told('NEWER', undefined), 'It did not work.');
 });
 

@@ -44,8 +44,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The chat service of this server. Passes each request to its handler: reads are answered from
-/// this server's copy (`ReadHandler`), writes go through the replica thread (`WriteHandler`).
+/// The chat service of this server. Passes each request to its handler: reads are served from the
+/// local database (`ReadHandler`), and writes go through the replica thread (`WriteHandler`).
 /// Thread-safe.
 final class RequestDispatcher implements ChatService {
   private static final Logger log = LoggerFactory.getLogger(RequestDispatcher.class);
@@ -68,7 +68,7 @@ final class RequestDispatcher implements ChatService {
   private final AdminHandler admin;
   private final FileService files;
 
-  /// Creates the handlers that have no thread or file of their own, and is given the others.
+  /// Creates the stateless handlers. Those that own a thread or a file are passed in.
   RequestDispatcher(
       ServerInfo info,
       Node node,
@@ -135,9 +135,9 @@ final class RequestDispatcher implements ChatService {
     });
   }
 
-  /// Runs a request after the earlier ones of its connection. Those that need no state of the chat
-  /// are answered at once. Whatever may wait for a pool runs in the background, so that the
-  /// connection's thread goes on to read PING and STATUS.
+  /// Runs a request after the earlier requests of its connection. A request that needs no chat
+  /// state gets its response immediately. A request that may wait for a pool runs in the
+  /// background, so that the connection's thread can still read PING and STATUS.
   private void dispatch(Responder responder, ClientRequest request) {
     ClientConnection connection = responder.connection();
     switch (request) {
@@ -158,7 +158,7 @@ final class RequestDispatcher implements ChatService {
           connection.runInBackground(
               () -> post(responder, post.header(), post.secret(), () -> post));
       case ClientRequest.Quit _ -> {
-        // Wait for all requests except QUIT itself, which is answered last.
+        // Wait for all requests except QUIT itself, which gets the last response.
         connection.awaitReplies(1);
         responder.ok(new OkPayload.Empty());
         connection.closeAfterFlush();
@@ -180,7 +180,7 @@ final class RequestDispatcher implements ChatService {
 
   // ---- without login
 
-  /// Answers a request from memory, without blocking.
+  /// Responds from memory, without blocking.
   private void answer(Responder responder, Supplier<OkPayload> answer) {
     responder.answer(() -> responder.ok(answer.get()));
   }
@@ -208,8 +208,8 @@ final class RequestDispatcher implements ChatService {
 
   // ---- with login
 
-  /// Stores a piece in the order of the connection's requests. The wait for the other servers
-  /// happens on a thread of its own, so that it delays no message.
+  /// Stores a chunk of a file, in order with the connection's other requests. Then waits for the
+  /// other servers on a separate thread, so that the upload delays no message.
   private void upload(Responder responder, ClientRequest.Upload request) {
     ClientConnection connection = responder.connection();
     responder.answer(() -> {
@@ -255,8 +255,8 @@ final class RequestDispatcher implements ChatService {
   private void write(Responder responder, ClientRequest.Write write) {
     ClientConnection connection = responder.connection();
     if (gate.isHanging()) {
-      // The order of this connection's writes is known only to the blocked replica thread. Close
-      // the connection, so that no later write overtakes an earlier one.
+      // Only the stalled replica thread knows the order of this connection's writes. Close the
+      // connection, so that no later write overtakes an earlier one.
       responder.refuse(RequestGate.diskHangs());
       connection.closeWith(
           ErrorCode.SHUTTING_DOWN, "the disk of this server does not respond; use another server");
@@ -308,7 +308,8 @@ final class RequestDispatcher implements ChatService {
     limits.checkNames(connection.allowance());
   }
 
-  /// Rejects the name under which servers speak to IRC clients.
+  /// Rejects the cluster's name as a username, because the servers send their own IRC messages
+  /// under it.
   private void checkNotClusterName(String username) throws RequestRejectedException {
     if (username.equals(NameSyntax.fold(info.clusterName()))) {
       throw new RequestRejectedException(
@@ -391,7 +392,7 @@ final class RequestDispatcher implements ChatService {
     public byte[] onEvicted() {
       return connection.notice(
           ErrorCode.BUSY,
-          "this server is short of memory and closes the connections that use most of it; reconnect later, or use another server");
+          "this server is short of memory and is closing the connections that use the most; reconnect later, or use another server");
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Answers the requests about this server and its cluster, which need no login. Answers come from
+/// Handles the requests about this server and its cluster, which need no login. Responses come from
 /// memory and never block. Thread-safe.
 final class ServerInfo {
   private static final int PROTOCOL = 1;
@@ -32,7 +32,7 @@ final class ServerInfo {
   private final ReadConsistency consistency;
   private final Supplier<OkPayload.Status> status;
 
-  /// @param status the payload of STATUS; must not block
+  /// @param status supplies the payload of STATUS; must not block
   ServerInfo(
       String clusterName,
       Optional<OidcProvider> provider,
@@ -50,12 +50,12 @@ final class ServerInfo {
     return clusterName;
   }
 
-  /// The provider of single sign-on, if one is configured.
+  /// Returns the single sign-on provider, if one is configured.
   Optional<OidcProvider> provider() {
     return provider;
   }
 
-  /// The cluster time, ms since the epoch.
+  /// Returns the cluster time, in ms since the epoch.
   long clusterTime() {
     return views.time();
   }
@@ -76,7 +76,7 @@ final class ServerInfo {
         serverId,
         view.role().name(),
         view.term(),
-        // Clients avoid a server that names no primary.
+        // Report no primary if clients should avoid this server: they then prefer another one.
         view.avoided() ? Optional.empty() : ClusterViews.name(view.primary()),
         view.addresses(),
         view.solo(),
@@ -86,7 +86,7 @@ final class ServerInfo {
         provider.map(OidcProvider::host));
   }
 
-  /// What this server has applied, for clients to send as `since`.
+  /// Returns this server's applied index, which clients send back as `since`.
   private Optional<String> applied() {
     return consistency.appliedIndexToken();
   }
@@ -99,7 +99,7 @@ final class ServerInfo {
     return new OkPayload.HelpText(HELP + " " + String.join(" ", RequestTypes.names()));
   }
 
-  /// Where browsers reach this server, or else another one.
+  /// Returns the URL of the web client on this server or, if it has none, on another server.
   Optional<String> page() {
     return views.current().addresses().stream()
         .sorted(Comparator.comparing(server -> !server.serverId().equals(serverId)))

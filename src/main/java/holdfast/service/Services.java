@@ -34,8 +34,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Assembles the services of one server, and starts and ends their threads. Gateways send their
-/// requests to `chat`. Thread-safe, except that one thread starts and ends it.
+/// Assembles the services of one server, and starts and stops their threads. Gateways send their
+/// requests to `chat()`. Thread-safe, but the same thread must start and stop it.
 public final class Services {
   private final PasswordHasher hasher;
   private final FileService files;
@@ -48,10 +48,10 @@ public final class Services {
   private final KnownAddresses known;
   private final List<Workers.Worker> workers = new ArrayList<>();
 
-  /// The configuration, and what tests replace.
+  /// The server's configuration, plus the parameters that tests override.
   ///
-  /// @param limits the same on all servers
-  /// @param hashKib the memory, and so the time, that hashing a password takes
+  /// @param limits must be the same on all servers
+  /// @param hashKib the memory cost of a password hash, which also determines its CPU time
   public record Settings(
       ServerConfig config,
       InstantSource wallClock,
@@ -59,9 +59,9 @@ public final class Services {
       int hashKib,
       PushSender.Settings push) {}
 
-  /// @param links carry the frames about files
-  /// @param certificates empty if this server orders none
-  /// @param status the payload of STATUS; must not block
+  /// @param links sends file frames to the other servers
+  /// @param certificates empty if this server does not order certificates
+  /// @param status supplies the payload of STATUS; must not block
   public Services(
       Settings settings,
       ServiceKeys keys,
@@ -112,27 +112,27 @@ public final class Services {
     dispatcher = new RequestDispatcher(info, node, clients, logins, admin, files, webPush);
   }
 
-  /// Takes the requests of all protocols.
+  /// Returns the entry point for the requests of all protocols.
   public ChatService chat() {
     return dispatcher;
   }
 
-  /// The files of messages.
+  /// Returns the service that stores the files attached to messages.
   public FileService files() {
     return files;
   }
 
-  /// Signs and verifies the links to files.
+  /// Returns the signer and verifier of file links.
   public FileLinks fileLinks() {
     return logins.fileLinks();
   }
 
-  /// The results of all logins.
+  /// Returns the counts of all logins by result.
   public ResultCounts loginResults() {
     return logins.results();
   }
 
-  /// The services' warnings for STATUS.
+  /// Returns the services' warnings for STATUS.
   public List<Condition> warnings(ServerId self) {
     Stream<Condition> external =
         Stream.of(push.warning(), provider.flatMap(OidcProvider::warning))
@@ -141,7 +141,7 @@ public final class Services {
     return Stream.concat(external, files.warnings().stream()).toList();
   }
 
-  /// Starts the background work. Only for a server that has its database.
+  /// Starts the background work. Call this only if the server has a database.
   public void start() throws IOException {
     files.start();
     workers.add(WorkerThread.start("purge", purge));
@@ -149,13 +149,13 @@ public final class Services {
     provider.ifPresent(poll -> workers.add(WorkerThread.start("oidc", poll)));
   }
 
-  /// Ends the background work, which needs the replica thread.
+  /// Stops the background work. Call this while the replica thread is still running.
   public void stop() {
     workers.forEach(Workers.Worker::end);
     files.close();
   }
 
-  /// Ends the threads that serve requests. Waits for those that use the data directory.
+  /// Stops the threads that serve requests. Waits for those that use the data directory.
   public void close(Duration atMost) {
     admin.close(atMost);
     hasher.close();

@@ -14,15 +14,16 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends missed events from the database to a connection that resumes from far back. Runs on a
-/// virtual thread per connection, at the pace at which the client reads. Then the replica thread
-/// makes the connection live.
+/// Streams missed events from the database to a connection that resumes from an old cursor. Runs on
+/// one virtual thread per connection, only as fast as the client reads. Afterwards, the replica
+/// thread makes the connection live.
 final class CatchUp {
-  /// Events read from the database at once.
+  /// Number of events per database read.
   private static final int PAGE = 256;
 
-  /// Connections that hold a page in memory at the same time. When many clients reconnect at once,
-  /// the others wait here instead of in the read pool, where they would delay other requests.
+  /// Maximum number of connections that hold a page in memory at the same time. When many clients
+  /// reconnect at once, the others wait here instead of in the read pool, where they would delay
+  /// other requests.
   private static final int CONCURRENT_MAX = 8;
 
   /// Reading continues while fewer bytes than this are queued for the client.
@@ -83,8 +84,8 @@ final class CatchUp {
                 more = page.more();
                 queuedMax = QUEUED_BYTES_MAX;
               } else if (queuedMax > 0 || position.compareTo(before) > 0) {
-                // The memory shared by all client queues is nearly used up, so this client may only
-                // have a little queued. Wait until its queue is empty, and hold no page meanwhile.
+                // The memory shared by all client queues is nearly exhausted, so this client may
+                // queue very little. Release the page and wait until the client's queue is empty.
                 queuedMax = 0;
               } else {
                 closeSlow(connection);
@@ -149,7 +150,7 @@ final class CatchUp {
     return new EventCursor.Position(page.lastId(), page.lastPart());
   }
 
-  /// Repeats `work` while the read pool is busy. Throws RejectedReadException once the connection
+  /// Retries `work` while the read pool is busy. Throws RejectedReadException once the connection
   /// is closed.
   private static <T> T whenNotBusy(ClientConnection connection, Supplier<T> work)
       throws InterruptedException {

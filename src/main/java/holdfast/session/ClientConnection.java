@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One client's connection, independent of the protocol: its login, its open requests, and its
-/// queue of answers and events. Each request gets exactly one answer. Thread-safe, except for
-/// methods whose comment names the thread that calls them.
+/// queue of responses and events. Each request gets exactly one response. Thread-safe, except for
+/// methods whose comment names the thread that must call them.
 public final class ClientConnection {
-  /// Reads that one connection may run at the same time; further ones wait.
+  /// Maximum number of concurrent reads per connection. Further reads wait.
   private static final int CONCURRENT_READS_MAX = 8;
 
   /// A read starts only when fewer bytes than this are queued for the client.
@@ -34,19 +34,18 @@ public final class ClientConnection {
   /// A client that reads nothing for this long is disconnected.
   public static final Duration STALLED_MAX = Duration.ofMinutes(2);
 
-  /// Events held back until the OK of a write with ack=all has been sent.
+  /// Maximum number of events that are held back until the OK of an ack=all write has been sent.
   private static final int HELD_EVENTS_MAX = 4_096;
 
-  /// Time for queued frames to leave before the connection closes. Input that arrives meanwhile is
-  /// read and dropped: unread input would make the kernel reset the connection, and the last ERROR
-  /// would be lost.
+  /// Time allowed for sending the queued frames before the connection closes. Input that arrives
+  /// meanwhile is read and discarded: unread input would make the kernel reset the connection, and
+  /// the last ERROR would be lost.
   public static final Duration DRAIN = Duration.ofSeconds(1);
 
-  /// Like `DRAIN`, for a client that reads too slowly: data already in its kernel buffers leaves
-  /// first.
+  /// Replaces `DRAIN` for a slow client, which must first read the data in its kernel buffers.
   private static final Duration SLOW_DRAIN = Duration.ofSeconds(10);
 
-  /// Time for open requests to finish after the client has closed its sending side.
+  /// Time allowed for open requests to finish after the client has closed its sending side.
   private static final Duration LAST_REPLIES_MAX = Duration.ofSeconds(10);
 
   private static final byte[] NOTHING = {};
@@ -72,21 +71,21 @@ public final class ClientConnection {
 
   private volatile Optional<Login> login = Optional.empty();
 
-  /// Number of logouts. Written by the replica thread; a running catch-up compares it to detect
+  /// Number of logouts. Written by the replica thread. A running catch-up compares it to detect
   /// that its login has ended.
   private final AtomicInteger epoch = new AtomicInteger();
 
-  /// Replica thread: this connection is in the `FlushQueue`.
+  /// Whether this connection is in the `FlushQueue`. Replica thread only.
   private boolean awaitsFlush;
 
-  /// Written by the replica thread: see `visibleId()`.
+  /// See `visibleId()`. Written by the replica thread.
   private volatile long visibleId;
 
-  /// Replica thread: events are pushed as they happen. Before that, missed events are sent, and
-  /// `position` is the last one sent.
+  /// Whether events are pushed as they happen. False while missed events are being sent. Replica
+  /// thread only.
   private boolean live;
 
-  /// Replica thread.
+  /// The last missed event that was sent. Replica thread only.
   private EventCursor.Position position = new EventCursor.Position(0, 0);
 
   /// Written by the replica thread.
@@ -94,17 +93,17 @@ public final class ClientConnection {
 
   private final Set<String> pendingTokenVoids = ConcurrentHashMap.newKeySet();
 
-  /// Replica thread: writes with ack=all that are applied but not yet answered, and the events held
-  /// back until then.
+  /// The ack=all writes that are applied but have no response yet. While there are any, events are
+  /// collected in `heldEvents`. Replica thread only.
   private final Set<WriteReply> unansweredWrites = new HashSet<>();
 
   private final List<byte[]> heldEvents = new ArrayList<>();
 
-  /// Completes when the newest write is answered. Replaced only by the connection's serial
+  /// Completes when the newest write has its response. Replaced only by the connection's serial
   /// executor.
   private volatile CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null);
 
-  /// @param answers counts what this connection is answered
+  /// @param responseCounts counts the responses sent on this connection
   public ClientConnection(
       long number,
       ClientChannel channel,
@@ -123,7 +122,7 @@ public final class ClientConnection {
     this.executor = new SerialExecutor("client-" + number + "-steps", channel::close);
   }
 
-  /// Identifies the connection in the log.
+  /// Returns the number that identifies this connection in the log.
   public long number() {
     return number;
   }
@@ -142,29 +141,30 @@ public final class ClientConnection {
     return channel.isClosed();
   }
 
-  /// The rate limits of this connection.
+  /// Returns the rate limiters of this connection.
   public RateLimits.Allowance allowance() {
     return allowance;
   }
 
-  /// Replica thread: this connection's writes, in order.
+  /// Returns this connection's ordered writes. Replica thread only.
   public WriteSession session() {
     return session;
   }
 
-  /// Only for tasks of this connection's serial executor.
+  /// Returns the state of operator authentication. Only this connection's serial executor may use
+  /// it.
   public OperatorAuth operatorAuth() {
     return operatorAuth;
   }
 
-  /// Replica thread.
+  /// Replica thread only.
   public TypingLimit typingLimit() {
     return typingLimit;
   }
 
   // ---- login
 
-  /// The name of the client's program, for the list of sessions; empty until HELLO.
+  /// Returns the name of the client program, for the list of sessions. It is empty until HELLO.
   public String client() {
     return client;
   }
@@ -182,12 +182,12 @@ public final class ClientConnection {
     return login;
   }
 
-  /// The id of the account that is logged in; 0 without a login.
+  /// Returns the id of the logged-in account, or 0 if there is none.
   public long accountOrZero() {
     return login.map(Login::account).orElse(0L);
   }
 
-  /// Replica thread: logs in. Events after `from` are to be sent.
+  /// Logs this connection in. It will receive the events after `from`. Replica thread only.
   public void logIn(Login newLogin, EventCursor.Position from) {
     login = Optional.of(newLogin);
     position = from;
@@ -196,51 +196,51 @@ public final class ClientConnection {
     channel.memory().markAuthenticated(newLogin.account());
   }
 
-  /// The client has proved to be an operator's: its connection is not closed in favour of
-  /// strangers.
+  /// Marks the client as an authenticated operator, so that it is not evicted in favour of
+  /// unauthenticated clients.
   public void trustOperator() {
     channel.memory().markAuthenticated(0);
   }
 
-  /// Replica thread: the login continues after a change of the password at `time`, as long as the
-  /// token of the new generation does.
+  /// Keeps the login valid after its user changed the password at `time`. It now expires together
+  /// with the token of the new generation. Replica thread only.
   public void renewLogin(long generation, long time) {
     login =
         login.map(old -> new Login(old.account(), old.username(), generation, old.session(), time));
   }
 
-  /// Replica thread.
+  /// Replica thread only.
   public void logOut() {
     login = Optional.empty();
     live = false;
     epoch.incrementAndGet();
   }
 
-  /// Number of logouts. A background task for a login compares it to detect that the login has
+  /// Returns the number of logouts. A background task compares it to detect that its login has
   /// ended.
   public int epoch() {
     return epoch.get();
   }
 
-  /// The request_ids of this connection's writes that void tokens and are not yet applied on this
-  /// server.
+  /// Returns the request ids of this connection's writes that revoke tokens and are not yet applied
+  /// on this server.
   public Set<String> pendingTokenVoids() {
     return pendingTokenVoids;
   }
 
   // ---- requests
 
-  /// Counts a request as open until its answer is queued.
+  /// Counts a request as open until its response is queued.
   ///
-  /// @param bytes its length as it was received
-  /// @param encoder encodes the answer
+  /// @param bytes the length of the request as received
+  /// @param encoder encodes the response
   public Responder beginRequest(int bytes, Function<Response, byte[]> encoder) {
     window.beginRequest(bytes);
     return new Responder(this, encoder);
   }
 
-  /// The connection is closed. The requests of a client that has not signed in are forgotten, as
-  /// far as they have not begun: they could hold memory long after it.
+  /// Called when the connection has closed. If the client is not logged in, discards its requests
+  /// that have not started, because they could hold memory for a long time.
   public void onClosed() {
     if (login.isEmpty()) {
       executor.discard();
@@ -248,14 +248,14 @@ public final class ClientConnection {
     }
   }
 
-  /// Runs a task after this connection's earlier ones: on the calling thread, unless one of those
-  /// is still in the background. The task must end in an answer.
+  /// Runs a task after this connection's earlier tasks. It runs on the calling thread unless an
+  /// earlier task is still running in the background. The task must produce a response.
   public void run(Runnable task) {
     executor.run(task);
   }
 
-  /// Like `run`, on another thread, for a task that may wait. Meanwhile the connection is read, and
-  /// PING is answered.
+  /// Runs a task that may block on a background thread, after this connection's earlier tasks.
+  /// Meanwhile, the connection keeps reading and responds to PING.
   public void runInBackground(Runnable task) {
     executor.runInBackground(task);
   }
@@ -265,31 +265,31 @@ public final class ClientConnection {
     window.awaitRoom();
   }
 
-  /// Whether all requests are answered.
+  /// Returns true if every request has its response.
   public boolean isAnswered() {
     return window.isEmpty();
   }
 
-  /// Waits until at most `left` requests are open, but no longer than `LAST_REPLIES_MAX`.
+  /// Waits until at most `left` requests are open, but no longer than `LAST_RESPONSES_TIMEOUT`.
   public void awaitReplies(int left) {
     if (!window.awaitAtMost(left, LAST_REPLIES_MAX)) {
-      log.debug("client {} is closed with requests open", number);
+      log.debug("client {} is being closed while it still has open requests", number);
     }
   }
 
-  /// Registers a new write. The caller completes the returned future when the write is answered.
+  /// Registers a new write. The caller completes the returned future when it sends the response.
   public CompletableFuture<Void> beginWrite() {
     CompletableFuture<Void> answered = new CompletableFuture<>();
     lastWrite = answered;
     return answered;
   }
 
-  /// Completes when the newest write is answered.
+  /// Returns a future that completes when the newest write has its response.
   public CompletableFuture<Void> lastWrite() {
     return lastWrite;
   }
 
-  /// Registers a read. Until `endRead` it takes more of the request window than other requests.
+  /// Registers a read. Until `endRead`, it takes up more of the request window than other requests.
   public void beginRead() {
     window.beginRead();
   }
@@ -298,14 +298,15 @@ public final class ClientConnection {
     window.endRead();
   }
 
-  /// Waits until fewer than `CONCURRENT_READS_MAX` reads of this connection run and the client has
-  /// taken most of its queued replies. Returns false if the connection is closed, or was closed now
-  /// because the client reads nothing. After true, the caller must call `releaseReadSlot`.
+  /// Waits until this connection runs fewer than `CONCURRENT_READS_MAX` reads and the client has
+  /// received most of its queued responses. If this returns true, the caller must call
+  /// `releaseReadSlot`. Returns false if the connection is closed, or if the client has stopped
+  /// reading, in which case this method closes it.
   public boolean acquireReadSlot() throws InterruptedException {
     readSlots.acquire();
     if (channel.isClosed() || !channel.awaitBelow(READ_QUEUED_BYTES_MAX, STALLED_MAX)) {
       readSlots.release();
-      closeSlow("the client does not read its replies; reconnect and repeat the request");
+      closeSlow("the client is not reading its responses; reconnect and retry the request");
       return false;
     }
     return true;
@@ -315,12 +316,12 @@ public final class ClientConnection {
     readSlots.release();
   }
 
-  // ---- answers
+  // ---- responses
 
-  /// Answers an open request.
+  /// Sends the response to an open request.
   void answer(Response answer, Function<Response, byte[]> encoder) {
     push(encode(answer, encoder));
-    // After queuing the frame: once no request is open, the connection may close its queue.
+    // Queue the frame first: once no request is open, the connection may close its queue.
     window.end(1);
   }
 
@@ -332,12 +333,13 @@ public final class ClientConnection {
     return encodeSafely(answer, encoder);
   }
 
-  /// A failure of the protocol closes this connection, and does not reach the replica thread.
+  /// Encodes a response or an event. If the encoder throws, closes this connection, so that the
+  /// exception does not reach the replica thread.
   private <T> byte[] encodeSafely(T told, Function<? super T, byte[]> encoder) {
     try {
       return encoder.apply(told);
     } catch (RuntimeException e) {
-      log.error("client {}: cannot be told {}", number, told.getClass().getSimpleName(), e);
+      log.error("client {}: cannot encode {}", number, told.getClass().getSimpleName(), e);
       channel.close();
       return NOTHING;
     }
@@ -345,39 +347,39 @@ public final class ClientConnection {
 
   // ---- events
 
-  /// Replica thread: whether events are pushed as they happen.
+  /// Returns true if events are pushed as they happen. Replica thread only.
   public boolean isLive() {
     return live;
   }
 
-  /// Replica thread: marks missed events as sent; from now on events are pushed as they happen.
+  /// Ends the catch-up: from now on, events are pushed as they happen. Replica thread only.
   public void goLive() {
     live = true;
   }
 
-  /// Replica thread: the last event sent while catching up.
+  /// Returns the position of the last event sent while catching up. Replica thread only.
   public EventCursor.Position position() {
     return position;
   }
 
-  /// Replica thread.
+  /// Replica thread only.
   public void sentUpTo(EventCursor.Position reached) {
     position = reached;
   }
 
-  /// The position after which this login receives events.
+  /// Returns the position after which this login receives events.
   public EventCursor.Position eventsFrom() {
     return eventsFrom;
   }
 
-  /// Replica thread: holds back events until the write of `reply`, which is applied already, is
-  /// answered.
+  /// Holds back events until the write of `reply`, which is already applied, has its response.
+  /// Replica thread only.
   public void holdEvents(WriteReply reply) {
     unansweredWrites.add(reply);
   }
 
-  /// Replica thread: the write of `reply` is answered. Sends the events held back if no other write
-  /// holds them.
+  /// Records that the write of `reply` has its response, and sends the held events unless another
+  /// write still holds them. Replica thread only.
   public void releaseEvents(WriteReply reply) {
     if (unansweredWrites.remove(reply) && unansweredWrites.isEmpty()) {
       List<byte[]> frames = List.copyOf(heldEvents);
@@ -401,7 +403,7 @@ public final class ClientConnection {
     return protocol.watches(username);
   }
 
-  /// Replica thread: queues an event. It follows the OK of the write that caused it.
+  /// Queues an event, after the OK of the write that caused it. Replica thread only.
   public void push(SharedEvent event) {
     if (channel.isClosed()) {
       return;
@@ -413,7 +415,7 @@ public final class ClientConnection {
       heldEvents.add(frame);
     } else {
       closeSlow(
-          "too many events while a write with ack=all waited; reconnect and resume with the cursor");
+          "too many events while a write with ack=all was waiting; reconnect and resume with the cursor");
     }
   }
 
@@ -443,7 +445,8 @@ public final class ClientConnection {
   /// Queues a frame. If the queue is full, sends SLOW_CONSUMER and disconnects the client. Never
   /// blocks.
   private void push(byte[] frame) {
-    // Also without bytes `flush` must follow: it says what the protocol knows by now.
+    // Flush even if the frame is empty: the protocol has seen the event, so `visibleId` must
+    // advance.
     if (frame.length == 0 || channel.send(frame)) {
       flushQueue.queued(this);
     } else {
@@ -451,16 +454,16 @@ public final class ClientConnection {
     }
   }
 
-  /// Replica thread: marks the connection as waiting for `FlushQueue.flush`. Returns false if it
-  /// was marked already.
+  /// Marks the connection as waiting for `FlushQueue.flush`. Returns false if it was already
+  /// marked. Replica thread only.
   boolean awaitFlush() {
     boolean isNew = !awaitsFlush;
     awaitsFlush = true;
     return isNew;
   }
 
-  /// Replica thread: sends the queued frames. They may reveal the effects of all commands up to
-  /// `id`.
+  /// Sends the queued frames, which may reveal the effects of all commands up to `id`. Replica
+  /// thread only.
   void flush(long id) {
     awaitsFlush = false;
     visibleId = Math.max(visibleId, id);
@@ -471,8 +474,8 @@ public final class ClientConnection {
     channel.flush();
   }
 
-  /// The last command whose effects this client may have seen. Its reads must include that command,
-  /// or fail.
+  /// Returns the id of the last command whose effects this client may have seen. The client's reads
+  /// must include that command, or fail.
   public long visibleId() {
     return visibleId;
   }
@@ -493,7 +496,7 @@ public final class ClientConnection {
     closeWith(new Response.Rejected(code, message), protocol::notice);
   }
 
-  /// Sends the queued frames and a last refusal, then closes.
+  /// Sends the queued frames and a final rejection, then closes.
   public void closeWith(
       Response.Rejected last, Function<? super Response.Rejected, byte[]> encoder) {
     channel.closeAfterFlush(encode(last, encoder), DRAIN);
@@ -509,8 +512,8 @@ public final class ClientConnection {
     return encode(new Response.Rejected(code, message), protocol::notice);
   }
 
-  /// Asks the client to connect to another server, while this one still answers its requests. A
-  /// client that does so between two requests has no request that fails or is repeated.
+  /// Asks the client to switch to another server while this one still serves its requests. If the
+  /// client switches between two requests, none of its requests fails or needs a retry.
   public void askToLeave(String reason) {
     pushError(ErrorCode.SHUTTING_DOWN, reason);
   }

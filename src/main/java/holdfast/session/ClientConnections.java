@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// The open connections of this server's clients, of all protocols. Thread-safe.
+/// The open client connections of this server, across all protocols. Thread-safe.
 public final class ClientConnections {
   private final Set<ClientConnection> open = ConcurrentHashMap.newKeySet();
   private final AtomicLong lastNumber = new AtomicLong();
@@ -49,7 +49,7 @@ public final class ClientConnections {
     return open.stream().allMatch(condition);
   }
 
-  /// All answers, and errors that belonged to no request, by result.
+  /// Returns the counts of all responses by result, including errors that belong to no request.
   public ResultCounts answers() {
     return answers;
   }

@@ -8,8 +8,8 @@ import holdfast.storage.SqliteStore;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// This server's clients, as any thread sees them: their connections, who is online, and the limits
-/// on what they may do. Their logins belong to the replica thread (`SessionRegistry`). Thread-safe.
+/// The state about this server's clients that any thread may use: connections, presence and limits.
+/// Logins are managed by the replica thread, in `SessionRegistry`. Thread-safe.
 public final class Clients {
   private final FlushQueue flushQueue = new FlushQueue();
   private final ClientConnections connections = new ClientConnections(flushQueue);
@@ -21,8 +21,8 @@ public final class Clients {
   private final LongSupplier time;
   private final Duration tokenLifetime;
 
-  /// @param time the cluster's time, ms since the epoch
-  /// @param diskFree free bytes on the fullest disk of a server; 0: not known
+  /// @param time the cluster time, in ms since the epoch
+  /// @param diskFree free bytes on the fullest disk of any server, or 0 if unknown
   /// @param tokenLifetime the setting `token.lifetime`
   public Clients(
       SqliteStore store, LongSupplier time, LongSupplier diskFree, Duration tokenLifetime) {
@@ -33,12 +33,12 @@ public final class Clients {
     this.diskBudget = new DiskBudget(time, diskFree);
   }
 
-  /// Registers a new connection, with the allowance of its origin.
+  /// Registers a new connection and creates its rate limiters.
   public ClientConnection open(ClientChannel channel, ClientProtocol protocol) {
     return connections.open(channel, protocol, limits.allowance(channel.origin()));
   }
 
-  /// The cluster's time, ms since the epoch.
+  /// Returns the clock for the cluster time, in ms since the epoch.
   LongSupplier time() {
     return time;
   }
@@ -47,32 +47,30 @@ public final class Clients {
     return tokenLifetime;
   }
 
-  /// The open connections of all protocols.
   public ClientConnections connections() {
     return connections;
   }
 
-  /// Whether requests are accepted at all.
+  /// Returns the gate that decides whether this server accepts requests.
   public RequestGate gate() {
     return gate;
   }
 
-  /// How often a client may make certain requests.
   public RateLimits limits() {
     return limits;
   }
 
-  /// How much strangers may write.
+  /// Returns the disk quotas of guests and uninvited users.
   public DiskBudget diskBudget() {
     return diskBudget;
   }
 
-  /// Who is online, at any server.
+  /// Returns the accounts that are online on any server.
   public Presence presence() {
     return presence;
   }
 
-  /// The names of accounts and rooms.
+  /// Returns the cache of account and room names.
   public NameCache names() {
     return names;
   }

@@ -24,18 +24,18 @@ import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
-/// Maps chat events to the events that one receiver sees. A direct conversation is named after the
-/// other account, and only the sender sees a request_id.
+/// Maps chat events to the events that one receiver sees. The result depends on the receiver: a
+/// direct conversation is named after the other account, and only the sender sees a request_id.
 public final class EventEncoder {
   private final Supplier<String> clusterId;
   private final LongFunction<String> accountName;
   private final LongFunction<String> roomName;
   private final LongPredicate isGuest;
 
-  /// @param clusterId the id of the cluster, which is known before there are events
+  /// @param clusterId returns the id of the cluster, which is known before the first event
   /// @param accountName returns the name of an account
-  /// @param roomName returns the name of a room, with `#`
-  /// @param isGuest whether an account is a guest's
+  /// @param roomName returns the name of a room, including `#`
+  /// @param isGuest tests whether an account is a guest
   public EventEncoder(
       Supplier<String> clusterId,
       LongFunction<String> accountName,
@@ -47,21 +47,21 @@ public final class EventEncoder {
     this.isGuest = isGuest;
   }
 
-  /// The conversation's name as `receiver` sees it.
+  /// Returns the conversation's name as `receiver` sees it.
   String conversationName(ConversationId conversation, long receiver) {
     return conversation.isRoom()
         ? roomName.apply(conversation.roomId())
         : "@" + accountName.apply(conversation.other(receiver));
   }
 
-  /// The typing notification for `receiver`.
+  /// Returns the typing notification for `receiver`.
   SharedEvent typing(long account, ConversationId conversation, long receiver) {
     return new SharedEvent(
         new ServerEvent.Typing(
             conversationName(conversation, receiver), accountName.apply(account)));
   }
 
-  /// The event for `receiver`; empty if clients do not see events of this kind.
+  /// Returns the event as `receiver` sees it, or empty if clients do not see events of this kind.
   public Optional<SharedEvent> event(ChatEvent event, long receiver) {
     String cursor = EventCursor.text(clusterId.get(), event.id(), event.part());
     return switch (event) {

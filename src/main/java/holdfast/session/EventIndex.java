@@ -14,9 +14,9 @@ final class EventIndex {
   private static final int CHAINS_PER_EVENT = 2;
   private static final long NONE = -1;
 
-  /// An account, or the members of a room.
+  /// The subject of an event: an account, or the members of a room.
   record Party(boolean isRoom, long id) {
-    /// Every account, as if all were in a room.
+    /// Stands for all accounts, as if they were members of one room.
     static final Party EVERYBODY = room(0);
 
     static Party account(long id) {
@@ -30,8 +30,9 @@ final class EventIndex {
 
   private final int eventsMax;
 
-  /// Ring buffers. Event number n uses the two entries from 2 * (n modulo `eventsMax`): its
-  /// parties, and for each the number of that party's previous event.
+  /// Ring buffers with two slots per event. Event `n` uses the slots from `2 * (n % eventsMax)`.
+  /// Each slot holds one party of the event and, in `before`, the number of that party's previous
+  /// event.
   private final Party[] parties;
 
   private final long[] before;
@@ -48,7 +49,7 @@ final class EventIndex {
     Arrays.fill(parties, null);
   }
 
-  /// Adds the next event with the parties it concerns. The event `eventsMax` before it is dropped.
+  /// Adds the next event with the parties it concerns, and drops event `number - eventsMax`.
   void add(long number, List<Party> concerned) {
     int place = place(number);
     for (int i = place; i < place + CHAINS_PER_EVENT; i++) {
@@ -65,13 +66,14 @@ final class EventIndex {
     }
   }
 
-  /// The number of the newest event that concerns `party`; negative if there is none.
+  /// Returns the number of the newest event that concerns `party`, or a negative number if there is
+  /// none.
   long newest(Party party) {
     return newest.getOrDefault(party, NONE);
   }
 
-  /// The number of the event before `number` in `party`'s list. Negative, or below the first event
-  /// kept, if there is none.
+  /// Returns the number of the event before `number` in `party`'s list. If there is none, the
+  /// result is negative or below the number of the oldest stored event.
   long before(long number, Party party) {
     int place = place(number);
     return before[party.equals(parties[place]) ? place : place + 1];
@@ -81,7 +83,7 @@ final class EventIndex {
     return CHAINS_PER_EVENT * (int) (number % eventsMax);
   }
 
-  /// The parties an event concerns: at most two.
+  /// Returns the one or two parties that an event concerns.
   static List<Party> parties(ChatEvent event) {
     return switch (event) {
       case ChatEvent.MessageSent m -> parties(m.conversation());
@@ -100,7 +102,7 @@ final class EventIndex {
     };
   }
 
-  /// The parties that an event in `conversation` concerns.
+  /// Returns the parties that an event in `conversation` concerns.
   static List<Party> parties(ConversationId conversation) {
     if (conversation.isRoom()) {
       return List.of(Party.room(conversation.roomId()));

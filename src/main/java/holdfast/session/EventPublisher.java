@@ -26,13 +26,13 @@ import java.util.function.Supplier;
 /// connection that resumes first gets its missed events, from memory or from the database
 /// (`CatchUp`), and then goes live. Owned by the replica thread.
 final class EventPublisher {
-  /// Stands for no account: the event is the same for all receivers.
+  /// Placeholder account id for an event that is the same for all receivers.
   private static final long NOBODY = 0;
 
   /// No typing notifications are sent in rooms with more connections than this.
   private static final int TYPING_ROOM_MAX = 256;
 
-  /// In rooms with more connections than this nobody is told who comes and goes.
+  /// No presence notifications are sent in rooms with more connections than this.
   private static final int PRESENCE_ROOM_MAX = 256;
 
   private final ChatState state;
@@ -43,10 +43,9 @@ final class EventPublisher {
   private final RoomSubscribers subscribers = new RoomSubscribers();
   private final Set<ClientConnection> loggedIn = new LinkedHashSet<>();
 
-  /// Those of them that are told of presence in their rooms.
+  /// The logged-in connections that receive presence notifications for their rooms.
   private final Set<ClientConnection> watching = new LinkedHashSet<>();
 
-  /// @param clusterId see `EventEncoder`
   EventPublisher(ChatState state, NameCache nameCache, long appliedId, Supplier<String> clusterId) {
     this.state = state;
     this.nameCache = nameCache;
@@ -86,7 +85,7 @@ final class EventPublisher {
     return List.copyOf(loggedIn);
   }
 
-  /// Whether no connection is logged in.
+  /// Returns true if no connection is logged in.
   boolean isEmpty() {
     return loggedIn.isEmpty();
   }
@@ -95,9 +94,9 @@ final class EventPublisher {
     return List.copyOf(byAccount.keySet());
   }
 
-  /// Sends the missed events from memory and makes the connection live. Returns false if memory
-  /// does not reach back to its position, or its queue is full; `connection.position()` is then the
-  /// last event sent.
+  /// Sends the missed events from memory and makes the connection live. Returns false if the events
+  /// in memory do not reach back to the connection's position, or if its queue is full. In that
+  /// case, `connection.position()` is the last event sent.
   boolean goLive(ClientConnection connection, Login login) {
     List<Long> rooms = state.roomsOf(login.account());
     Set<EventIndex.Party> parties = parties(login.account(), rooms);
@@ -131,7 +130,8 @@ final class EventPublisher {
     return parties;
   }
 
-  /// The account's rooms, each with the id of the command by which it joined; 0: before `missed`.
+  /// Maps each of the account's rooms to the id of the command with which it joined, or to 0 if it
+  /// joined before the events in `missed`.
   private static Map<Long, Long> joined(long account, List<Long> rooms, List<ChatEvent> missed) {
     Map<Long, Long> joined = new HashMap<>();
     rooms.forEach(room -> joined.put(room, 0L));
@@ -145,8 +145,9 @@ final class EventPublisher {
     return joined;
   }
 
-  /// Replaces the text of edit events by the current one, and drops edits of messages deleted
-  /// since. The events of sent messages are updated in memory already.
+  /// Gives each edit event the message's current text, and drops the edits of messages that were
+  /// deleted later. `MessageSent` events need no change, because `RecentEvents.revise` updates
+  /// them.
   private static List<ChatEvent> withCurrentTexts(List<ChatEvent> missed) {
     Map<Long, ChatEvent.MessageEdited> newest = new HashMap<>();
     Set<Long> deleted = new HashSet<>();
@@ -171,7 +172,8 @@ final class EventPublisher {
     return newestFirst.reversed();
   }
 
-  /// The ids of messages that `account` has hidden for itself since. They are not sent.
+  /// Returns the ids of the messages that `account` has hidden for itself in `missed`. They are not
+  /// sent.
   private static Set<Long> hiddenBy(long account, List<ChatEvent> missed) {
     Set<Long> hidden = new TreeSet<>();
     for (ChatEvent event : missed) {
@@ -225,7 +227,8 @@ final class EventPublisher {
     }
   }
 
-  /// The connections that see an account come or go because they share a room with it, or watch it.
+  /// Returns the connections that receive presence notifications for an account, because they share
+  /// a room with it or watch it.
   Set<ClientConnection> watchersOf(long account, String username) {
     Set<ClientConnection> found = new LinkedHashSet<>();
     if (watching.isEmpty()) {
@@ -236,7 +239,7 @@ final class EventPublisher {
     return found;
   }
 
-  /// The live connections in the account's rooms, except in large ones.
+  /// Returns the live connections in the account's rooms, skipping large rooms.
   Set<ClientConnection> inRoomsOf(long account) {
     Set<ClientConnection> found = new LinkedHashSet<>();
     for (long room : state.roomsOf(account)) {
@@ -247,8 +250,8 @@ final class EventPublisher {
     return found;
   }
 
-  /// Notifies the other accounts of the conversation that `account` is typing. Clients on this
-  /// server only; dropped for those with a full queue.
+  /// Notifies the other participants of the conversation that `account` is typing. Reaches only
+  /// this server's clients, and skips those whose queue is full.
   void pushTyping(long account, ConversationId conversation) {
     if (conversation.isRoom()) {
       pushTyping(
@@ -276,12 +279,12 @@ final class EventPublisher {
     }
   }
 
-  /// Tells the account's clients on this server that it has seen mentions. Best effort.
+  /// Notifies the account's clients on this server that it has seen mentions. Best effort.
   void pushSeen(long account, ConversationId conversation) {
     offerTo(account, () -> new ServerEvent.Seen(encoder.conversationName(conversation, account)));
   }
 
-  /// Tells the account's clients on this server the value of its preference. Best effort.
+  /// Sends the new value of a preference to the account's clients on this server. Best effort.
   void pushPreference(long account, String name) {
     offerTo(account, () -> new ServerEvent.Preference(name, state.preference(account, name)));
   }
@@ -336,8 +339,8 @@ final class EventPublisher {
 
   /// Pushes an event to the account's live connections.
   ///
-  /// @param known the event if it is encoded already
-  /// @return the event if it is encoded now
+  /// @param known the encoded event, if an earlier call has encoded it
+  /// @return the encoded event, or empty if no connection has needed it yet
   private static Optional<SharedEvent> push(
       OnlineAccount account, Optional<SharedEvent> known, Supplier<Optional<SharedEvent>> encode) {
     Optional<SharedEvent> shared = known;
@@ -384,7 +387,8 @@ final class EventPublisher {
     }
   }
 
-  /// A guest has entered, or has chosen a password.
+  /// Records that an account has entered as a guest, or has stopped being one by choosing a
+  /// password.
   void setGuest(long account, boolean isGuest) {
     if (isGuest) {
       nameCache.addGuest(account);
@@ -393,7 +397,7 @@ final class EventPublisher {
     }
   }
 
-  /// The account's connections on this server.
+  /// Returns the account's connections on this server.
   List<ClientConnection> connectionsOf(long account) {
     OnlineAccount online = byAccount.get(account);
     return online == null ? List.of() : List.copyOf(online.connections());

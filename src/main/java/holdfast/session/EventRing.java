@@ -8,21 +8,22 @@ import holdfast.session.EventIndex.Party;
 import java.util.List;
 import java.util.Optional;
 
-/// A ring buffer of the newest events, numbered from 0. Messages are stored as columns: arrays of
-/// numbers, and one array of characters. As objects they would survive long enough to be copied by
-/// the garbage collector, which caused most of its pauses under load. Notices, mentions, messages
-/// with files, large, edited and deleted messages and all other events are stored as objects. Not
-/// thread-safe.
+/// A ring buffer of the newest events, numbered from 0. Not thread-safe.
+///
+/// Plain messages are stored in columns: arrays of numbers, and one array of characters. As
+/// objects, they would live long enough to be copied by every young garbage collection, which adds
+/// about 2 ms to each pause. All other events are stored as objects. That includes notices,
+/// mentions, messages with files, and large, edited or deleted messages.
 final class EventRing {
   private static final long NO_REPLY = -1;
 
-  /// A message is large if its text needs more than one part in this many of all characters.
+  /// A message counts as large if it needs more than `1 / LARGE_DIVISOR` of `characters`.
   private static final int LARGE_PART = 8;
 
   private final int eventsMax;
   private final char[] characters;
 
-  // Ring buffers: event number n is at index n modulo `eventsMax`.
+  // Ring buffers: event `n` is at index `n % eventsMax`.
 
   /// Events stored as objects; null for a message stored in the columns below.
   private final ChatEvent[] objects;
@@ -36,9 +37,9 @@ final class EventRing {
   private final long[] times;
   private final long[] replies;
 
-  /// Start of the message's characters, counted from the first event on; modulo the array's length
-  /// it is the index. The text comes first, then the request id. Neither wraps around the end of
-  /// the array.
+  /// Offset of each message's characters. Offsets only grow; the index in `characters` is the
+  /// offset modulo the array's length. The text comes first, then the request id. Neither wraps
+  /// around the end of the array.
   private final long[] begins;
 
   private final int[] textLengths;
@@ -53,9 +54,10 @@ final class EventRing {
   /// Every event after this position is stored here.
   private EventCursor.Position floor;
 
+  /// Creates an empty ring. When either capacity is exceeded, the oldest events are dropped.
+  ///
   /// @param eventsMax capacity in events
-  /// @param charactersMax capacity in characters of texts and request ids; when either is exceeded,
-  ///   the oldest events are dropped
+  /// @param charactersMax capacity in characters of texts and request ids
   EventRing(int eventsMax, int charactersMax, EventCursor.Position floor) {
     this.eventsMax = eventsMax;
     this.floor = floor;
@@ -74,17 +76,17 @@ final class EventRing {
     requestLengths = new int[eventsMax];
   }
 
-  /// The oldest event's number; when empty, the next one's.
+  /// Returns the number of the oldest event, or `next()` if the ring is empty.
   long first() {
     return first;
   }
 
-  /// One past the newest event's number.
+  /// Returns the number that the next event will get.
   long next() {
     return next;
   }
 
-  /// The position of the last event dropped, or the initial position.
+  /// Returns the position of the last dropped event, or the initial position if none was dropped.
   EventCursor.Position floor() {
     return floor;
   }
@@ -101,7 +103,7 @@ final class EventRing {
     return new EventCursor.Position(id(number), part(number));
   }
 
-  /// The parties that the event concerns.
+  /// Returns the parties that the event concerns.
   List<Party> parties(long number) {
     int place = place(number);
     return objects[place] == null
@@ -141,7 +143,7 @@ final class EventRing {
         && message.text().length() + message.requestId().length() <= characters.length / LARGE_PART;
   }
 
-  /// Replaces the event `number` by another version of it.
+  /// Replaces event `number` with an updated version of it.
   void replace(long number, ChatEvent event) {
     objects[place(number)] = event;
   }
@@ -165,7 +167,7 @@ final class EventRing {
     charactersEnd += text.length() + requestId.length();
   }
 
-  /// Drops old events until `count` characters fit. Returns their index in the array.
+  /// Drops old events until `count` characters fit. Returns the array index at which to store them.
   private int makeRoom(int count) {
     int begin = (int) (charactersEnd % characters.length);
     if (begin + count > characters.length) {

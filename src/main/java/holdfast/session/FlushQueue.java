@@ -3,13 +3,13 @@ package holdfast.session;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Connections with frames that the replica thread has queued since its last flush. Flushing once
-/// per batch lets each connection's frames leave in one write.
+/// Tracks the connections for which the replica thread has queued frames since its last flush.
+/// Flushing once per batch sends each connection's frames in a single write.
 final class FlushQueue {
   private final List<ClientConnection> waiting = new ArrayList<>();
   private volatile Thread replicaThread = Thread.currentThread();
 
-  /// The last command whose outcome and events are queued.
+  /// The id of the last command whose outcome and events are queued.
   private long visibleId;
 
   /// Makes the calling thread the replica thread.
@@ -17,7 +17,8 @@ final class FlushQueue {
     replicaThread = Thread.currentThread();
   }
 
-  /// A frame was queued. Sends it immediately or, on the replica thread, with the next `flush`.
+  /// Called after a frame was queued. On the replica thread, the frame waits for the next `flush`.
+  /// On any other thread, it is sent immediately.
   void queued(ClientConnection connection) {
     if (!Thread.currentThread().equals(replicaThread)) {
       connection.flush();
@@ -26,12 +27,13 @@ final class FlushQueue {
     }
   }
 
-  /// Replica thread: frames queued from now on may reveal the effects of all commands up to `id`.
+  /// Records that frames queued from now on may reveal the effects of all commands up to `id`.
+  /// Replica thread only.
   void setVisible(long id) {
     visibleId = id;
   }
 
-  /// Replica thread: sends the frames it has queued. Never blocks.
+  /// Sends the queued frames. Never blocks. Replica thread only.
   void flush() {
     for (ClientConnection connection : waiting) {
       connection.flush(visibleId);

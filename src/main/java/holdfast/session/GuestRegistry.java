@@ -15,17 +15,19 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// Deletes the accounts of guests who have left. The primary decides it, from the presence that all
-/// servers report. A new primary starts all timeouts again, so the death of a server ends no guest.
-/// A last survivor deletes only guests who entered since it leads alone: earlier ones may be
-/// connected to a server that it does not reach (survivor rule 9). Owned by the replica thread.
+/// Deletes the accounts of guests who have left. Owned by the replica thread.
+///
+/// The primary decides, based on the presence that all servers report. A new primary restarts all
+/// timeouts, so a server failure deletes no guest. A last survivor deletes only guests who entered
+/// after it went solo, because earlier guests may be connected to a server that it cannot reach
+/// (survivor rule 9).
 final class GuestRegistry {
-  /// A guest without a connection is deleted after this time. Until then a reloaded page, or a
-  /// client whose server died, goes on with its token.
+  /// A guest without a connection is deleted after this time. Until then, the guest can resume with
+  /// their token, for example after a page reload or a server failure.
   static final long AWAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-  /// Replaces `AWAY_NANOS_MAX` while another login requests the guest's name. It is often the same
-  /// person: IRC clients cannot keep a token.
+  /// Replaces `AWAY_NANOS_MAX` while another login requests the guest's name. That is often the
+  /// same user reconnecting, because IRC clients cannot keep a token.
   static final long AWAY_NANOS_MAX_IF_WANTED = TimeUnit.SECONDS.toNanos(1);
 
   private static final long CHECK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -39,21 +41,22 @@ final class GuestRegistry {
   private final ChatState state;
   private final Presence presence;
 
-  /// Guests whose last connection here has ended and cannot be resumed.
+  /// Guests whose last connection to this server has closed and cannot be resumed.
   private final Set<Long> left = new HashSet<>();
 
-  // As primary only.
+  // The following fields are used only on the primary.
 
-  /// The guests without a connection, and since when.
+  /// Maps each guest without a connection to the time when that was first noticed.
   private final Map<Long, Long> away = new HashMap<>();
 
-  /// Guests under whose names others want to enter.
+  /// Guests whose names other logins have requested.
   private final Set<Long> wanted = new HashSet<>();
 
-  /// Guests whose deletion was proposed, and when. The core may refuse it without a word.
+  /// Maps each guest whose deletion was proposed to the time of the proposal. The core may drop a
+  /// proposal silently.
   private final Map<Long, Long> leaving = new HashMap<>();
 
-  /// Guests who were there when this server began to lead alone.
+  /// Guests who already existed when this server went solo.
   private final Set<Long> unreached = new HashSet<>();
 
   private boolean isPrimary;
@@ -69,12 +72,12 @@ final class GuestRegistry {
     return state.account(account).filter(Account::isGuest).isPresent();
   }
 
-  /// The guest's connection has ended, and nobody can resume their login.
+  /// Called when a guest's last connection has closed and the login cannot be resumed.
   void onLeft(long guest) {
     left.add(guest);
   }
 
-  /// The guest has signed in again, perhaps on the same connection.
+  /// Called when a guest has logged in again, possibly on the same connection.
   void onBack(long guest) {
     left.remove(guest);
   }
@@ -91,7 +94,7 @@ final class GuestRegistry {
     }
   }
 
-  /// @param alone as last survivor
+  /// @param alone whether this server is solo, as the last survivor
   void setPrimary(boolean now, boolean alone) {
     if (isPrimary != now || isSolo != alone) {
       isPrimary = now;
@@ -106,9 +109,9 @@ final class GuestRegistry {
     }
   }
 
-  /// @param propose submits a command of this server itself; false: no primary accepts it now
+  /// @param propose proposes an internal command, and returns false if no primary can accept it now
   void onTime(long nowNanos, Predicate<byte[]> propose) {
-    // If the command is lost, the primary finds out by itself.
+    // If the command is lost, the primary deletes the guest after the usual timeout.
     left.removeIf(guest -> !isGuest(guest) || propose.test(deletion(guest)));
     if (isPrimary && (!wanted.isEmpty() || nowNanos - checkedNanos >= CHECK_EVERY_NANOS)) {
       checkedNanos = nowNanos;

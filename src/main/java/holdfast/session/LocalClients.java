@@ -5,13 +5,13 @@ import holdfast.replication.log.ServerId;
 import holdfast.wire.peer.PeerFrame;
 import java.util.function.Predicate;
 
-/// What the replica thread tells this server's clients: applied commands and changes of the
-/// cluster. Called on the replica thread.
+/// The callbacks with which the replica thread notifies this server's clients of applied commands
+/// and cluster changes. All methods are called on the replica thread.
 public interface LocalClients {
-  /// A command was applied. Called once for each, in log order.
+  /// Called once for each applied command, in log order.
   void onApplied(AppliedEntry entry);
 
-  /// Frames queued from now on may reveal the effects of all commands up to `id`.
+  /// Records that frames queued from now on may reveal the effects of all commands up to `id`.
   void setVisible(long id);
 
   /// Sends the queued frames. Never blocks.
@@ -22,21 +22,21 @@ public interface LocalClients {
   /// @param isPrimary whether this server is the primary
   void pushCluster(ServerEvent.Cluster event, boolean isPrimary);
 
-  /// Periodic work.
+  /// Runs periodic work.
   ///
-  /// @param propose submits a command of this server itself; false: no primary accepts it now
+  /// @param propose proposes an internal command, and returns false if no primary can accept it now
   void onTime(long nowNanos, Predicate<byte[]> propose);
 
-  /// Sends the accounts that came online or went offline in this pass to the other servers.
+  /// Sends the presence changes since the last call to the other servers.
   void flushPresence();
 
   void onLinkUp(ServerId peer);
 
   void onPeerGone(ServerId peer);
 
-  /// Another server reports its online accounts.
+  /// Called when another server reports its online accounts.
   void onPresence(ServerId from, PeerFrame.Presence frame);
 
-  /// A user of another server is typing.
+  /// Called when a user on another server is typing.
   void onTyping(PeerFrame.Typing frame);
 }

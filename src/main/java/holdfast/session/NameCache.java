@@ -7,12 +7,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Bounded caches of the names and ids of accounts and rooms, in front of the database. An
-/// account's name never changes and is never reused, so its entries stay valid. The name of a
-/// closed room, or of a guest who has left, may be reused: the replica thread removes it here
-/// before any client learns of the change. Thread-safe.
+/// Bounded caches of the names and ids of accounts and rooms, in front of the database.
+/// Thread-safe.
+///
+/// The name of a registered account never changes and is never reused, so its entries stay valid.
+/// The name of a closed room, or of a guest who has left, may be reused. The replica thread evicts
+/// such a name before any client learns of the change.
 public final class NameCache {
-  /// Names per cache. A full cache is cleared.
+  /// Maximum number of names per cache. A full cache is cleared.
   private static final int CACHE_MAX = 65_536;
 
   private final Reads reads;
@@ -21,8 +23,8 @@ public final class NameCache {
   private final ConcurrentHashMap<String, Long> roomIds = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Long, String> roomNames = new ConcurrentHashMap<>();
 
-  /// Whether an account is deleted. Only `false` entries are ever dropped: a read that began before
-  /// the deletion must not overwrite `true`.
+  /// Whether each account is deleted. Only `false` entries are ever evicted, so that a read that
+  /// began before the deletion cannot replace `true` with a stale value.
   private final ConcurrentHashMap<Long, Boolean> deleted = new ConcurrentHashMap<>();
 
   /// The guests as of the last applied command, at most `ChatLimits.GUESTS_MAX`.
@@ -32,13 +34,15 @@ public final class NameCache {
     this.reads = reads;
   }
 
-  /// The id of the account with this (case-folded) name, if cached. Never reads the database.
+  /// Returns the id of the account with this case-folded name, if it is cached. Never reads the
+  /// database.
   public Optional<Long> cachedAccountId(String username) {
     return Optional.ofNullable(accountIds.get(username));
   }
 
-  /// The id of the public room with this name (with `#`), if cached. Private rooms are not cached
-  /// by name, because who asks must be a member. Never reads the database.
+  /// Returns the id of the public room with this name (including `#`), if it is cached. Private
+  /// rooms are not cached by name, because looking one up requires a membership check. Never reads
+  /// the database.
   public Optional<Long> cachedRoomId(String room) {
     return Optional.ofNullable(roomIds.get(room));
   }
@@ -61,7 +65,7 @@ public final class NameCache {
     return account.map(Account::id);
   }
 
-  /// The account's name. Every id that comes from a row has one.
+  /// Returns the account's name. Every account id found in the database has one.
   public String accountName(long id) {
     String cached = accountNames.get(id);
     if (cached != null) {
@@ -72,7 +76,7 @@ public final class NameCache {
     return account.map(Account::username).orElse("?" + id);
   }
 
-  /// Whether the account is deleted. May be a moment out of date.
+  /// Returns true if the account is deleted. The result may be slightly stale.
   public boolean isDeleted(long id) {
     Boolean known = deleted.get(id);
     if (known != null) {
@@ -83,7 +87,7 @@ public final class NameCache {
     return deleted.size() >= CACHE_MAX ? found : deleted.merge(id, found, Boolean::logicalOr);
   }
 
-  /// Replica thread only: the account is deleted.
+  /// Records that the account is deleted. Replica thread only.
   public void markDeleted(long id) {
     makeRoomForDeleted();
     deleted.put(id, true);
@@ -95,7 +99,7 @@ public final class NameCache {
     }
   }
 
-  /// The name of an open or closed room.
+  /// Returns the name of an open or closed room.
   public String roomName(long id) {
     String cached = roomNames.get(id);
     if (cached != null) {
@@ -106,13 +110,13 @@ public final class NameCache {
     return room.map(Room::name).orElse("#?" + id);
   }
 
-  /// Caches what a reader has found. A guest may leave between that read and a write to the cache,
-  /// so only the replica thread caches guests.
+  /// Caches an account that was read from the database, unless it is a guest. A guest may leave
+  /// between the read and the cache update, so only the replica thread caches guests.
   private void learnForGood(Optional<Account> read) {
     read.filter(account -> !account.isGuest()).ifPresent(this::learn);
   }
 
-  /// Whether the account is a guest's. May be a moment out of date.
+  /// Returns true if the account is a guest. The result may be slightly stale.
   public boolean isGuest(long id) {
     return guests.contains(id);
   }
@@ -127,7 +131,7 @@ public final class NameCache {
     guests.remove(id);
   }
 
-  /// Replica thread only: the account's name may have changed.
+  /// Updates the cache after the account's name may have changed. Replica thread only.
   public void onRenamed(Account account) {
     String before = accountNames.get(account.id());
     if (before != null && !before.equals(account.username())) {
@@ -136,13 +140,13 @@ public final class NameCache {
     learn(account);
   }
 
-  /// Replica thread only: caches an account as of the last applied command.
+  /// Caches an account as of the last applied command. Replica thread only.
   public void learn(Account account) {
     put(accountIds, account.username(), account.id());
     put(accountNames, account.id(), account.username());
   }
 
-  /// Replica thread only: caches an open room as of the last applied command.
+  /// Caches an open room as of the last applied command. Replica thread only.
   public void learnOpenRoom(Room room) {
     put(roomNames, room.id(), room.name());
     if (room.isPrivate()) {
@@ -152,7 +156,7 @@ public final class NameCache {
     }
   }
 
-  /// Replica thread only: the room is closed, and its name may be reused.
+  /// Evicts the name of a closed room, so that it can be reused. Replica thread only.
   public void forgetRoomName(long id) {
     String name = roomNames.get(id);
     if (name != null) {

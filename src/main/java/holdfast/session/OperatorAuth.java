@@ -4,23 +4,24 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
 
-/// The operator authentication of one connection: the proofs of which it must show one, and whether
-/// it has done so. Used only by the connection's serial executor.
+/// The state of the challenge-response authentication of an operator on one connection. Used only
+/// by the connection's serial executor.
 public final class OperatorAuth {
   private List<String> expected = List.of();
   private boolean proven;
 
-  /// Sets the proofs over a new nonce, one for each valid secret. They are valid for one attempt.
+  /// Sets the expected proofs for a new nonce, one for each valid secret. They are valid for one
+  /// attempt.
   public void challenge(List<String> proofs) {
     expected = List.copyOf(proofs);
   }
 
-  /// Whether there is a nonce to prove anything over.
+  /// Returns true if a nonce was issued and has not been used.
   public boolean isChallenged() {
     return !expected.isEmpty();
   }
 
-  /// Checks a proof, in constant time, and forgets the nonce.
+  /// Checks a proof in constant time, and invalidates the nonce.
   public boolean accept(String proof) {
     byte[] given = proof.getBytes(StandardCharsets.UTF_8);
     boolean isRight =

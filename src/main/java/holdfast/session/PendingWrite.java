@@ -5,8 +5,8 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
 import java.util.Optional;
 
-/// A client's write, from its arrival at the replica thread until its reply. Owned by the replica
-/// thread.
+/// A client's write, from its arrival at the replica thread until its response. Owned by the
+/// replica thread.
 public final class PendingWrite {
   public final RequestKey key;
 
@@ -15,30 +15,31 @@ public final class PendingWrite {
 
   public final AckLevel ack;
 
-  /// Whether the client chose the request_id. Then it can repeat the write, and a failure of the
-  /// write blocks the later ones of its session.
+  /// Whether the client chose the request_id. If so, the client can safely retry the write, and a
+  /// failure of the write blocks the later writes of its session.
   public final boolean repeatable;
 
   public final WriteReply reply;
   public final long arrivedNanos;
 
-  /// Sequence number in its session's current numbering, from 1; 0: not assigned.
+  /// Sequence number in the session's current numbering, starting at 1, or 0 if none is assigned.
   public long number;
 
-  /// Sent to the primary under the current numbering, and not refused since.
+  /// Whether the write was sent to the primary under the current numbering, and not rejected since.
   public boolean inFlight;
 
-  /// The cluster's command version seems too old for it. It is not sent, and neither are the later
-  /// writes of its session, until a read index has decided that.
+  /// Whether the cluster's command version appears too old for this write. Neither it nor any later
+  /// write of its session is sent until a read index has settled the question.
   public boolean awaitsVersion;
 
   public long sentNanos;
 
-  /// Names its last sending to another server; 0: there was none.
+  /// Identifies the last time that this write was forwarded to another server, or 0 if it never
+  /// was.
   public long sending;
 
-  /// How often it was sent to a primary without being refused: in total, and under the current
-  /// numbering.
+  /// How often the write was sent to a primary without being rejected: in total, and under the
+  /// current numbering.
   private int sends;
 
   private int numberedSends;
@@ -46,7 +47,7 @@ public final class PendingWrite {
   /// Set when the write is applied while ack=all still waits for other servers.
   public Optional<Applied> applied = Optional.empty();
 
-  /// With ack=all: the number of voters that have it on disk; 0: not known yet.
+  /// For ack=all, the number of voters that have the write on disk, or 0 if that is not known yet.
   public int acked;
 
   public record Applied(Outcome outcome, boolean repeat) {}
@@ -66,23 +67,24 @@ public final class PendingWrite {
     this.arrivedNanos = arrivedNanos;
   }
 
-  /// The request_id, if the client chose it.
+  /// Returns the request_id if the client chose it.
   public Optional<String> repeatableId() {
     return repeatable ? Optional.of(key.requestId()) : Optional.empty();
   }
 
-  /// Whether some server may have it in its log. Then it may still be committed, whatever happens
-  /// now.
+  /// Returns true if some server may have the write in its log. Such a write may still be
+  /// committed, whatever happens on this server.
   public boolean mayBeLogged() {
     return sends > 0;
   }
 
-  /// Whether it was sent more than once, so that an answer does not tell how long it took.
+  /// Returns true if the write was sent more than once, so that its response gives no valid
+  /// round-trip time.
   public boolean wasRepeated() {
     return sends > 1;
   }
 
-  /// Records that it was sent to the primary.
+  /// Records that the write was sent to the primary.
   public void onSent(long nowNanos) {
     sentNanos = nowNanos;
     inFlight = true;
@@ -90,9 +92,9 @@ public final class PendingWrite {
     numberedSends++;
   }
 
-  /// The primary refused one sending under the current numbering and has not logged it. Earlier
-  /// sendings still count: another primary, or this one before its disk was full, may have logged
-  /// the write.
+  /// Records that the primary rejected one attempt under the current numbering and did not log it.
+  /// Earlier attempts still count: another primary, or this one before its disk filled up, may have
+  /// logged the write.
   public void onRefused() {
     if (numberedSends > 0) {
       sends--;
@@ -101,7 +103,8 @@ public final class PendingWrite {
     inFlight = numberedSends > 0;
   }
 
-  /// The session is renumbered. Answers about the old number are ignored from now on.
+  /// Clears the sequence number because the session is renumbered. Responses that carry the old
+  /// number are ignored from now on.
   void clearNumber() {
     number = 0;
     inFlight = false;

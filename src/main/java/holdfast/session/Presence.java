@@ -8,22 +8,22 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// The accounts that are online, by server. Servers exchange this state and never store it. A
-/// server whose link is down counts as having none online. Written by the replica thread, read by
-/// any thread.
+/// server whose link is down counts as having no accounts online. Written by the replica thread,
+/// read by any thread.
 public final class Presence {
-  /// Accounts remembered per server; further ones are shown as offline.
+  /// Maximum number of accounts tracked per server. Further accounts are shown as offline.
   private static final int ONLINE_MAX = 1_000_000;
 
   private final ConcurrentHashMap<Integer, Set<Long>> onlineByServer = new ConcurrentHashMap<>();
 
-  /// The other servers that are linked, each with the log's time when its link came up.
+  /// Maps each connected peer to the log time at which its link came up.
   private final ConcurrentHashMap<Integer, Long> linkedAt = new ConcurrentHashMap<>();
 
   void serverLinked(int server, long time) {
     linkedAt.put(server, time);
   }
 
-  /// Whether the link to `server` has been up since before the log's `time`.
+  /// Returns true if the link to `server` has been up since before the log time `time`.
   public boolean isLinkedSince(int server, long time) {
     return linkedAt.getOrDefault(server, Long.MAX_VALUE) < time;
   }
@@ -37,21 +37,21 @@ public final class Presence {
     return false;
   }
 
-  /// The accounts online at `server`.
+  /// Returns the accounts that are online on `server`.
   Collection<Long> onlineAt(int server) {
     return onlineByServer.getOrDefault(server, Set.of());
   }
 
-  /// `online` is the list of `server`, or its beginning: then the others are offline until it names
-  /// them.
+  /// Replaces the online accounts of `server`. If `online` is only the first part of its list, the
+  /// remaining accounts count as offline until later frames name them.
   Change replaceAll(int server, Collection<Long> online) {
     Set<Long> gone = new HashSet<>(onlineAt(server));
     online.forEach(gone::remove);
     return change(server, online, gone);
   }
 
-  /// The accounts that are now online somewhere and were not before, and those that are offline
-  /// everywhere and were not before.
+  /// A cluster-wide change of presence: the accounts that got their first connection, and those
+  /// that lost their last one.
   record Change(List<Long> cameOnline, List<Long> wentOffline) {}
 
   Change change(int server, Collection<Long> online, Collection<Long> offline) {

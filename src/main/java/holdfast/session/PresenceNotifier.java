@@ -19,23 +19,25 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Notifies the contacts of an account (those with a direct conversation) when it comes online,
-/// goes offline or changes its profile. Best effort: under load, notifications are dropped. An
-/// account that returns within two seconds, as after a server failure, counts as online throughout.
-/// Owned by the replica thread, except for the search for contacts.
+/// Notifies an account's contacts when it comes online, goes offline or changes its profile. Its
+/// contacts are the accounts with which it has a direct conversation. Owned by the replica thread,
+/// except for the lookup of contacts.
+///
+/// Delivery is best effort: notifications are dropped under load. An account that reconnects within
+/// two seconds, as after a server failure, is never shown as offline.
 final class PresenceNotifier {
   private static final Logger log = LoggerFactory.getLogger(PresenceNotifier.class);
 
   /// An account must be offline for this long before its contacts are notified.
   private static final long OFFLINE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /// Accounts with a pending change; for further ones no notification is sent.
+  /// Maximum number of accounts with a pending change. Further changes are dropped.
   private static final int PENDING_MAX = 65_536;
 
-  /// Accounts whose contacts are read at once.
+  /// Maximum number of accounts per lookup of contacts.
   private static final int BATCH_MAX = 64;
 
-  /// Contacts notified of one account.
+  /// Maximum number of contacts that are notified about one account.
   private static final int CONTACTS_MAX = 4_096;
 
   private final Reads reads;
@@ -54,10 +56,10 @@ final class PresenceNotifier {
   /// The state last announced for an account, and when to compare it with the current one.
   private record PendingChange(boolean wasOnline, long dueNanos) {}
 
-  /// An event about an account, and its contacts.
+  /// An event about an account, with the contacts to notify.
   record Notification(SharedEvent event, long account, String username, List<Long> contacts) {}
 
-  /// @param tell delivers the notifications on the replica thread; called on any thread
+  /// @param deliver hands the notifications to the replica thread; may be called on any thread
   PresenceNotifier(
       Reads reads, NameCache nameCache, Presence presence, Consumer<List<Notification>> tell) {
     this.reads = reads;
@@ -66,17 +68,16 @@ final class PresenceNotifier {
     this.deliver = tell;
   }
 
-  /// The accounts have come online.
   void cameOnline(Collection<Long> accounts, long nowNanos) {
     enqueue(accounts, new PendingChange(false, nowNanos));
   }
 
-  /// The accounts have gone offline at all servers.
+  /// Called for accounts that are no longer online on any server.
   void wentOffline(Collection<Long> accounts, long nowNanos) {
     enqueue(accounts, new PendingChange(true, nowNanos + OFFLINE_DELAY_NANOS));
   }
 
-  /// The account has set its real name or its face.
+  /// Called when the account has changed its real name or its avatar.
   void changedProfile(long account) {
     if (changedProfiles.size() < PENDING_MAX) {
       changedProfiles.add(account);
@@ -91,8 +92,8 @@ final class PresenceNotifier {
     }
   }
 
-  /// Starts a search for the contacts of accounts whose change is due. If `nobodyHere`, no client
-  /// is connected here, and the changes are dropped.
+  /// Starts a lookup of contacts for the accounts whose change is due. If `hasNoClients`, drops the
+  /// changes instead.
   void onTime(long nowNanos, boolean nobodyHere) {
     if ((pending.isEmpty() && changedProfiles.isEmpty()) || lookingUp) {
       return;
@@ -125,7 +126,7 @@ final class PresenceNotifier {
         long account = change.getKey();
         String username = Account.originalName(nameCache.accountName(account));
         if (!change.getValue() && isOnline(username)) {
-          // Another guest has come under the name of one who left.
+          // The guest has left, but another guest is now online under the same name.
           continue;
         }
         ServerEvent event = new ServerEvent.Presence(username, change.getValue());
@@ -156,7 +157,7 @@ final class PresenceNotifier {
     return nameCache.accountId(username).filter(presence::isOnline).isPresent();
   }
 
-  /// The last notifications are delivered; the next search may start.
+  /// Called when a batch of notifications has been delivered. Allows the next lookup to start.
   void onDelivered() {
     lookingUp = false;
   }

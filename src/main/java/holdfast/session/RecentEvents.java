@@ -21,7 +21,7 @@ final class RecentEvents {
 
   private final EventRing events;
 
-  /// Extended only when a client resumes, so that writes alone do not pay for it.
+  /// Updated lazily, when a client resumes, so that it costs nothing on the write path.
   private final EventIndex eventIndex = new EventIndex(EVENTS_MAX);
 
   private long nextChained;
@@ -39,14 +39,14 @@ final class RecentEvents {
     events.add(event);
   }
 
-  /// Whether memory holds every event after the position that concerns any of `parties`. Also true
-  /// if there were no such events.
+  /// Returns true if memory holds every event after `position` that concerns any of `parties`, or
+  /// if there is no such event.
   boolean coversAfter(EventCursor.Position position, Collection<EventIndex.Party> parties) {
     return position.compareTo(events.floor()) >= 0
         || parties.stream().allMatch(party -> newest.hasNoneAfter(position, party));
   }
 
-  /// The events after the position that concern any of `parties`, oldest first.
+  /// Returns the events after `position` that concern any of `parties`, oldest first.
   List<ChatEvent> after(EventCursor.Position position, Collection<EventIndex.Party> parties) {
     long from = numberAfter(position.id(), position.part());
     chain();
@@ -69,7 +69,7 @@ final class RecentEvents {
     }
   }
 
-  /// The position of the newest event, or `position` if no event follows it.
+  /// Returns the position of the newest event, or `position` if no event follows it.
   EventCursor.Position endAfter(EventCursor.Position position) {
     boolean isEnd = numberAfter(position.id(), position.part()) == events.next();
     return isEnd ? position : events.position(events.next() - 1);
@@ -86,7 +86,7 @@ final class RecentEvents {
     }
   }
 
-  /// The number of the first event after the position.
+  /// Returns the number of the first event after the given position.
   private long numberAfter(long id, int part) {
     long low = events.first();
     long high = events.next();

@@ -5,19 +5,19 @@ import holdfast.api.service.RequestRejectedException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Refuses requests while the server stops or its replica thread is blocked, and requests that need
-/// a login. Thread-safe.
+/// Rejects requests while the server is stopping or its replica thread is stalled, and checks that
+/// a connection is logged in. Thread-safe.
 public final class RequestGate {
   private volatile boolean stopping;
   private volatile boolean hanging;
   private final boolean hasDatabase;
 
-  /// @param hasDatabase without one, only requests about the server itself are answered
+  /// @param hasDatabase if false, only requests about the server itself are served
   RequestGate(boolean hasDatabase) {
     this.hasDatabase = hasDatabase;
   }
 
-  /// Refuses new requests with SHUTTING_DOWN from now on.
+  /// Rejects new requests with SHUTTING_DOWN from now on.
   public void beginShutdown() {
     stopping = true;
   }
@@ -26,7 +26,7 @@ public final class RequestGate {
     return stopping;
   }
 
-  /// Whether the replica thread is blocked. Then hardly any request can be answered.
+  /// Returns true if the replica thread is stalled, in which case almost no request can be served.
   public boolean isHanging() {
     return hanging;
   }
@@ -45,7 +45,7 @@ public final class RequestGate {
     if (!hasDatabase) {
       throw new RequestRejectedException(
           ErrorCode.SHUTTING_DOWN,
-          "request not processed: this server waits for a copy of the database; use another server");
+          "request not processed: this server is waiting for a copy of the database; use another server");
     }
   }
 
@@ -55,7 +55,7 @@ public final class RequestGate {
         "request not processed: the disk of this server does not respond; use another server");
   }
 
-  /// Returns the login of `connection`, or refuses with NOT_LOGGED_IN.
+  /// Returns the login of `connection`, or throws NOT_LOGGED_IN.
   public static Login requireLogin(ClientConnection connection) throws RequestRejectedException {
     Optional<Login> login = connection.login();
     if (login.isEmpty()) {
@@ -64,17 +64,17 @@ public final class RequestGate {
     return login.get();
   }
 
-  /// Refuses with SIGN_IN_AGAIN unless the login's sign-in is recent at the cluster's time `now`.
+  /// Throws SIGN_IN_AGAIN unless the user signed in recently, as of the cluster time `now`.
   public static void requireRecent(Login login, long now) throws RequestRejectedException {
     if (now - login.begin() > Login.RECENT_MS) {
       throw new RequestRejectedException(
           ErrorCode.SIGN_IN_AGAIN,
-          "not done: this needs a sign-in from the last %d minutes; sign in again, not with a token"
+          "this request requires a sign-in within the last %d minutes; sign in again without using a token"
               .formatted(TimeUnit.MILLISECONDS.toMinutes(Login.RECENT_MS)));
     }
   }
 
   public static RequestRejectedException loginFirst() {
-    return new RequestRejectedException(ErrorCode.NOT_LOGGED_IN, "LOGIN first");
+    return new RequestRejectedException(ErrorCode.NOT_LOGGED_IN, "not signed in; send LOGIN first");
   }
 }

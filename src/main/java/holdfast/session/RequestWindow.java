@@ -5,27 +5,28 @@ import holdfast.transport.budget.ConnectionBudget;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/// Limits the unanswered requests of one connection, by number and by memory. Thread-safe.
+/// Limits the open requests of one connection, by number and by memory. Thread-safe.
 final class RequestWindow {
-  /// Weight of open requests at which reading stops. Most requests weigh 1.
+  /// The connection stops reading when its open requests have this total weight. Most requests
+  /// weigh 1.
   static final int REQUESTS_MAX = 1_024;
 
-  /// Additional weight of a read, which has a thread.
+  /// Additional weight of a read, because each read has its own thread.
   private static final int READ_EXTRA = 31;
 
-  /// Memory of a read that waits: its virtual thread with the stack.
+  /// Memory used by a waiting read: its virtual thread and stack.
   private static final int READ_BYTES = 3 << 10;
 
-  /// Memory of open requests at which reading stops.
+  /// The connection stops reading when its open requests use this much memory.
   static final int BYTES_MAX = 4 << 20;
 
-  /// A request takes up to this many bytes for each byte of its line, and some for itself.
+  /// A request's memory is estimated as `BYTES_PER_BYTE` times its length, plus `REQUEST_BYTES`.
   private static final int BYTES_PER_BYTE = 2;
 
   private static final int REQUEST_BYTES = 512;
 
   /// Interval at which a waiting thread checks whether the connection is closing. The requests of a
-  /// closed connection may never be answered.
+  /// closed connection may never get a response.
   private static final long CHECK_MS = 200;
 
   private final BooleanSupplier isClosed;
@@ -40,17 +41,17 @@ final class RequestWindow {
     this.isClosed = isClosed;
   }
 
-  /// Adds a request that came in a line of this length.
+  /// Adds a request whose line had this length.
   void beginRequest(int lineBytes) {
     begin(1, REQUEST_BYTES + (long) BYTES_PER_BYTE * lineBytes);
   }
 
-  /// Adds what a read takes beside other requests.
+  /// Adds the extra weight and memory of a read.
   void beginRead() {
     begin(READ_EXTRA, READ_BYTES);
   }
 
-  /// Marks a read as ended.
+  /// Removes the extra weight and memory of a read.
   void endRead() {
     end(READ_EXTRA);
   }
@@ -63,11 +64,11 @@ final class RequestWindow {
     memory.add(more);
   }
 
-  /// Marks `count` as answered.
+  /// Removes the weight `count` from the open requests, and releases its memory.
   void end(int count) {
     long less;
     synchronized (this) {
-      // Which request it was is not known: each counts as the average.
+      // The size of each request is not tracked, so release the average.
       less = count >= open ? bytes : bytes / open * count;
       open -= count;
       bytes -= less;
@@ -76,7 +77,7 @@ final class RequestWindow {
     memory.add(-less);
   }
 
-  /// The requests will not be answered, and their memory is free.
+  /// Releases the memory of all open requests, which will get no response.
   void discard() {
     long less;
     synchronized (this) {
@@ -86,7 +87,7 @@ final class RequestWindow {
     memory.add(-less);
   }
 
-  /// Whether no request is open.
+  /// Returns true if no request is open.
   synchronized boolean isEmpty() {
     return open == 0;
   }
@@ -99,14 +100,14 @@ final class RequestWindow {
     }
   }
 
-  /// Whether another request fits.
+  /// Returns true if another request fits.
   synchronized boolean hasRoom() {
     long max = memory.isAuthenticated() ? BYTES_MAX : ConnectionBudget.SHARE_BYTES;
     return open < REQUESTS_MAX && bytes <= max && memory.allows(bytes);
   }
 
-  /// Waits until at most `count` is open. Returns false after `limit`, or if the connection is
-  /// closing.
+  /// Waits until the open requests weigh at most `count`. Returns false if `limit` passes first, or
+  /// if the connection is closing.
   synchronized boolean awaitAtMost(int count, Duration limit) {
     long deadlineNanos = System.nanoTime() + limit.toNanos();
     boolean mayWait = true;
@@ -116,7 +117,8 @@ final class RequestWindow {
     return open <= count;
   }
 
-  /// Returns false if waiting longer is of no use.
+  /// Waits briefly for a change. Returns false if the connection is closing or the thread is
+  /// interrupted.
   @SuppressWarnings("WaitNotInLoop") // The callers loop.
   private boolean awaitChange() {
     try {

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers one request of a connection. Exactly one of `ok` and `refuse` is called, once, by any
+/// Sends the response to one request. Either `ok` or `reject` must be called exactly once, from any
 /// thread.
 public final class Responder {
   private static final Logger log = LoggerFactory.getLogger(Responder.class);
@@ -41,20 +41,20 @@ public final class Responder {
     connection.answer(refusal, encoder);
   }
 
-  /// The handling of one request: it either answers or throws.
+  /// The handler of one request. It must either send a response or throw.
   public interface Action {
     void run() throws RequestRejectedException, InterruptedException;
   }
 
-  /// The error for a request whose read was rejected.
+  /// Returns the protocol error for a read that the storage layer rejected.
   public static RequestRejectedException refusalOf(RejectedReadException e) {
     return e.isBehind()
         ? new RequestRejectedException(ErrorCode.BEHIND, e.getMessage() + "; ask another server")
         : new RequestRejectedException(
-            ErrorCode.BUSY, "too many reads at once; repeat in a moment");
+            ErrorCode.BUSY, "too many reads at once; try again in a moment");
   }
 
-  /// Runs `action`, and refuses the request if it throws.
+  /// Runs `action`, and rejects the request if it throws.
   public void answer(Action action) {
     try {
       action.run();

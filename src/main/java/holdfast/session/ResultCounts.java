@@ -27,7 +27,7 @@ public final class ResultCounts {
     refused.get(code).increment();
   }
 
-  /// The number of each result, also of those that never occurred.
+  /// Returns the count of each result, including those that are zero.
   public Map<String, Long> totals() {
     Map<String, Long> totals = new LinkedHashMap<>();
     totals.put(OK, done.sum());

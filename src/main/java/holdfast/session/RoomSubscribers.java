@@ -9,15 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The accounts on this server that receive each room's events. Kept here because pushed events may
-/// lag behind the database, whose members are then not the ones to notify. By account: one may have
-/// thousands of connections, and be in a thousand rooms. Owned by the replica thread.
+/// The accounts on this server that receive each room's events. Owned by the replica thread.
+///
+/// The database cannot provide this list, because it may be ahead of the events being pushed.
+/// Subscriptions are per account rather than per connection, because one account may have thousands
+/// of connections and a thousand rooms.
 final class RoomSubscribers {
   private final Map<Long, Set<OnlineAccount>> accounts = new HashMap<>();
   private final Map<OnlineAccount, Set<Long>> rooms = new HashMap<>();
 
-  /// Subscribes an account to its rooms. From then on `enter` and `leave` follow the events, so a
-  /// second call, for a further connection, changes nothing.
+  /// Subscribes an account to its rooms. From then on, `enter` and `leave` keep the subscriptions
+  /// up to date, so a second call for another connection has no effect.
   void subscribe(OnlineAccount account, Collection<Long> itsRooms) {
     if (!rooms.containsKey(account)) {
       rooms.put(account, new HashSet<>());
@@ -25,7 +27,7 @@ final class RoomSubscribers {
     }
   }
 
-  /// Does nothing for an account that has not subscribed.
+  /// Adds the account to a room. Does nothing if the account has not subscribed.
   void enter(OnlineAccount account, long room) {
     Set<Long> entered = rooms.get(account);
     if (entered != null && entered.add(room)) {
@@ -40,7 +42,7 @@ final class RoomSubscribers {
     }
   }
 
-  /// The account has no connection any more.
+  /// Removes all subscriptions of an account whose last connection has closed.
   void unsubscribe(OnlineAccount account) {
     Set<Long> left = rooms.remove(account);
     if (left != null) {
@@ -56,12 +58,12 @@ final class RoomSubscribers {
     }
   }
 
-  /// The accounts in the order of entering.
+  /// Returns the room's accounts, in the order in which they entered.
   Collection<OnlineAccount> in(long room) {
     return accounts.getOrDefault(room, Set.of());
   }
 
-  /// The room's connections; none if there are more than `max`.
+  /// Returns the room's connections, or an empty list if there are more than `max`.
   List<ClientConnection> connectionsIn(long room, int max) {
     List<ClientConnection> found = new ArrayList<>();
     for (OnlineAccount account : in(room)) {
@@ -87,7 +89,7 @@ final class RoomSubscribers {
       return id;
     }
 
-    /// All, those that still get what they missed included.
+    /// Returns all connections, including those that are still catching up.
     Collection<ClientConnection> connections() {
       return connections;
     }

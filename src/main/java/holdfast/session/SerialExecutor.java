@@ -5,9 +5,9 @@ import java.util.ArrayDeque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the requests of one connection one at a time, in order. Its own thread runs them, except
-/// for those that may wait: those, and the requests behind them, run on a virtual thread that
-/// exists only while there is work. Tasks are submitted by one thread at a time.
+/// Runs the requests of one connection one at a time, in order. Normally they run on the calling
+/// thread. A request that may block, and all requests behind it, run on a virtual thread that
+/// exists only while there is work. Only one thread at a time may submit tasks.
 final class SerialExecutor {
   private static final Logger log = LoggerFactory.getLogger(SerialExecutor.class);
 
@@ -18,8 +18,8 @@ final class SerialExecutor {
   private final Runnable onFailure;
   private boolean hasThread;
 
-  /// @param onFailure called after a task has thrown on a virtual thread, where no caller would
-  ///   notice that its request has no reply
+  /// @param onFailure called when a task throws on the background thread, where no caller would
+  ///   notice that its request got no response
   SerialExecutor(String name, Runnable onFailure) {
     this.name = name;
     this.onFailure = onFailure;
@@ -47,7 +47,7 @@ final class SerialExecutor {
     }
   }
 
-  /// Forgets the tasks that have not begun.
+  /// Discards the tasks that have not started.
   void discard() {
     synchronized (waiting) {
       waiting.clear();

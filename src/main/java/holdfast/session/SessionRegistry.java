@@ -32,19 +32,19 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/// Logs connections in and out on this server, and maintains what depends on it: pushed events,
-/// presence, and last-seen times. Owned by the replica thread.
+/// Logs connections in and out on this server, and maintains the state that depends on logins:
+/// event delivery, presence, and last-seen times. Owned by the replica thread.
 public final class SessionRegistry implements LocalClients {
-  /// Accounts in one PRESENCE frame, or in one command of last-seen times.
+  /// Maximum number of accounts in one PRESENCE frame, or in one `Command.Seen`.
   private static final int ACCOUNTS_PER_FRAME = 4_096;
 
-  /// Login sessions in one command.
+  /// Maximum number of login sessions in one `Command.Sessions`.
   private static final int SESSIONS_PER_COMMAND = 1_024;
 
-  /// Accounts whose last-seen time waits to be logged; the times of further ones are lost.
+  /// Maximum number of last-seen times that wait to be logged. Further ones are dropped.
   private static final int SEEN_MAX = 65_536;
 
-  /// Minimum interval between two commands of last-seen times.
+  /// Minimum interval between two proposals of last-seen times.
   private static final long SEEN_EVERY_NANOS = 1_000_000_000L;
 
   private final ServerId self;
@@ -65,17 +65,17 @@ public final class SessionRegistry implements LocalClients {
   private final Set<Long> wentOffline = new LinkedHashSet<>();
   private final Set<Long> seen = new LinkedHashSet<>();
 
-  /// Login sessions that began or whose connection closed, by id, until they are logged.
+  /// Login sessions, by id, that have begun or lost their connection and are waiting to be logged.
   private final Map<Long, Command.SeenSession> sessions = new LinkedHashMap<>();
 
-  /// Those who wait until one of `sessions` is logged, by its id.
+  /// Futures that complete when a session in `sessions` has been logged, by session id.
   private final Map<Long, CompletableFuture<Void>> awaitedSessions = new HashMap<>();
 
   private long seenLoggedNanos = System.nanoTime();
   private long sessionsLoggedNanos = System.nanoTime();
   private Optional<ServerEvent.Cluster> lastClusterEvent = Optional.empty();
 
-  /// @param replicaThread runs tasks on the replica thread, and loses none
+  /// @param replicaThread runs tasks on the replica thread; must never drop one
   public SessionRegistry(
       ServerId self, SqliteStore store, Peers peers, Clients clients, Executor replicaThread) {
     Reads reads = store.reads();
@@ -114,8 +114,8 @@ public final class SessionRegistry implements LocalClients {
     return typingNotifier;
   }
 
-  /// Logs a connection in and answers its LOGIN with `ok`, before any event. Events after
-  /// `position` follow. Returns false if the account's tokens were voided in the meantime.
+  /// Logs a connection in, runs `ok` to send the LOGIN response, and then sends the events after
+  /// `position`. Returns false if the token was revoked in the meantime.
   public boolean logIn(
       ClientConnection connection, Login login, EventCursor.Position position, Runnable ok) {
     Optional<Account> account = state.account(login.account());
@@ -194,7 +194,7 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// `CatchUp` has sent every event up to `position`.
+  /// Called when `CatchUp` has sent every event up to `position`.
   private void caughtUp(ClientConnection connection, int epoch, EventCursor.Position position) {
     if (connection.epoch() == epoch && connection.login().isPresent()) {
       connection.sentUpTo(position);
@@ -235,7 +235,7 @@ public final class SessionRegistry implements LocalClients {
         case Command.SetProfile set -> notifier.changedProfile(set.request().account());
         case Command.MarkSeen mark ->
             publisher.pushSeen(mark.request().account(), mark.conversation());
-        // Account 0 has the servers' own settings.
+        // The preferences of account 0 are the cluster's settings.
         case Command.SetPreference set when set.request().account() != 0 ->
             publisher.pushPreference(set.request().account(), set.name());
         case Command.EnterAsGuest _ -> publisher.setGuest(entry.id(), true);
@@ -252,8 +252,8 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// The account whose disk budget a write counts against: for a webhook, that of its maker; for an
-  /// import, none.
+  /// Returns the account whose disk budget a write counts against. A webhook's post counts against
+  /// the webhook's creator. Returns 0 for an import, which counts against no account.
   private long payerOf(Command.Write write) {
     if (write instanceof Command.ImportWrite) {
       return 0;
@@ -265,7 +265,7 @@ public final class SessionRegistry implements LocalClients {
 
   private void onSessionLogged(Command.SeenSession session) {
     Command.SeenSession waiting = sessions.get(session.id());
-    // After a new password only the session with the new generation counts, which is logged next.
+    // After a password change, keep waiting until the session is logged with its new generation.
     if (waiting == null || waiting.generation() <= session.generation()) {
       sessions.remove(session.id());
       Optional.ofNullable(awaitedSessions.remove(session.id()))
@@ -273,8 +273,9 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// Completes when the session of the connection's `login` is logged, and has it logged soon. It
-  /// may have been forgotten since it began, because the account used many others.
+  /// Returns a future that completes when the login's session is in the replicated state, and
+  /// proposes the session promptly if necessary. Even an old session may be missing, if the
+  /// account's newer sessions have evicted it.
   public CompletableFuture<Void> whenLogged(ClientConnection connection, Login login) {
     boolean isLogged = state.loginSession(login.account(), login.session()).isPresent();
     if (!isLogged && !sessions.containsKey(login.session())) {
@@ -293,7 +294,7 @@ public final class SessionRegistry implements LocalClients {
       if (state.loginSession(account, session).map(LoginSession::ended).orElse(false)) {
         logOut(connection);
         connection.pushError(
-            ErrorCode.NOT_LOGGED_IN, "this session was ended; log in with the password");
+            ErrorCode.NOT_LOGGED_IN, "this session was ended; sign in with your password");
       }
     }
   }
@@ -319,15 +320,15 @@ public final class SessionRegistry implements LocalClients {
       case Command.DisableAccount _ -> Account.DISABLED;
       case Command.ResetPassword _ ->
           "an administrator or operator has reset the password of this account;"
-              + " log in with the one-time password";
-      case Command.SetPassword _ -> "your password was changed; log in with the new one";
-      case Command.SsoLink _ -> "this account now uses single sign-on; sign in with that";
-      case Command.Write _ -> "this account was signed out everywhere; log in with the password";
+              + " sign in with the one-time password";
+      case Command.SetPassword _ -> "your password was changed; sign in with the new one";
+      case Command.SsoLink _ -> "this account now uses single sign-on; use that to sign in";
+      case Command.Write _ -> "this account was signed out everywhere; sign in with your password";
     };
   }
 
-  /// The connection that requested it. After a change of password it stays logged in, with the
-  /// token in the reply.
+  /// Handles a revocation on the connection that requested it. After a password change, that
+  /// connection stays logged in and gets a new token in the response.
   private void onOwnTokensVoided(
       ClientConnection connection, ChatEvent.TokensRevoked voided, Command.Write cause) {
     if (cause instanceof Command.SetPassword) {
@@ -371,7 +372,8 @@ public final class SessionRegistry implements LocalClients {
     linked.remove(peer);
     Presence.Change gone = presence.serverGone(peer.value());
     notifyContacts(gone);
-    // It cannot tell when its clients were last seen, so one of the others does.
+    // The lost peer cannot log when its clients were last seen, so the server with the lowest id
+    // does.
     if (linked.stream().allMatch(other -> other.compareTo(self) > 0)) {
       Set<Long> all = Set.copyOf(state.guests());
       gone.wentOffline().stream()
@@ -445,7 +447,7 @@ public final class SessionRegistry implements LocalClients {
     guests.onTime(nowNanos, propose);
     if (!seen.isEmpty() && nowNanos - seenLoggedNanos >= SEEN_EVERY_NANOS) {
       for (List<Long> part : parts(seen)) {
-        // Time 0: the primary sets it. Without a primary, the accounts wait for the next attempt.
+        // The primary sets the time. If there is no primary, the next tick tries again.
         if (!propose.test(CommandCodec.body(new Command.Seen(0, part)))) {
           break;
         }
@@ -475,7 +477,7 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// Without a primary, the sessions wait.
+  /// Proposes the waiting sessions. They stay in `sessions` until the command is applied.
   private void logSessions(Predicate<byte[]> propose) {
     List<Command.SeenSession> all = List.copyOf(sessions.values());
     for (int from = 0; from < all.size(); from += SESSIONS_PER_COMMAND) {

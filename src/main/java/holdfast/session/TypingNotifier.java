@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /// the other servers. They are never stored, and silently dropped when there are too many. Owned by
 /// the replica thread.
 public final class TypingNotifier {
-  /// TYPING frames sent to the other servers per second.
+  /// Maximum number of TYPING frames sent to the other servers per second.
   private static final int FRAMES_PER_SECOND_MAX = 256;
 
   private final EventPublisher publisher;
@@ -20,7 +20,7 @@ public final class TypingNotifier {
   private long secondBegan = System.nanoTime();
   private int framesInSecond;
 
-  /// @param linked live set of the servers with an open link
+  /// @param linked a live view of the servers with an open link
   TypingNotifier(EventPublisher publisher, Peers peers, Collection<ServerId> linked) {
     this.publisher = publisher;
     this.peers = peers;
@@ -52,7 +52,7 @@ public final class TypingNotifier {
     }
   }
 
-  /// A user of another server is typing.
+  /// Handles a TYPING frame from another server.
   void onFrame(PeerFrame.Typing frame) {
     publisher.pushTyping(frame.account(), frame.conversation());
   }

@@ -7,26 +7,27 @@ import java.util.Optional;
 /// The ordered writes of one connection. They take effect in this order even when the primary
 /// changes (DESIGN, rule 6). Owned by the replica thread.
 public final class WriteSession {
-  /// Unanswered writes, oldest first.
+  /// Writes that have no response yet, oldest first.
   public final Deque<PendingWrite> pending = new ArrayDeque<>();
 
-  /// The bytes of the commands in `pending`.
+  /// Total size of the commands in `pending`.
   public long pendingBytes;
 
   /// Identifies this session to the primary. Each renumbering assigns a new id.
   public long id;
 
-  /// The sequence number of the next write, from 1.
+  /// The sequence number of the next write, starting at 1.
   public long nextNumber = 1;
 
-  /// The sequence number from which writes were sent again because the primary missed one; 0: none.
+  /// The sequence number from which writes were resent because the primary missed one, or 0 if none
+  /// were resent.
   public long resentFrom;
 
-  /// The request_id of a write that failed with `retry` true. Later writes fail until it is
-  /// repeated.
+  /// The request_id of a write that failed with a retryable error. Later writes fail until the
+  /// client retries that one.
   public Optional<String> blockedBy = Optional.empty();
 
-  /// The connection is closed.
+  /// Whether the connection is closed.
   public boolean closed;
 
   /// Restarts the numbering under a new session id, as after a change of primary.

@@ -218,7 +218,7 @@ final class SingleSignOnTest {
         arguments(
             "party", Map.of("aud", List.of("chat", "other"), "azp", "other"), Signature.VALID),
         arguments("issuer", Map.of("iss", "https://elsewhere.example.org"), Signature.VALID),
-        arguments("nonce", Map.of("nonce", "of another sign-in"), Signature.VALID),
+        arguments("nonce", Map.of("nonce", "another sign-in"), Signature.VALID),
         arguments(
             "expired", Map.of("exp", clock.instant().getEpochSecond() - 120), Signature.VALID),
         arguments("subject", Map.of("sub", ""), Signature.VALID),

@@ -18,12 +18,12 @@ final class ErrorMessagesTest {
   private static final List<String> FOR_PROGRAMS =
       List.of(
           "you are not in #team; JOIN_ROOM first",
-          "LOGIN first",
+          "not signed in; send LOGIN first",
           "wrong username, password or token",
           "this request_id was used for a request with other content; take a new one",
           "`seqs` must be 1 to 64 seqs",
           "`username` must be a name",
-          "too many requests; repeat after retry_after_ms");
+          "too many requests; retry after retry_after_ms");
 
   @ParameterizedTest
   @EnumSource(ErrorCode.class)
@@ -53,9 +53,9 @@ final class ErrorMessagesTest {
         "FORBIDDEN | #den is private; ask to be invited | 0 | #den is private; ask to be invited.",
         "BAD_REQUEST | `text` must have 1 to 8192 characters | 0"
             + " | The text must have 1 to 8192 characters.",
-        "RATE_LIMITED | repeat after retry_after_ms | 11001"
+        "RATE_LIMITED | retry after retry_after_ms | 11001"
             + " | Too many attempts. Try again in 12 s.",
-        "RATE_LIMITED | repeat after retry_after_ms | 0"
+        "RATE_LIMITED | retry after retry_after_ms | 0"
             + " | Too many attempts. Try again in a moment.",
       })
   void theSentenceSaysWhatToDo(ErrorCode code, String message, long waitMs, String sentence) {

@@ -39,17 +39,17 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles the requests of operators and administrators: authorization, transfer of the primary
-/// role and database check; the others go to classes of their own. Thread-safe; blocks the calling
-/// (virtual) thread.
+/// Authorizes and dispatches the requests of operators and administrators. Handles transfers of the
+/// primary role and database checks itself, and delegates all other requests. Thread-safe; blocks
+/// the calling virtual thread.
 public final class AdminHandler {
-  /// Time for the target of a transfer to catch up.
+  /// Time allowed for the target of a transfer to catch up.
   private static final Duration CATCH_UP_MAX = Duration.ofSeconds(5);
 
-  /// Time for the target to be elected after that.
+  /// Time allowed for the target of a transfer to be elected once it has caught up.
   private static final Duration ELECTED_MAX = Duration.ofSeconds(3);
 
-  /// Time for this server to apply the log up to the index to be checked.
+  /// Time allowed for this server to apply the log up to the index to be checked.
   private static final Duration APPLIED_MAX = Duration.ofSeconds(2);
 
   private static final Duration POLL = Duration.ofMillis(5);
@@ -77,8 +77,8 @@ public final class AdminHandler {
   private final FileService files;
   private final Optional<CertificateOrders> certificates;
 
-  /// @param certificates empty if this server orders none
-  /// @param isShared whether servers on other machines may have the cluster's secret
+  /// @param certificates empty if this server does not order certificates
+  /// @param hasSecret whether a cluster secret is configured, which servers on other machines need
   public AdminHandler(
       Node node,
       Clients clients,
@@ -134,8 +134,8 @@ public final class AdminHandler {
         () -> handle(connection, login.account(), request));
   }
 
-  /// Returns the login of an administrator who may make this request now, or refuses. The rules
-  /// check a change again when it is applied.
+  /// Returns the login if it belongs to an administrator who may make this request now, and throws
+  /// otherwise. The state machine checks a change again when it is applied.
   private Login requireAdministrator(ClientConnection connection, ClientRequest.Operator request)
       throws RequestRejectedException, InterruptedException {
     Optional<Login> login = connection.login();
@@ -143,7 +143,7 @@ public final class AdminHandler {
       throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "only for operators; authenticate with ADMIN first");
     }
-    // This server may lag behind an appointment or a dismissal.
+    // This server may not yet have applied a recent grant or revocation of the role.
     consistency.confirm(ReadConsistency.CATCH_UP);
     if (!store.reads().isAdministrator(login.get().account())) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.NOT_ADMINISTRATOR);
@@ -193,7 +193,7 @@ public final class AdminHandler {
     if (certificates.isEmpty()) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
-          "server %s orders no certificate: that needs web.address at port 443, a DNS name in web.url, and no tls.certificate. Restart it after changing them"
+          "server %s does not order certificates: that requires web.address on port 443, a DNS name in web.url, and no tls.certificate. Restart the server after changing these settings"
               .formatted(self));
     }
     certificates.get().orderNow();
@@ -233,7 +233,7 @@ public final class AdminHandler {
     return new OkPayload.Empty();
   }
 
-  // ---- a damaged log
+  // ---- a corrupt log
 
   private OkPayload acceptLoss() throws RequestRejectedException, InterruptedException {
     Condition isInDoubt =
@@ -241,13 +241,13 @@ public final class AdminHandler {
     if (!isInDoubt.holds()) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
-          "not done: server %s is not missing any log entries".formatted(self));
+          "nothing to accept: server %s is not missing any log entries".formatted(self));
     }
     Optional<ServerId> primary = views.current().primary();
     if (primary.isPresent()) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
-          "not done: server %s is primary, and server %s catches up with it without any loss"
+          "nothing to accept: server %s is primary, and server %s will catch up from it without losing data"
               .formatted(primary.get(), self));
     }
     replicaExecutor.run((driver, _) -> driver.acceptLoss());
@@ -297,7 +297,7 @@ public final class AdminHandler {
     if (!view.isPrimary()) {
       throw new RequestRejectedException(
           ErrorCode.NO_PRIMARY,
-          "no transfer: server %s is not primary; %s"
+          "cannot transfer: server %s is not primary; %s"
               .formatted(
                   self,
                   view.primary()
@@ -312,13 +312,14 @@ public final class AdminHandler {
     }
   }
 
-  /// Clients' writes wait during a transfer, so the target must have nearly the whole log.
+  /// Waits until the target has nearly the whole log, because clients' writes are blocked during a
+  /// transfer.
   private void awaitInSync(ServerId target) throws RequestRejectedException, InterruptedException {
     if (!await(
         () -> replicaExecutor.call((driver, _) -> driver.core().isInSync(target)), CATCH_UP_MAX)) {
       throw new RequestRejectedException(
           ErrorCode.BEHIND,
-          "no transfer: server %s is not in sync with the primary; `status` shows why, and its progress"
+          "cannot transfer: server %s is not in sync with the primary; `status` shows the reason and its progress"
               .formatted(target));
     }
   }
@@ -354,7 +355,7 @@ public final class AdminHandler {
             .call((driver, _) -> driver.digestAt(digestIndex))
             .map(HexFormat.of()::formatHex);
     DatabaseCheck.Result result = runCheck(logIndex);
-    // A difference that the operator is about to see should be repaired soon.
+    // Start the scrubber early, so that any difference that this check reports is repaired soon.
     replicaExecutor.post((driver, _) -> driver.hurryScrubber());
     return new OkPayload.Checked(
         logIndex,
@@ -383,12 +384,12 @@ public final class AdminHandler {
     }
   }
 
-  /// The connection is closed: its backup ends.
+  /// Ends the backup of a connection that has closed, if it has one.
   public void onClosed(ClientConnection connection) {
     backups.onClosed(connection);
   }
 
-  /// Ends the operator thread, which reads the store, and waits for it.
+  /// Stops the operator thread, which reads the store, and waits for it to exit.
   public void close(Duration atMost) {
     if (operatorThread.close(atMost)) {
       backups.end();

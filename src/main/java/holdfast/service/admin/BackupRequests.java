@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends the parts of a backup, which the operator's program puts together: this server needs no
-/// room for a copy. One backup at a time. Its state belongs to the operator thread.
+/// Sends a backup in parts, which the operator's command assembles, so this server needs no disk
+/// space for a copy. Serves one backup at a time. Its state is owned by the operator thread.
 final class BackupRequests {
   private static final Logger log = LoggerFactory.getLogger(BackupRequests.class);
 
@@ -25,13 +25,13 @@ final class BackupRequests {
   private final ClusterViews views;
   private final OperatorThread thread;
 
-  /// The open connections that have asked for a part. Only their end queues work for the thread,
-  /// which may be busy for minutes. For any thread.
+  /// The open connections that have requested a part. Other connections must not queue cleanup work
+  /// when they close, because the operator thread may be busy for minutes. Thread-safe.
   private final Set<ClientConnection> requesters = ConcurrentHashMap.newKeySet();
 
   private Optional<Backup> current = Optional.empty();
 
-  /// The part after the last one that was sent, read while that one was on its way.
+  /// The next part, which is read while the previous one is in flight.
   private Optional<SnapshotPart> readAhead = Optional.empty();
 
   private record Backup(ClientConnection connection, SnapshotStore.Source source) {}
@@ -42,12 +42,13 @@ final class BackupRequests {
     this.thread = thread;
   }
 
-  /// The part of the connection's backup that follows `after`; without it, a backup begins.
+  /// Returns the part of the connection's backup that follows `after`. Starts a new backup if
+  /// `after` is empty.
   OkPayload part(ClientConnection connection, Optional<String> after)
       throws RequestRejectedException, InterruptedException {
     if (views.current().clusterId().isEmpty()) {
       throw new RequestRejectedException(
-          ErrorCode.BEHIND, "no backup: this server has not joined its cluster yet");
+          ErrorCode.BEHIND, "cannot back up: this server has not joined its cluster yet");
     }
     requesters.add(connection);
     if (connection.isClosed()) {
@@ -84,7 +85,7 @@ final class BackupRequests {
         readAhead = Optional.of(read(reached));
       }
     } catch (DiskFailedException | DiskFullException e) {
-      log.debug("cannot read ahead; the request for this part repeats the read", e);
+      log.debug("cannot read ahead; the request for this part will retry the read", e);
     }
   }
 
@@ -102,7 +103,7 @@ final class BackupRequests {
     current = Optional.of(new Backup(connection, store.snapshots().source(0, false)));
   }
 
-  /// The connection is closed: ends its backup.
+  /// Ends the backup of a connection that has closed, if it has one.
   void onClosed(ClientConnection connection) {
     if (!requesters.remove(connection)) {
       return;
@@ -114,7 +115,7 @@ final class BackupRequests {
     });
   }
 
-  /// Ends the backup. For the operator thread, or after its end.
+  /// Ends the current backup. Call this on the operator thread, or after that thread has exited.
   void end() {
     current.ifPresent(backup -> backup.source().close());
     current = Optional.empty();

@@ -15,10 +15,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// The requests with which an operator decides between databases that differ: READ_SLICE shows the
-/// rows, and ACCEPT_DATABASE chooses. Thread-safe; blocks the calling (virtual) thread.
+/// Handles the requests with which an operator resolves a difference between databases: READ_SLICE
+/// shows the rows, and ACCEPT_DATABASE chooses a database. Thread-safe; blocks the calling virtual
+/// thread.
 final class DifferenceRequests {
-  /// Time for this server to apply the log up to the index asked for.
+  /// Time allowed for this server to apply the log up to the requested index.
   private static final Duration APPLIED_MAX = Duration.ofSeconds(2);
 
   private final Node node;
@@ -59,8 +60,9 @@ final class DifferenceRequests {
     }
   }
 
-  /// The chosen server stops treating its database as damaged. Any other one begins to, if it
-  /// differs from the chosen one and no majority decides.
+  /// Accepts the database of server `chosen`. That server clears its corruption mark. Any other
+  /// server marks its own database as corrupt if it differs from the chosen one and checksum voting
+  /// has no majority.
   OkPayload accept(ServerId chosen) throws RequestRejectedException, InterruptedException {
     if (node.views().current().membership().member(chosen).isEmpty()) {
       throw new RequestRejectedException(
@@ -80,7 +82,8 @@ final class DifferenceRequests {
     try {
       store.trust().clearDamage();
     } catch (IOException e) {
-      throw new RequestRejectedException(ErrorCode.INTERNAL, "not done: " + FileOwner.describe(e));
+      throw new RequestRejectedException(
+          ErrorCode.INTERNAL, "cannot accept the database: " + FileOwner.describe(e));
     }
   }
 }

@@ -23,15 +23,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/// Tells operators and administrators what takes the space for files. Thread-safe; blocks the
-/// calling (virtual) thread.
+/// Reports file storage usage to operators and administrators. Thread-safe; blocks the calling
+/// virtual thread.
 ///
-/// To delete many files, a client shows the totals of the first page, and then passes each page to
-/// REMOVE_FILES. Later pages have only older messages, so it deletes no more than it has shown.
+/// To delete many files, a client shows the totals from the first page, and then passes each page
+/// to REMOVE_FILES. Later pages contain only older messages, so the client never deletes more than
+/// it has shown.
 final class FileRequests {
   private static final int ACCOUNTS_MAX = 200;
 
-  /// The files of a page fit into one REMOVE_FILES.
+  /// Maximum number of files per page, chosen so that a page fits into one REMOVE_FILES.
   private static final int PAGE_FILES_MAX = ClientRequest.LINKS_MAX;
 
   private final ReadConsistency consistency;
@@ -96,7 +97,7 @@ final class FileRequests {
         });
     Optional<String> next = Optional.empty();
     if (page.size() > PAGE_FILES_MAX) {
-      // A page ends between two messages.
+      // Do not split the files of one message across pages.
       long cut = page.getLast().message();
       page.removeIf(held -> held.message() == cut);
       next = Optional.of(SearchToken.text(page.getLast().message()));
@@ -117,7 +118,7 @@ final class FileRequests {
         });
   }
 
-  /// Deleted accounts are found, too: their files stay.
+  /// Resolves the sender's name. Finds deleted accounts too, because their files remain.
   private OptionalLong sender(Optional<String> username) throws RequestRejectedException {
     if (username.isEmpty()) {
       return OptionalLong.empty();

@@ -45,15 +45,16 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Handles the requests of an import. Thread-safe; blocks the calling (virtual) thread.
+/// Handles the requests of an import. Thread-safe; blocks the calling virtual thread.
 ///
-/// Every command gets a new request id. The rules recognize repeats by themselves, also after the
-/// request table has forgotten them, and a refusal must not be remembered for the next attempt.
+/// Every command gets a new request id, so that the request table does not replay an old rejection
+/// on the next attempt. The import rules detect duplicates by themselves, even after the request
+/// table has evicted them.
 final class ImportRequests {
   private static final int PAGE_ITEMS = 500;
   private static final int PAGE_MESSAGES = 2_000;
 
-  /// Imports that a status lists, which keeps it within a frame.
+  /// Maximum number of imports in a status response, which must fit into a frame.
   private static final int SOURCES_MAX = 2_000;
 
   /// Request ids are never used twice, so there is no content to compare.
@@ -103,7 +104,8 @@ final class ImportRequests {
     consistency.confirm(ReadConsistency.CATCH_UP);
     long fileBytes = files.bytesBelowLimit();
     long diskBytes = files.bytesOnDisk();
-    // `ClusterViews` may be a tick behind the operator's last change, so all is read from the rows.
+    // Read everything from the database: `ClusterViews` may lag the operator's last change by a
+    // tick.
     return reads.imports(rows -> {
       List<OkPayload.ImportItem> items =
           rows.page(request.source(), request.after(), PAGE_ITEMS).stream()
@@ -315,7 +317,8 @@ final class ImportRequests {
         .toList();
   }
 
-  /// A direct conversation is first marked as read by both accounts.
+  /// Returns the commands that end an import. A direct conversation is first marked as read by both
+  /// accounts.
   private List<Command.Write> commands(ImportAdmin.EndImport request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
@@ -333,8 +336,8 @@ final class ImportRequests {
     return new Command.ImportMember(UNSTAMPED, key(), conversation, account, isOwner);
   }
 
-  /// Logs the commands together, in their order, and waits until they are applied here. An
-  /// `EndImport` waits for those before it, which it would otherwise overtake if they fail.
+  /// Submits the commands in order, without waiting between them, and then waits until they are
+  /// applied here. An `EndImport` is submitted only after the earlier commands have succeeded.
   private OkPayload log(ClientConnection connection, List<Command.Write> commands)
       throws RequestRejectedException, InterruptedException {
     List<WriteFuture> pending = new ArrayList<>();
@@ -354,7 +357,8 @@ final class ImportRequests {
     return new OkPayload.Empty();
   }
 
-  /// Throws the first refusal. Only a member can be refused with LIMIT, and is skipped.
+  /// Waits for the writes and throws the first rejection. Ignores LIMIT, which only adding a member
+  /// can cause; that member is skipped.
   private static void await(List<WriteFuture> pending)
       throws RequestRejectedException, InterruptedException {
     for (WriteFuture future : pending) {
@@ -386,7 +390,7 @@ final class ImportRequests {
         items,
         (rows, item) -> rows.conversation(item).map(one -> new Target(one, rows.lastSeq(one))),
         ErrorCode.NO_SUCH_ROOM,
-        "the import was abandoned, or has not begun: no conversation is item ");
+        "the import was abandoned, or has not begun: there is no conversation for item ");
   }
 
   private long account(String username) throws RequestRejectedException, InterruptedException {
@@ -402,7 +406,8 @@ final class ImportRequests {
         "no account is named ");
   }
 
-  /// Looks up all keys in one read, and refuses with `missing` and the key if one is not found.
+  /// Looks up all keys in one read. If a key is not found, throws `code` with the message `missing
+  /// + key`.
   private <K, V> Map<K, V> findAll(
       Set<K> keys, BiFunction<ImportReads, K, Optional<V>> find, ErrorCode code, String missing)
       throws RequestRejectedException, InterruptedException {

@@ -21,14 +21,15 @@ import java.util.function.Supplier;
 /// Handles operators' membership changes: validates the change, submits it to the primary, and
 /// waits for the result. Thread-safe; blocks the calling (virtual) thread.
 final class MemberRequests {
-  /// Time to wait for a result. There may be none if a server stops meanwhile.
+  /// How long to wait for a result. None may arrive if a server stops meanwhile.
   static final Duration ANSWER_MAX = Duration.ofSeconds(12);
 
   private final Function<MemberChange, CompletableFuture<ChangeResult>> requestChange;
   private final boolean hasSecret;
 
-  /// @param asking submits a change to the current primary
-  /// @param hasSecret whether there is a cluster secret; without it, servers must be on loopback
+  /// @param requestChange submits a change to the current primary
+  /// @param hasSecret whether there is a cluster secret; without one, all servers must be on
+  ///   loopback
   MemberRequests(
       Function<MemberChange, CompletableFuture<ChangeResult>> asking, boolean hasSecret) {
     this.requestChange = asking;
@@ -48,7 +49,7 @@ final class MemberRequests {
     return new OkPayload.Empty();
   }
 
-  /// Returns OK when this server has founded a cluster.
+  /// Returns OK when this server has bootstrapped a cluster.
   OkPayload found(Supplier<CompletableFuture<ChangeResult>> order)
       throws RequestRejectedException, InterruptedException {
     awaitDone(order.get());
@@ -57,7 +58,8 @@ final class MemberRequests {
 
   /// Waits until the change is done.
   ///
-  /// @throws RequestRejectedException the change was refused, or its outcome is unknown (TIMEOUT)
+  /// @throws RequestRejectedException if the change was rejected, or its outcome is unknown
+  ///   (TIMEOUT)
   static void awaitDone(CompletableFuture<ChangeResult> result)
       throws RequestRejectedException, InterruptedException {
     switch (await(result)) {
@@ -75,7 +77,7 @@ final class MemberRequests {
       return result.get(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       return new ChangeResult.Unknown(
-          "timed out; the change may still take effect: check `status` before repeating it");
+          "timed out; the change may still take effect: check `status` before retrying");
     } catch (ExecutionException e) {
       throw new IllegalStateException("membership change failed", e.getCause());
     }
@@ -85,12 +87,13 @@ final class MemberRequests {
     checkAddress(member.id(), member.host(), member.clientPort(), member.peerPort());
   }
 
-  /// Refuses invalid addresses. All members would keep dialling an address once it is in the log.
+  /// Rejects an invalid address. Once it is in the log, all members would keep dialling it.
   private void checkAddress(ServerId id, String host, int clientPort, int peerPort)
       throws RequestRejectedException {
     String address = "%s:%d:%d".formatted(bracketed(host), clientPort, peerPort);
     try {
-      MemberReader.newMember(new ConfigValue("server " + id, address, "not done"), id, hasSecret);
+      MemberReader.newMember(
+          new ConfigValue("server " + id, address, "invalid address"), id, hasSecret);
     } catch (ConfigException e) {
       throw new RequestRejectedException(ErrorCode.BAD_REQUEST, e.getMessage());
     }

@@ -16,18 +16,18 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A platform thread for operators' requests that read much of the database, one at a time.
+/// A platform thread that runs operators' long database reads, one at a time.
 final class OperatorThread {
   private static final Logger log = LoggerFactory.getLogger(OperatorThread.class);
 
-  /// Requests that may run or wait. Beyond: BUSY.
+  /// Maximum number of running and queued requests. Further requests fail with BUSY.
   private static final int REQUESTS_MAX = 16;
 
   private final Semaphore slots = new Semaphore(REQUESTS_MAX);
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("operator").factory());
 
-  /// Runs `work` on the thread, after what waits there, and returns its result.
+  /// Runs `work` after the tasks already queued, and returns its result.
   <T> T run(Callable<T> work) throws RequestRejectedException, InterruptedException {
     if (!slots.tryAcquire()) {
       throw new RequestRejectedException(
@@ -66,14 +66,14 @@ final class OperatorThread {
         ErrorCode.INTERNAL, "cannot read the database; see the server log");
   }
 
-  /// Runs `work` on the thread after what waits there. Does not wait for it.
+  /// Queues `work` without waiting for it.
   void later(Runnable work) {
     if (!thread.isShutdown()) {
       thread.execute(work);
     }
   }
 
-  /// Ends the thread and waits for it. Returns whether it has ended.
+  /// Stops the thread and waits for it. Returns true if it has exited.
   boolean close(Duration atMost) {
     thread.shutdownNow();
     try {

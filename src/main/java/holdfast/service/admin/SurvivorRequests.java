@@ -18,10 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles operators' requests about the last survivor: let this server continue alone, and list or
-/// delete writes that could not be logged again. Thread-safe; blocks the calling (virtual) thread.
+/// Handles operators' requests about the last survivor: letting this server continue alone, and
+/// listing or deleting unreplayable writes. Thread-safe; blocks the calling virtual thread.
 final class SurvivorRequests {
-  /// Limits of one reply: commands, and their bytes. They fit into a frame.
+  /// Maximum number of commands, and of their bytes, in one response, which must fit into a frame.
   private static final int PAGE_COMMANDS = 16;
 
   private static final int PAGE_BYTES = 48 << 10;
@@ -47,13 +47,16 @@ final class SurvivorRequests {
     return new OkPayload.PrimaryMoved(self.toString(), views.current().term());
   }
 
-  /// Returns a page of writes that could not be logged again. Deletes those up to `forget` first.
+  /// Returns a page of unreplayable writes. If the request has `forget`, first deletes the writes
+  /// up to that position.
   OkPayload unreplayable(ServerAdmin.Unreplayable request)
       throws RequestRejectedException, InterruptedException {
     if (request.forget().isPresent()) {
       long upTo = request.forget().get();
       log.warn(
-          "operator deletes the unreplayable writes of server {} up to position {}", self, upTo);
+          "operator is deleting the unreplayable writes of server {} up to position {}",
+          self,
+          upTo);
       CompletableFuture<Void> done = new CompletableFuture<>();
       replicaExecutor.run((driver, _) -> driver.rescue().forget(upTo, done));
       ReplicaExecutor.await(done, Duration.ZERO);

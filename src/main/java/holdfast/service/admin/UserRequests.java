@@ -43,17 +43,18 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/// Handles operators' requests about users: passwords, disabled accounts, announcements and
-/// exports. Changes go through the log, so every server takes them, and a repeat with the same
-/// request_id has no second effect. Thread-safe; blocks the calling (virtual) thread.
+/// Handles the requests of operators and administrators about users: passwords, disabled accounts,
+/// announcements and exports. Changes go through the log, so any server accepts them, and a retry
+/// with the same request_id is idempotent. Thread-safe; blocks the calling virtual thread.
 final class UserRequests {
-  /// Messages on one page of an export.
+  /// Maximum number of messages on one page of an export.
   private static final int PAGE_MESSAGES = 200;
 
-  /// Stands for an operator where a method takes `by`, the account of an administrator.
+  /// The value of `by`, normally an administrator's account id, if an operator made the request.
   static final long OPERATOR = 0;
 
-  /// Operators and administrators take turns with addresses when passwords are hashed.
+  /// In the password hasher's fair queue, all operators and administrators count as this one
+  /// address.
   private static final String HASHING_ORIGIN = "operator";
 
   private final ReplicaExecutor replicaExecutor;
@@ -167,7 +168,7 @@ final class UserRequests {
     };
   }
 
-  /// The sessions of an account, including all that were logged before.
+  /// Returns the login sessions of an account. The read is linearizable.
   OkPayload sessions(long by, UserAdmin.AccountSessions request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
@@ -178,7 +179,7 @@ final class UserRequests {
     return messages.sessions(account, 0);
   }
 
-  /// A page of the record of actions, including all that were logged before.
+  /// Returns a page of the recorded administrative actions. The read is linearizable.
   OkPayload actions(long by, UserAdmin.AdminActions request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
@@ -191,7 +192,7 @@ final class UserRequests {
             : Optional.empty());
   }
 
-  /// A page of all accounts, including those that were made before.
+  /// Returns a page of all accounts. The read is linearizable.
   OkPayload accounts(UserAdmin.Accounts request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
@@ -218,8 +219,8 @@ final class UserRequests {
         row.name());
   }
 
-  /// A page of all invite codes, including those that were made before. Administrators see only
-  /// those for no room.
+  /// Returns a page of all invite codes. Administrators see only the codes that belong to no room.
+  /// The read is linearizable.
   OkPayload inviteCodes(long by, UserAdmin.AllInviteCodes request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
@@ -227,17 +228,19 @@ final class UserRequests {
     return Queries.codes(reads.inviteCodes(room, request.after(), request.limit()));
   }
 
-  /// The room of an invite code; 0: none. A code for a room would let an administrator in later.
+  /// Returns the room of a new invite code, or 0 if it has none. Only operators may name a room,
+  /// because an administrator could use such a code to enter it.
   private long roomOfCode(long by, Optional<String> name)
       throws RequestRejectedException, InterruptedException {
     if (name.isPresent() && by != OPERATOR) {
       throw new RequestRejectedException(
-          ErrorCode.FORBIDDEN, "only its owners make invite codes for a room: use SET_INVITE_CODE");
+          ErrorCode.FORBIDDEN,
+          "only the owners of a room can create invite codes for it: use SET_INVITE_CODE");
     }
     return name.isPresent() ? room(by, name.get()) : 0;
   }
 
-  /// An administrator finds only those private rooms that they are in.
+  /// Resolves a room name. An administrator can find a private room only as one of its members.
   private long room(long by, String name) throws RequestRejectedException, InterruptedException {
     return consistency
         .confirmed(() -> reads.roomNamed(name), Optional::isEmpty)
@@ -256,8 +259,8 @@ final class UserRequests {
                 ErrorCode.NO_SUCH_USER, "no account is named " + username));
   }
 
-  /// Returns a page of what an account wrote and received. Every page includes all that was
-  /// acknowledged before: a server that lags would end the export too soon.
+  /// Returns a page of the messages that an account wrote and received. Each page is a linearizable
+  /// read, because a lagging server would end the export too early.
   OkPayload export(UserAdmin.ExportAccount request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
@@ -297,7 +300,7 @@ final class UserRequests {
         .orElseThrow(() ->
             new RequestRejectedException(
                 ErrorCode.BAD_REQUEST,
-                "`after` is of another cluster: this one was restored; begin again without it"));
+                "`after` is no longer valid because the cluster was restored; restart the export without it"));
   }
 
   private OkPayload.ExportedAccount profile(Account account) {

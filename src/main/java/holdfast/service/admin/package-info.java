@@ -1,3 +1,4 @@
-/// The requests of operators, who prove the cluster's secret: members, users, backups, databases
-/// that differ, and the last survivor. Start with [AdminHandler].
+/// Handles the requests of operators, who prove that they know the cluster secret, and of
+/// administrators: members, users, imports, backups, differing databases, and the last survivor.
+/// Start with [AdminHandler].
 package holdfast.service.admin;

@@ -42,46 +42,47 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes this server's file directory match its database, on a thread of its own: fetches what is
-/// offered or lacking, deletes the files of deleted messages and those that were never sent, and
-/// verifies every copy once a month. It polls the database, so the replica thread does no work for
-/// it. Methods are for any platform thread, unless they are private.
+/// Keeps this server's file directory consistent with its database, on a thread of its own. It
+/// fetches offered and missing files, deletes the files of deleted messages and files that were
+/// never sent, and verifies every copy once a month. It polls the database, so it adds no work to
+/// the replica thread. Non-private methods may be called from any platform thread.
 ///
-/// One rule covers a new server, one that was away and one with a damaged copy: a *shard* of the
-/// directory is compared with the database whenever either may have changed.
+/// One mechanism repairs a new server, one that was offline, and one with a corrupt copy: each
+/// *shard* of the directory is compared with the database whenever either may have changed.
 final class FileKeeper implements Workers.Work {
   private static final Logger log = LoggerFactory.getLogger(FileKeeper.class);
 
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long FAILURE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /// The pause before files that no server has are asked for again doubles up to this.
+  /// Maximum back-off before asking again for files that no server had.
   private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
-  /// Files that lack for a shorter time are no reason for a warning.
+  /// Files must be missing for this long before STATUS warns.
   private static final long LACKING_QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// Comparisons of all shards in the time for which an unsent file is kept: one per hour. A lease
-  /// lasts for one such interval.
+  /// Number of full comparisons per retention period of unsent files, which makes one per hour. A
+  /// lease lasts for one such interval.
   private static final int SWEEPS = 24;
 
   private static final int SHARDS = 256;
   private static final long SCRUB_SHARD_MS = TimeUnit.DAYS.toMillis(30) / SHARDS;
   private static final long SCRUB_BYTES_PER_SECOND = 5_000_000;
 
-  /// A download of up to this size is verified without waiting for larger ones.
+  /// A file of up to this size is verified for download without waiting behind larger files.
   private static final long SMALL_BYTES_MAX = 1L << 20;
 
   private static final int PAGE_ROWS = 500;
   private static final int URGENT_MAX = 256;
 
-  /// Free space that files leave, in addition to twice the database: a snapshot must always fit.
+  /// Disk space that files must leave free, in addition to twice the database size, so that a
+  /// snapshot always fits.
   private static final long RESERVE_BYTES = 1L << 30;
 
   private static final int PIECE_BYTES_MIN = 4 << 10;
 
-  /// Pieces grow while one takes at most this much longer than the fastest. That bounds the time
-  /// for which a heartbeat or a log entry waits behind a piece.
+  /// The chunk size grows as long as a chunk takes at most this much longer than the fastest one.
+  /// That bounds how long a heartbeat or a log entry waits behind a chunk.
   private static final long PIECE_DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final FileService.Settings settings;
@@ -95,46 +96,47 @@ final class FileKeeper implements Workers.Work {
   /// Shards to be compared with the database.
   private final Set<String> dirty = ConcurrentHashMap.newKeySet();
 
-  /// Files that somebody waits for, with the server that has offered them.
+  /// Files that a client is waiting for, each with the server that offered it, if any.
   private final Map<StoredFile, Optional<ServerId>> urgent = new ConcurrentHashMap<>();
 
-  /// Files on disk that no message names, with the begin of their lease, as System.nanoTime.
+  /// Files on disk that no message refers to, each with the start of its lease (`System.nanoTime`).
   private final Map<StoredFile, Long> unsent = new ConcurrentHashMap<>();
 
-  /// Makes `lease` and the deletion of an unsent file exclude each other.
+  /// Provides mutual exclusion between `lease` and the deletion of an unsent file.
   private final ReentrantLock leases = new ReentrantLock();
 
   private final VerifiedCopies verified;
 
-  /// The charge of the messages' files by shard, whether this server has them or not.
+  /// Bytes that the files of messages count against the quota, by shard. Includes files that this
+  /// server is missing.
   private final Map<String, Long> sentBytes = new ConcurrentHashMap<>();
 
-  /// What this server lacks of the files of all commands up to `asOf`.
+  /// The number of files that this server is missing, as of the command `asOf`.
   private volatile PeerFrame.FileReport report = new PeerFrame.FileReport(0, 0);
 
   private volatile List<Condition> warnings = List.of();
 
-  // The rest belongs to the keeper's thread.
+  // The remaining fields are owned by the keeper's thread.
 
-  /// Files of messages that this server lacks, the newest first. Bounded by the quota.
+  /// Files of messages that this server is missing, newest first. The quota bounds their number.
   private final NavigableSet<Lacking> lacking =
       new TreeSet<>(
           Comparator.comparingLong(Lacking::message).reversed().thenComparing(l -> l.file().id()));
 
-  /// Lacking files that no linked server had when last asked.
+  /// Missing files that no connected server had when last asked.
   private final List<Lacking> unavailable = new ArrayList<>();
 
-  /// Lacking files of which no other member had an intact copy when all of them last answered.
+  /// Missing files for which every other member has reported that it has no intact copy.
   private final Set<StoredFile> lost = new HashSet<>();
 
   private final Map<StoredFile, Fetch> fetches = new HashMap<>();
 
-  /// Files on disk that the database contradicts.
+  /// Quarantined files: they are on disk, but do not match their rows in the database.
   private final Set<StoredFile> putAside = new HashSet<>();
 
   private final Deque<StoredFile> toScrub = new ArrayDeque<>();
 
-  /// Shards that commands up to this id have changed are in `dirty`, or are compared already.
+  /// Every shard changed by a command up to this id is in `dirty` or has already been compared.
   private long followedId;
 
   private List<ServerId> linked = List.of();
@@ -165,9 +167,8 @@ final class FileKeeper implements Workers.Work {
     this.scrubbedSlot = settings.clock().millis() / SCRUB_SHARD_MS;
   }
 
-  /// Promises to keep the copy of `file` for an hour even if no message names it, which is time
-  /// enough for a SEND to be committed or lost. Returns false if there is no copy. Otherwise it is
-  /// durable.
+  /// Keeps the copy of `file` for an hour, even if no message refers to it. That is long enough for
+  /// a SEND to be committed or lost. Returns true if there is a copy, which is then durable.
   boolean lease(StoredFile file) throws IOException {
     leases.lock();
     try {
@@ -180,12 +181,13 @@ final class FileKeeper implements Workers.Work {
     }
     dirty.add(FileDirectory.shardOf(file.id()));
     views.files().onFileSeen();
-    // The thread or the process that renamed the file may not have synced the directory.
+    // The thread or process that renamed the file may not have fsynced the directory.
     directory.sync(file);
     return true;
   }
 
-  /// Fetches `file` before those that nobody waits for. The caller wakes the thread.
+  /// Schedules `file` to be fetched before the files that no client is waiting for. The caller must
+  /// wake the keeper's thread.
   void hurry(StoredFile file, Optional<ServerId> offeredBy) {
     if (urgent.size() < URGENT_MAX) {
       urgent.merge(file, offeredBy, (before, now) -> now.or(() -> before));
@@ -197,50 +199,52 @@ final class FileKeeper implements Workers.Work {
     verified.add(file);
   }
 
-  /// Whether this server has an intact copy. Hashes it only at its first use after the start.
+  /// Returns true if this server has an intact copy. Hashes it only on its first use after startup.
   boolean verify(StoredFile file) throws IOException {
     return verified.contains(file) || hash(file);
   }
 
-  /// Verifies the SHA-256 of a copy. A damaged one is set aside, and is fetched again.
+  /// Verifies the SHA-256 of a copy. Marks a corrupt copy, so that it is fetched again.
   private boolean hash(StoredFile file) throws IOException {
     if (directory.isIntact(file)) {
       verified.add(file);
       return true;
     }
     if (directory.markDamaged(file)) {
-      log.warn("{} is damaged: fetching it from another server", directory.path(file));
+      log.warn("{} is corrupt: fetching it from another server", directory.path(file));
       dirty.add(FileDirectory.shardOf(file.id()));
     }
     return false;
   }
 
-  /// Whether `verify` would hash a large file.
+  /// Returns true if `verify` would have to hash a large file.
   boolean isSlowToVerify(StoredFile file) throws IOException {
     return file.size() > SMALL_BYTES_MAX && !verified.contains(file);
   }
 
-  /// The files that are on disk and not sent.
+  /// Returns the files on disk that no message refers to.
   List<StoredFile> unsent() {
     return List.copyOf(unsent.keySet());
   }
 
-  /// What the files of all messages count against the quota.
+  /// Returns the bytes that the files of all messages count against the quota.
   long sentBytes() {
     return sentBytes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /// Whether `bytes` more leave the space that the log and a snapshot need.
+  /// Returns true if `bytes` can be added without using the space reserved for the log and a
+  /// snapshot.
   boolean hasRoom(long bytes) {
     return bytes <= room();
   }
 
-  /// The bytes that may be added to the disk; negative if the reserve is in use.
+  /// Returns the bytes that may be added to the disk. The result is negative if the reserve is in
+  /// use.
   long room() {
     return settings.dataDirectory().toFile().getUsableSpace() - reserveBytes();
   }
 
-  /// Whether a quorum of the voters has room for `bytes`, as far as their last reports say.
+  /// Returns true if a quorum of the voters has space for `bytes`, according to their last reports.
   boolean hasRoomAtQuorum(long bytes) {
     ClusterView view = views.current();
     long needed = reserveBytes() + bytes;
@@ -311,7 +315,7 @@ final class FileKeeper implements Workers.Work {
     retryUnavailable();
     long slot = settings.clock().millis() / SCRUB_SHARD_MS;
     if (slot != scrubbedSlot && toScrub.isEmpty()) {
-      // The shard follows from the clock, so restarts do not begin anew.
+      // Derive the shard from the clock, so that a restart does not reset the scrub's progress.
       scrubbedSlot = slot;
       toScrub.addAll(directory.list(HexFormat.of().toHexDigits((byte) (slot % SHARDS))));
     }
@@ -345,8 +349,8 @@ final class FileKeeper implements Workers.Work {
     }
   }
 
-  /// Tells `FileCoverage` up to where this server has all files. Lost ones do not count: no failure
-  /// can cost them any more.
+  /// Reports to `FileCoverage` the log index up to which this server has all files. Lost files are
+  /// ignored, because they are no longer at risk from a failure.
   private void publishCoverage() {
     if (!dirty.isEmpty()) {
       views.files().onFileSeen();
@@ -440,10 +444,11 @@ final class FileKeeper implements Workers.Work {
     discardUnwanted();
   }
 
-  /// Handles a file that the message with its id does not name. An id is sent once, so no other
-  /// message can. But the row may be damaged, and this the only copy: it is deleted only with its
-  /// message, or when the file that the row names is here and intact. Until then it is kept under
-  /// its own name, which nothing delivers, and counts again once the row is repaired.
+  /// Handles a file on disk that differs from the database row with its id. An id is sent only
+  /// once, so no other message can refer to the file. However, the row may be corrupt, and this may
+  /// be the only copy. The file is therefore deleted only if its message was deleted, or if the
+  /// file that the row describes is present and intact. Otherwise it is quarantined: it keeps its
+  /// name and is never served, and it becomes valid again if the row is repaired.
   private void deleteOrPutAside(StoredFile file, SentFile row) throws IOException {
     boolean isObsolete =
         row.live().isPresent()
@@ -460,7 +465,7 @@ final class FileKeeper implements Workers.Work {
   private void putAside(StoredFile file) {
     if (putAside.add(file)) {
       log.warn(
-          "{} does not match its rows in the database, which may be damaged: the file is kept, but not delivered",
+          "{} does not match its rows in the database, which may be corrupt: the file is kept, but not served",
           directory.path(file));
     }
   }
@@ -476,8 +481,9 @@ final class FileKeeper implements Workers.Work {
     return sent;
   }
 
-  /// Deletes files that were uploaded a day ago and never sent. That this server knows no message
-  /// proves nothing by itself: the SEND may be in a log that it lacks, or in another timeline.
+  /// Deletes files that were uploaded a day ago and never sent. It is not enough that this server
+  /// knows of no such message: the SEND may be in log entries that it has not received, or in
+  /// another timeline.
   private void deleteExpired() throws IOException, InterruptedException {
     List<StoredFile> expired = unsent().stream().filter(this::isExpired).toList();
     if (expired.isEmpty()) {
@@ -505,7 +511,8 @@ final class FileKeeper implements Workers.Work {
     }
   }
 
-  /// Leases use the monotonic clock, so a wrong wall clock deletes no file that is being sent.
+  /// Returns true if both the lease and the retention period have expired. Leases use the monotonic
+  /// clock, so a wrong wall clock cannot delete a file that is being sent.
   private boolean isExpired(StoredFile file) {
     return isDue(unsent.getOrDefault(file, System.nanoTime()) + leaseNanos())
         && directory.written(file).plus(settings.unsentKept()).isBefore(settings.clock().instant());
@@ -536,7 +543,7 @@ final class FileKeeper implements Workers.Work {
 
   // ---- fetching
 
-  /// Fetches a piece of the urgent file with the fewest bytes left, so that a screenshot does not
+  /// Fetches a chunk of the urgent file with the fewest bytes left, so that a screenshot does not
   /// wait for a large file.
   private boolean fetchUrgent() throws IOException, InterruptedException {
     Optional<StoredFile> next =
@@ -574,8 +581,8 @@ final class FileKeeper implements Workers.Work {
     return true;
   }
 
-  /// Fetches one piece; only one is on its way to this server at a time. Returns false when the
-  /// fetch has ended, with or without a copy.
+  /// Fetches one chunk. Only one chunk is in flight to this server at a time. Returns false when
+  /// the fetch has ended, successfully or not.
   private boolean fetchPiece(StoredFile file, Optional<ServerId> offeredBy)
       throws IOException, InterruptedException {
     if (!fetches.containsKey(file)) {
@@ -597,15 +604,15 @@ final class FileKeeper implements Workers.Work {
     return false;
   }
 
-  /// @param without the members that have just said that they have no intact copy
+  /// @param withoutCopy the members that have just reported that they have no intact copy
   private void markIfLost(StoredFile file, Set<ServerId> without) {
-    // A file that is only offered belongs to no message yet.
+    // A file that has only been offered belongs to no message yet, so it cannot be lost.
     if (without.containsAll(peers.others()) && !urgent.containsKey(file)) {
       lost.add(file);
     }
   }
 
-  /// Ends the fetches of files whose messages were deleted meanwhile.
+  /// Cancels the fetches of files whose messages have been deleted.
   private void discardUnwanted() {
     Set<StoredFile> unwanted = new HashSet<>(fetches.keySet());
     unwanted.removeAll(urgent.keySet());
@@ -615,7 +622,7 @@ final class FileKeeper implements Workers.Work {
     }
   }
 
-  /// The transfer of one file, from one source after the other.
+  /// The transfer of one file. Tries one source after another.
   private final class Fetch {
     private final StoredFile file;
     private final Deque<ServerId> sources = new ArrayDeque<>(peers.linked());
@@ -632,7 +639,7 @@ final class FileKeeper implements Workers.Work {
       preferred.filter(sources::remove).ifPresent(sources::addFirst);
     }
 
-    /// Returns false when the file is complete, or no source is left.
+    /// Fetches the next chunk. Returns false when the file is complete, or no source is left.
     boolean advance() throws IOException, InterruptedException {
       if (sources.isEmpty()) {
         return false;
@@ -656,7 +663,7 @@ final class FileKeeper implements Workers.Work {
         lastSource = Optional.of(sources.element());
         return false;
       }
-      log.warn("file {} from server {} has a wrong SHA-256", file.id(), sources.element());
+      log.warn("file {} from server {} has the wrong SHA-256", file.id(), sources.element());
       draft.discard();
       draft = directory.draft();
       return nextSource();
@@ -680,7 +687,7 @@ final class FileKeeper implements Workers.Work {
     }
   }
 
-  /// Discards the drafts.
+  /// Discards the partially fetched files.
   @Override
   public void close() {
     fetches.values().forEach(fetch -> fetch.draft.discard());

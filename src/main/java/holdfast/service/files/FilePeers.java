@@ -17,13 +17,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Asks the other servers about files and waits for their answers. Frames may be lost, so every
-/// question is repeated, or fails after a timeout. Thread-safe.
+/// Sends requests about files to the other servers and waits for their responses. Frames may be
+/// lost, so every request is either resent or fails after a timeout. Thread-safe.
 final class FilePeers {
-  /// How long FILE_HELD counts. The sender keeps the file much longer: see `FileKeeper.lease`.
+  /// How long a FILE_HELD confirmation is valid. Its sender keeps the file much longer; see
+  /// `FileKeeper.lease`.
   private static final long HELD_VALID_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /// Pause before a question is repeated.
+  /// Interval at which an offer is resent.
   private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(3);
@@ -53,7 +54,7 @@ final class FilePeers {
     this.links = links;
   }
 
-  /// The other members.
+  /// Returns the other members.
   List<ServerId> others() {
     return views.current().views().members().stream()
         .map(Member::id)
@@ -61,7 +62,7 @@ final class FilePeers {
         .toList();
   }
 
-  /// The other members that can be asked now.
+  /// Returns the other members that have an open link.
   List<ServerId> linked() {
     return others().stream().filter(links::isLinked).toList();
   }
@@ -72,8 +73,8 @@ final class FilePeers {
 
   // ---- copies
 
-  /// Offers a file of which this server has a durable copy, and waits until a majority of the
-  /// voters has one, or until `deadlineNanos`.
+  /// Offers a file that is durable on this server to the others. Waits until a majority of the
+  /// voters has a copy, or until `deadlineNanos`.
   FileService.Copies replicate(StoredFile file, long deadlineNanos) throws InterruptedException {
     while (true) {
       for (ServerId peer : dueOffers(file)) {
@@ -88,7 +89,7 @@ final class FilePeers {
     }
   }
 
-  /// The servers to which `file` must be offered now.
+  /// Returns the servers to which `file` must be offered now.
   private synchronized List<ServerId> dueOffers(StoredFile file) {
     long now = System.nanoTime();
     offers.values().removeIf(offer -> now - offer.begunNanos > HELD_VALID_NANOS);
@@ -101,7 +102,8 @@ final class FilePeers {
     return linked().stream().filter(peer -> !offer.holders.contains(peer)).toList();
   }
 
-  /// While the voters change, a file needs a majority of both lists, as a commit does.
+  /// Counts the confirmed copies. During a membership change, a file needs a majority of both voter
+  /// lists, just like a commit.
   private synchronized FileService.Copies copies(StoredFile file) {
     Set<ServerId> holders = offers.containsKey(file) ? offers.get(file).holders : Set.of(self);
     JointMembership lists = views.current().views();
@@ -121,10 +123,10 @@ final class FilePeers {
     }
   }
 
-  // ---- pieces
+  // ---- chunks
 
-  /// Fetches up to `length` bytes. Empty if `source` does not answer; no bytes if it has no intact
-  /// copy. For one thread.
+  /// Fetches up to `length` bytes. Returns empty if `source` does not respond, and an empty array
+  /// if it has no intact copy. Only one thread may call this.
   Optional<byte[]> piece(ServerId source, StoredFile file, long at, int length)
       throws InterruptedException {
     synchronized (this) {
@@ -148,7 +150,7 @@ final class FilePeers {
 
   // ---- reports
 
-  /// Asks `peer` what it lacks. Empty if it does not answer in time.
+  /// Asks `peer` how many files it is missing. Returns empty if it does not respond in time.
   Optional<PeerFrame.FileReport> report(ServerId peer) throws InterruptedException {
     synchronized (this) {
       reports.remove(peer);

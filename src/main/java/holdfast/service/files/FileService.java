@@ -32,21 +32,22 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The files of one server: takes uploads, replicates them to a majority before their message is
-/// proposed, and answers the other servers. Thread-safe. Most methods block the calling (virtual)
-/// thread while a pool does the I/O, and throw BUSY if that pool is full or times out.
+/// Manages the files of one server: accepts uploads, replicates them to a majority before their
+/// message is proposed, and serves the other servers. Thread-safe. Most methods block the calling
+/// virtual thread while a pool does the I/O, and throw BUSY if that pool is full or times out.
 public final class FileService {
   private static final Logger log = LoggerFactory.getLogger(FileService.class);
 
-  /// The pixels that readers decode to display one message: 100 MB of a browser's memory. Further
-  /// pictures are attached as plain files.
+  /// Maximum number of pixels that a browser must decode to display one message, which takes 100 MB
+  /// of its memory. Further images are attached as plain files.
   private static final long MESSAGE_PIXELS_MAX = 25_000_000;
 
-  /// Runs of spaces and invisible characters, which can push the ending of a name out of view.
+  /// Matches runs of spaces and invisible characters, which can push a file's extension out of
+  /// view.
   private static final Pattern PADDING =
       Pattern.compile("[\\p{Z}\\p{Cf}\\u115f\\u1160\\u2800\\u3164\\uffa0]{2,}");
 
-  /// How long UPLOAD waits for a majority before it reports how far it is.
+  /// How long UPLOAD waits for a majority before it reports its progress.
   private static final Duration UPLOAD_WAIT = Duration.ofSeconds(1);
 
   /// How long SEND waits for a majority. Later writes of its connection wait, too.
@@ -55,28 +56,30 @@ public final class FileService {
   /// How long a download waits for this server to fetch the file.
   private static final Duration FETCH_WAIT = Duration.ofSeconds(10);
 
-  /// How long a removal waits for the other servers to fetch the newest files.
+  /// How long the removal of a member waits for the other servers to fetch the newest files.
   private static final Duration REMOVAL_WAIT = Duration.ofSeconds(3);
 
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
-  /// Threads of each pool that mostly waits for the disk.
+  /// Number of threads in each I/O-bound pool.
   private static final int DISK_THREADS = 4;
 
-  /// Tasks that may wait in each pool for clients. More than there are downloads, so that none is
-  /// rejected after it has begun.
+  /// Maximum number of queued tasks in each pool that serves clients. It exceeds the maximum number
+  /// of downloads, so that no download is rejected after it has started.
   private static final int CLIENT_TASKS_MAX = 512;
 
-  /// Requests of other servers that may wait. Further ones are dropped, and their senders retry.
+  /// Maximum number of queued requests from other servers. Further ones are dropped, and their
+  /// senders retry.
   private static final int PEER_TASKS_MAX = 64;
 
-  /// Time for a write, and for a read, which may have to hash the whole file first.
+  /// Timeouts of writes and reads. A read gets more time, because it may have to hash the whole
+  /// file first.
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
-  /// The owner of the tasks of backups and imports.
+  /// The `WorkerPool` owner for the tasks of backups and imports.
   private static final String OPERATOR = "operator";
 
   private static final int NEARLY_FULL_PERCENT = 80;
@@ -98,15 +101,15 @@ public final class FileService {
   private final WorkerPool copiers =
       new WorkerPool("file-copy", DISK_THREADS, PEER_TASKS_MAX, READ_TIMEOUT);
 
-  /// Verifies one large download at a time, which leaves the other processors to the chat.
+  /// Verifies one large download at a time, which leaves the other CPUs to the chat.
   private final WorkerPool hasher = new WorkerPool("file-hash", 1, CLIENT_TASKS_MAX, READ_TIMEOUT);
 
   private volatile Optional<Workers.Worker> worker = Optional.empty();
 
   /// The settings of a server's files.
   ///
-  /// @param limitBytes from `files.limit`; 0: no uploads
-  /// @param unsentKept how long a file is kept that no message names
+  /// @param limitBytes the setting `files.limit`; 0 disables uploads
+  /// @param unsentRetention how long a file is kept if no message refers to it
   public record Settings(
       ServerId self,
       Path dataDirectory,
@@ -124,23 +127,23 @@ public final class FileService {
 
   /// The links to the other servers.
   public interface Links {
-    /// Whether there is a link to `peer`.
+    /// Returns true if there is a link to `peer`.
     boolean isLinked(ServerId peer);
 
-    /// Sends a frame at once, if `isLinked`. Never blocks.
+    /// Sends a frame immediately if there is a link to `peer`. Never blocks.
     void sendNow(ServerId peer, PeerFrame.FileFrame frame);
   }
 
-  /// How many voters have confirmed a durable copy, and how many must.
+  /// The number of voters that have confirmed a durable copy, and the number required.
   record Copies(int held, int needed) {
     boolean isMajority() {
       return held >= needed;
     }
   }
 
-  /// The answer to an UPLOAD whose piece is stored.
+  /// The pending response to an UPLOAD whose chunk has been stored.
   public interface Receipt {
-    /// Returns the answer. For a complete file, waits up to a second for a majority.
+    /// Returns the response. For a complete file, waits up to a second for a majority.
     OkPayload.Uploaded await() throws InterruptedException;
   }
 
@@ -173,31 +176,32 @@ public final class FileService {
     worker.ifPresent(running -> running.close(CLOSE_MAX));
   }
 
-  /// Warnings for STATUS. Does not block.
+  /// Returns the warnings for STATUS. Does not block.
   public List<Condition> warnings() {
     return keeper.warnings();
   }
 
   // ---- clients
 
-  /// Stores the piece of an UPLOAD.
+  /// Stores the chunk of an UPLOAD.
   public Receipt upload(long account, ClientRequest.Upload request)
       throws RequestRejectedException, InterruptedException {
     return upload(account, request, false);
   }
 
-  /// Stores a piece of an imported file, which counts only against `files.limit` and the disk.
+  /// Stores a chunk of an imported file. Only `files.limit` and the free disk space apply, not the
+  /// account's quotas.
   public Receipt uploadImported(long account, ClientRequest.Upload request)
       throws RequestRejectedException, InterruptedException {
     return upload(account, request, true);
   }
 
-  /// The bytes of files that `files.limit` still allows.
+  /// Returns the bytes that `files.limit` still allows.
   public long bytesBelowLimit() {
     return Math.max(0, settings.limitBytes() - keeper.sentBytes());
   }
 
-  /// The bytes that the disk can take and still leave what the log and a snapshot need.
+  /// Returns the free disk space, minus the reserve for the log and a snapshot.
   public long bytesOnDisk() throws RequestRejectedException, InterruptedException {
     return Math.max(0, readers.call(OPERATOR, keeper::room));
   }
@@ -232,8 +236,8 @@ public final class FileService {
     };
   }
 
-  /// Describes the files of a SEND by `account`. Returns when a majority of the voters has them on
-  /// disk, and has promised to keep them until the message is committed.
+  /// Returns the attachments for the files of a SEND by `account`. Waits until a majority of the
+  /// voters has the files on disk and has leased them for long enough to commit the message.
   public List<Attachment> attach(long account, List<ClientRequest.SentFile> files)
       throws RequestRejectedException, InterruptedException {
     List<Attachment> attachments;
@@ -245,7 +249,7 @@ public final class FileService {
     List<StoredFile> all = Attachment.stored(attachments);
     long deadline = deadline(SEND_WAIT);
     for (StoredFile file : all) {
-      // Offers all files first, so that they need one round trip together.
+      // Offer all files before waiting for any, so that they share one round trip.
       peers.replicate(file, System.nanoTime());
     }
     for (StoredFile file : all) {
@@ -253,7 +257,7 @@ public final class FileService {
       if (!copies.isMajority()) {
         throw new RequestRejectedException(
             ErrorCode.BUSY,
-            "not done: file %s is on %d of the %d servers needed; repeat the request"
+            "file %s has reached only %d of the %d servers needed; retry the request"
                 .formatted(file.id(), copies.held(), copies.needed()));
       }
     }
@@ -278,7 +282,7 @@ public final class FileService {
         if (!type.isPicture() || !displayed.isPicture()) {
           throw new RequestRejectedException(
               ErrorCode.BAD_REQUEST,
-              "a file with a `preview` and the preview must be pictures of at most %d megapixels"
+              "a file with a `preview` and the preview must both be images of at most %d megapixels"
                   .formatted(MediaType.PIXELS_MAX / 1_000_000));
         }
       }
@@ -303,7 +307,7 @@ public final class FileService {
     if (file.isEmpty() || !keeper.lease(file.get())) {
       throw new RequestRejectedException(
           ErrorCode.FILE_MISSING,
-          "this server has no complete file %s of yours; UPLOAD it here".formatted(id));
+          "you have not completely uploaded file %s to this server; UPLOAD it here".formatted(id));
     }
     return file.get();
   }
@@ -314,8 +318,8 @@ public final class FileService {
     }
   }
 
-  /// Returns the media type of a file that this server has. Its first bytes decide, never the
-  /// sender.
+  /// Returns the media type of a local file. It is detected from the file's first bytes, and never
+  /// taken from the sender.
   public MediaType typeOf(long account, StoredFile file)
       throws IOException, RequestRejectedException, InterruptedException {
     return readers.call(owner(account), () -> detectType(file));
@@ -368,12 +372,12 @@ public final class FileService {
 
   // ---- operators
 
-  /// The setting `files.limit`.
+  /// Returns the setting `files.limit`.
   public long limitBytes() {
     return settings.limitBytes();
   }
 
-  /// Reads a piece for a backup. Empty if there is no copy, or it is corrupt.
+  /// Reads a chunk for a backup. Returns an empty array if the copy is missing or corrupt.
   public byte[] piece(StoredFile file, long at, int length)
       throws RequestRejectedException, InterruptedException {
     return copiers.call(OPERATOR, () -> readPiece(file, at, length));
@@ -391,7 +395,8 @@ public final class FileService {
     }
   }
 
-  /// Refuses to remove the member `leaving` unless a majority of the other voters has every file.
+  /// Rejects the removal of the member `leaving` unless a majority of the other voters has every
+  /// file.
   public void checkRemoval(ServerId leaving) throws RequestRejectedException, InterruptedException {
     Membership before = views.current().membership();
     Membership after = before.without(leaving);
@@ -411,14 +416,15 @@ public final class FileService {
       if (System.nanoTime() - deadline >= 0) {
         throw new RequestRejectedException(
             ErrorCode.BAD_REQUEST,
-            "not done: server %s may have the last copy of a file: %s. Repeat the command when `status` shows no lacking files, or accept the loss with --lose-files"
+            "server %s may have the last copy of a file: %s. Run the command again when `status` shows no missing files, or accept the loss with --lose-files"
                 .formatted(leaving, String.join(", ", gaps)));
       }
       TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
     }
   }
 
-  /// Without a primary the local copy decides: the removal then fails for a better reason.
+  /// Returns true if any message has a file. Without a primary, this trusts the local database,
+  /// because the removal will then fail anyway, with a more useful error.
   private boolean hasFiles() throws InterruptedException {
     if (views.current().primary().isPresent()) {
       try {
@@ -430,17 +436,18 @@ public final class FileService {
     return !reads.files(FileRows::prefixes).isEmpty();
   }
 
-  /// Why `server` is not known to have the files of all commands up to `asOf`.
+  /// Returns the reason why `server` may lack a file of the commands up to `asOf`, or empty if it
+  /// has them all.
   private Optional<String> gapOf(ServerId server, long asOf) throws InterruptedException {
     Optional<PeerFrame.FileReport> report =
         server.equals(settings.self()) ? Optional.of(keeper.report()) : peers.report(server);
     if (report.isEmpty()) {
-      return Optional.of("server %s does not answer".formatted(server));
+      return Optional.of("server %s does not respond".formatted(server));
     }
     long lacking = report.get().lacking();
     if (lacking > 0) {
       return Optional.of(
-          "server %s lacks %d file%s".formatted(server, lacking, lacking == 1 ? "" : "s"));
+          "server %s is missing %d file%s".formatted(server, lacking, lacking == 1 ? "" : "s"));
     }
     return Optional.of("server %s has not caught up".formatted(server))
         .filter(_ -> report.get().asOf() < asOf);
@@ -448,7 +455,7 @@ public final class FileService {
 
   // ---- other servers
 
-  /// Handles a frame on the replica thread. What needs the disk runs in a pool.
+  /// Handles a frame on the replica thread. Disk I/O is handed to a pool.
   public void onFrame(ServerId from, PeerFrame.FileFrame frame) {
     switch (frame) {
       case PeerFrame.FileOffer(StoredFile file) -> answer(from, () -> onOffer(from, file));

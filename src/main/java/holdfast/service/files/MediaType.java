@@ -12,21 +12,22 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// The media type of a file, detected from its header. Nothing is decoded. A picture gets its type
-/// only if it declares a size that a browser can decode: 31 KB of PNG can take a gigabyte.
+/// The media type of a file, detected from its header without decoding it. An image gets its type
+/// only if it declares a size that a browser can safely decode: a PNG of 31 KB can expand to a
+/// gigabyte.
 ///
 /// @param name such as `image/png`
-/// @param pixels width times height of a picture; 0 for other types
+/// @param pixels width times height for an image, or 0 for other types
 public record MediaType(String name, long pixels) {
-  /// The type of every file that browsers must only download.
+  /// The type of all files that browsers must download rather than display.
   public static final MediaType OTHER = new MediaType("application/octet-stream", 0);
 
-  /// The largest picture. Phones take photos of 50 megapixels.
+  /// Maximum size of an image. Phones take photos of 50 megapixels.
   static final long PIXELS_MAX = 64_000_000;
 
   private static final int HEAD_BYTES = 32;
 
-  /// The segments of a JPEG, or blocks of a GIF, that may precede its size.
+  /// Maximum number of JPEG segments or GIF blocks before the image size.
   private static final int SEGMENTS_MAX = 1_000;
 
   /// The types that browsers display or play, and never execute.
@@ -101,8 +102,8 @@ public record MediaType(String name, long pixels) {
     };
   }
 
-  /// Reads the screen and the first image, for which browsers enlarge the screen (GIF89a, sections
-  /// 18 and 20).
+  /// Reads the sizes of the logical screen and the first image. Browsers enlarge the screen to fit
+  /// that image (GIF89a, sections 18 and 20).
   private static long gifPixels(DataInputStream in) throws IOException {
     in.skipNBytes(6);
     ByteBuffer screen = read(in, 7);

@@ -20,27 +20,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The uploads under way at this server, and the quotas. An upload counts against its account with
-/// its announced size, but against the shared space only with the bytes that have arrived. Servers
-/// check the quotas independently, so uploads at the same moment can exceed them slightly.
+/// Tracks the uploads in progress on this server, and enforces the quotas. An upload counts against
+/// its account with its announced size, but against the shared space only with the bytes that have
+/// arrived. Servers check the quotas independently, so concurrent uploads can exceed them slightly.
 /// Thread-safe.
 final class Uploads {
   private static final long ACCOUNT_DAY_BYTES_MAX = 20 * StoredFile.BYTES_MAX;
 
-  /// One account may use this fraction (1/n) of the limit, and no more than is still free. So as
-  /// the space fills, the accounts that hold most are refused first.
+  /// One account may use at most `1 / ACCOUNT_SHARE` of the limit, and no more than is still free.
+  /// As the space fills up, the accounts that use the most are therefore rejected first.
   private static final int ACCOUNT_SHARE = 10;
 
-  /// Uploads of one account under way. A further one ends the one that has been idle longest.
+  /// Maximum number of concurrent uploads per account. A further upload cancels the one that has
+  /// been idle longest.
   private static final int ACCOUNT_UPLOADS_MAX = 4;
 
-  /// Files that one account has uploaded within a day and not sent.
+  /// Maximum number of files that one account may upload within a day without sending them.
   private static final int ACCOUNT_UNSENT_MAX = 200;
 
-  /// With this many uploads and unsent files in all, uninvited accounts may have only a few.
+  /// When the server has this many uploads and unsent files in total, each uninvited account is
+  /// limited to `CROWDED_UNSENT_MAX`.
   private static final int UNINVITED_PENDING_MAX = 10_000;
 
-  /// The files of one message, with their previews.
+  /// Enough for the files of one message, with their previews.
   private static final int CROWDED_UNSENT_MAX = 20;
 
   private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
@@ -52,12 +54,13 @@ final class Uploads {
   private final FileKeeper keeper;
   private final Map<Key, Upload> uploads = new ConcurrentHashMap<>();
 
-  /// Makes checking the quotas and counting the new upload one step.
+  /// Makes checking the quotas and registering a new upload atomic.
   private final ReentrantLock admission = new ReentrantLock();
 
   private record Key(long account, String id) {}
 
-  /// An account can send pieces of one file on several connections: the draft is guarded by `this`.
+  /// An upload in progress. The draft is guarded by `this`, because an account can send chunks of
+  /// one file on several connections.
   private static final class Upload {
     final Account account;
     final long size;
@@ -72,9 +75,9 @@ final class Uploads {
     }
   }
 
-  /// How far an upload is.
+  /// The progress of an upload.
   ///
-  /// @param held bytes that this server has
+  /// @param held the number of bytes that this server has
   /// @param complete the file, once all of it is on this server's disk
   record Progress(long held, Optional<StoredFile> complete) {}
 
@@ -86,8 +89,8 @@ final class Uploads {
     this.keeper = keeper;
   }
 
-  /// Appends `piece` if the upload has got exactly as far as `at`. Other pieces are ignored, so a
-  /// repeat is harmless.
+  /// Appends `chunk` if the upload's length is exactly `at`. Ignores any other chunk, so that
+  /// retries are idempotent.
   Progress append(long account, String id, long size, long at, byte[] piece, boolean isImported)
       throws RequestRejectedException, IOException {
     Key key = new Key(account, id);
@@ -99,7 +102,8 @@ final class Uploads {
         return new Progress(size, stored);
       }
       if (reads.files(rows -> rows.isSent(id))) {
-        // A repeated SEND needs no bytes, and any other is refused.
+        // The file was already sent. A duplicate SEND needs no bytes, and any other SEND is
+        // rejected.
         return new Progress(size, Optional.empty());
       }
       upload = begin(key, size, isImported);
@@ -121,7 +125,7 @@ final class Uploads {
       FileDirectory.Draft draft = upload.draft;
       upload.activeNanos = System.nanoTime();
       if (!upload.equals(uploads.get(key))) {
-        // Completed or ended meanwhile: the next request finds out which.
+        // The upload was completed or cancelled meanwhile. The next request finds out which.
         return new Progress(0, Optional.empty());
       }
       if (at == draft.length()) {
@@ -144,7 +148,8 @@ final class Uploads {
     if (known != size) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
-          "this `file` was begun with a `size` of %d; choose a new id".formatted(known));
+          "the upload of this `file` was started with a `size` of %d; choose a new id"
+              .formatted(known));
     }
   }
 
@@ -180,7 +185,8 @@ final class Uploads {
     }
   }
 
-  /// What the account has uploaded and not sent. The keeper learns of a SEND up to a second late.
+  /// Returns the files that the account has uploaded but not sent. Checks the database, because the
+  /// keeper learns of a SEND up to a second late.
   private List<StoredFile> unsentOf(long account) {
     List<StoredFile> own =
         keeper.unsent().stream()
@@ -214,7 +220,7 @@ final class Uploads {
     }
   }
 
-  /// Bytes and number of files that are uploaded, or are being uploaded, and not sent.
+  /// The size and number of files that are uploaded, or being uploaded, but not yet sent.
   private static final class Pending {
     long bytes;
     int files;
@@ -234,8 +240,8 @@ final class Uploads {
         own.add(upload.size);
       }
     });
-    // Older files stay while their lease is renewed or a member is outside. They count against the
-    // account's share, but not against its day.
+    // Older unsent files remain while their lease is renewed or a member is outside the voter list.
+    // They count against the account's share, but not against its daily limit.
     Instant recent = settings.clock().instant().minus(settings.unsentKept());
     Pending older = new Pending();
     unsent.forEach(
@@ -256,12 +262,12 @@ final class Uploads {
         "you have reached the limit for uploads in one day; try again tomorrow");
   }
 
-  /// Refuses `bytes` more unless they fit into the limit and onto the disks.
+  /// Throws unless `bytes` more fit within the limit and on the disks.
   private void checkSpace(Account account, long bytes) throws RequestRejectedException {
     refuseIf(settings.limitBytes() == 0, "files are turned off here");
     refuseIf(
         !keeper.hasRoomAtQuorum(bytes),
-        "the disks of the servers have no space for more files; ask an administrator");
+        "the servers have no disk space for more files; ask an administrator");
     refuseIf(
         bytes > freeBytes(account),
         account.uninvited()
@@ -269,12 +275,12 @@ final class Uploads {
             : "the space for files is full; ask an administrator");
     if (!keeper.hasRoom(bytes)) {
       throw new RequestRejectedException(
-          ErrorCode.DISK_FULL, "this server has no disk space for files; upload at another server");
+          ErrorCode.DISK_FULL, "this server has no disk space for files; upload to another server");
     }
   }
 
-  /// The free part of the limit. Uninvited accounts leave a fifth of the limit to the others,
-  /// because one person can create any number of them.
+  /// Returns the part of the limit that is free for this account. Uninvited accounts must leave a
+  /// fifth of the limit to the others, because one person can create any number of them.
   private long freeBytes(Account account) {
     return (account.uninvited() ? settings.nearlyFullBytes() : settings.limitBytes())
         - keeper.sentBytes()

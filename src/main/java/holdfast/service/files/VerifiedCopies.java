@@ -13,7 +13,8 @@ import java.util.SequencedMap;
 /// The copies whose SHA-256 this process has verified, and that have not been modified since.
 /// Thread-safe.
 final class VerifiedCopies {
-  /// Beyond this, the least recently used copy is verified again at its next use.
+  /// Maximum number of entries. The least recently used copy is evicted, and verified again on its
+  /// next use.
   private static final int COPIES_MAX = 16_384;
 
   private final FileDirectory directory;

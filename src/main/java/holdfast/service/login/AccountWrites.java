@@ -31,8 +31,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/// Handles the writes that need more than a command: they check a password or a code, or end a
-/// login. Thread-safe; blocks the calling virtual thread.
+/// Handles the writes that involve more than building a command: they check a password or an invite
+/// code, or end a login. Thread-safe; blocks the calling virtual thread.
 public final class AccountWrites {
   private final RequestGate gate;
   private final DiskBudget diskBudget;
@@ -57,9 +57,9 @@ public final class AccountWrites {
     this.registrations = logins.registrations();
   }
 
-  /// Runs a request that changes an account, and answers it.
+  /// Runs a request that changes an account, and sends the response.
   ///
-  /// @param login who is logged in; `Login.NONE` only for requests that need no login
+  /// @param login the connection's login; may be `Login.NONE` only for requests that need none
   public void write(Responder responder, ClientRequest.AccountWrite write, Login login)
       throws RequestRejectedException, InterruptedException {
     switch (write) {
@@ -99,7 +99,8 @@ public final class AccountWrites {
         });
   }
 
-  /// Checks for a repeat first, because the code may be used up by then.
+  /// Handles USE_INVITE_CODE. Checks for a duplicate first, because the first attempt may have used
+  /// up the code.
   private void useInviteCode(Responder responder, ClientRequest.UseInviteCode use, Login login)
       throws RequestRejectedException, InterruptedException {
     if (!writeHandler.answerRepeat(responder, use, login)) {
@@ -114,7 +115,8 @@ public final class AccountWrites {
     }
   }
 
-  /// Checks for a repeat before the password, because the old password is no longer valid by then.
+  /// Handles SET_PASSWORD. Checks for a duplicate before it checks the old password, because the
+  /// first attempt may have changed it.
   private void setPassword(Responder responder, ClientRequest.SetPassword set)
       throws RequestRejectedException, InterruptedException {
     String origin = responder.connection().origin();
@@ -140,8 +142,9 @@ public final class AccountWrites {
     WriteHandler.awaitAnswered(responder.connection().lastWrite());
   }
 
-  /// Without a login, only who knows the account's password may learn which requests it has made.
-  /// After the change that is the new one.
+  /// Requires the old or the new password to match. An unauthenticated client may learn whether its
+  /// request is a duplicate only if it knows the account's password, and after the first attempt
+  /// that is the new one.
   private void requireEitherPassword(
       Login owner, PasswordVerifier.Attempt old, PasswordVerifier.Attempt next)
       throws RequestRejectedException, InterruptedException {
@@ -155,7 +158,8 @@ public final class AccountWrites {
     }
   }
 
-  /// The account that a request without a login is about. Its password is checked next.
+  /// Returns a login for the account that an unauthenticated request names. The caller must still
+  /// check the password.
   private Login named(String username, ClientRequest.SetPassword set, String origin)
       throws RequestRejectedException, InterruptedException {
     Optional<Account> found =
@@ -191,7 +195,7 @@ public final class AccountWrites {
     return reads.account(login.account()).filter(Account::isGuest).isPresent();
   }
 
-  /// A guest leaves.
+  /// Deletes the account of a guest who signs out.
   private void deleteGuest(Responder responder, ClientRequest.Logout logout, Login login)
       throws RequestRejectedException, InterruptedException {
     writeHandler.submit(
@@ -208,7 +212,7 @@ public final class AccountWrites {
     CompletableFuture<Void> logged =
         replicaExecutor.call((_, sessions) -> sessions.whenLogged(responder.connection(), login));
     if (!logged.isDone()) {
-      // Without a primary the session is never logged, and the refusal must name that cause.
+      // Without a primary, the session is never logged. This call makes the error name that cause.
       consistency.confirm(ReadConsistency.CATCH_UP);
       ReplicaExecutor.await(logged, Duration.ZERO);
     }
@@ -225,7 +229,7 @@ public final class AccountWrites {
     WriteHandler.awaitAnswered(responder.connection().lastWrite());
   }
 
-  /// Logs out one connection. That changes no replicated state.
+  /// Logs out one connection, which changes no replicated state.
   private void logout(Responder responder) throws RequestRejectedException, InterruptedException {
     replicaExecutor.call((_, sessions) -> {
       sessions.logOut(responder.connection());
@@ -234,10 +238,10 @@ public final class AccountWrites {
     });
   }
 
-  /// Hashes the password once, on this server, and waits for the outcome, so that a LOGIN sent
-  /// right after it finds the account.
+  /// Handles REGISTER. Hashes the password once, on this server, and waits for the outcome, so that
+  /// a LOGIN sent right afterwards finds the account.
   ///
-  /// @param login that of a guest, who keeps everything if the name is theirs
+  /// @param login the connection's login; a guest who registers their own name keeps their account
   private void register(Responder responder, ClientRequest.Register register, Login login)
       throws RequestRejectedException, InterruptedException {
     String origin = responder.connection().origin();
@@ -245,7 +249,7 @@ public final class AccountWrites {
     gate.refuseWhenStopping();
     RequestKey key = writeHandler.key(register, 0, Optional.of(register.username()));
     boolean isOwnName = login.username().equals(register.username()) && isGuest(login);
-    // A name that exists here is taken, unless this request is a repeat.
+    // A name that exists here is taken, unless this request is a duplicate.
     if (!isOwnName && reads.accountNamed(register.username()).isPresent()) {
       Optional<ChatMachine.EarlierRequest> remembered =
           replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().remembered(key));
@@ -286,7 +290,7 @@ public final class AccountWrites {
     }
   }
 
-  /// Whether the account will not be a stranger's, see `InviteRules`.
+  /// Returns true if the new account will count as invited; see `InviteRules`.
   private boolean isInvited(ClientRequest.Register register) {
     return register
         .inviteCode()
@@ -297,7 +301,7 @@ public final class AccountWrites {
         .isPresent();
   }
 
-  /// Answers a repeat with OK if the password matches.
+  /// Responds to a duplicate REGISTER with OK if the password matches.
   private void answerRepeatedRegister(
       Responder responder, ClientRequest.Register register, Outcome.Done done)
       throws RequestRejectedException, InterruptedException {

@@ -13,20 +13,22 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The thread that hashes passwords, and the queues before it: one for passwords to check and one
-/// for new ones, so that nobody's sign-in waits for registrations. In each, addresses take turns.
-/// For any number of threads.
+/// The thread that hashes passwords. It has separate queues for verifying passwords and for hashing
+/// new ones, so that sign-ins do not wait behind registrations. Each queue is served round-robin by
+/// address. Thread-safe.
 final class HashingThread implements AutoCloseable {
-  /// Tasks that may wait in each queue. Beyond, the address with the most is refused.
+  /// Maximum number of tasks in each queue. A full queue rejects a task of the address with the
+  /// most tasks.
   static final int QUEUE_MAX = 64;
 
-  /// Once per this many tasks a new password goes first, even while sign-ins wait.
+  /// Every `NEW_EVERY`th task is a new password, even if sign-ins are waiting.
   private static final int NEW_EVERY = 4;
 
-  /// Time until a password's turn comes; then BUSY. Shorter than the limit for answering a request.
+  /// How long a task may wait in its queue before it fails with BUSY. This is shorter than the
+  /// request timeout.
   private static final long WAIT_MAX_MS = 4_000;
 
-  /// Time for hashing one.
+  /// Time allowed for computing one hash.
   private static final long HASH_MAX_MS = 4_000;
 
   private final long waitMaxMs;
@@ -50,15 +52,15 @@ final class HashingThread implements AutoCloseable {
     this.waitMaxMs = waitMaxMs;
   }
 
-  /// Checks a password. Blocks the calling (virtual) thread.
+  /// Runs a task that verifies a password. Blocks the calling virtual thread.
   ///
-  /// @param origin who asks, see `Origin`
+  /// @param origin the client's address; see `Origin`
   <T> T check(String origin, Callable<T> work)
       throws RequestRejectedException, InterruptedException {
     return run(checks, origin, work);
   }
 
-  /// Hashes a new password. Blocks the calling (virtual) thread.
+  /// Runs a task that hashes a new password. Blocks the calling virtual thread.
   <T> T create(String origin, Callable<T> work)
       throws RequestRejectedException, InterruptedException {
     return run(news, origin, work);
@@ -79,11 +81,11 @@ final class HashingThread implements AutoCloseable {
     } catch (CancellationException e) {
       throw new RequestRejectedException(
           ErrorCode.RATE_LIMITED,
-          "too many passwords at once from this address; repeat after retry_after_ms",
+          "too many password requests at once from this address; retry after retry_after_ms",
           WAIT_MAX_MS);
     } catch (TimeoutException e) {
       throw new RequestRejectedException(
-          ErrorCode.BUSY, "too many logins at once on this server; repeat in a few seconds");
+          ErrorCode.BUSY, "too many logins at once on this server; try again in a few seconds");
     } catch (ExecutionException e) {
       throw new IllegalStateException("password hashing failed", e.getCause());
     } finally {
@@ -91,8 +93,8 @@ final class HashingThread implements AutoCloseable {
     }
   }
 
-  /// Waits for a task. One whose turn has come is waited for to its end: under load turns come
-  /// late, and giving up then would waste nearly all the work that is done.
+  /// Waits for a task's result. A task that has started gets extra time to finish. Under load,
+  /// tasks start just before their timeout, and abandoning them would waste nearly all the work.
   private <T> T result(FairQueue<FutureTask<?>> queue, String origin, FutureTask<T> task)
       throws InterruptedException, ExecutionException, TimeoutException {
     try {
@@ -105,7 +107,7 @@ final class HashingThread implements AutoCloseable {
     }
   }
 
-  /// Returns false if the task's turn has come.
+  /// Removes a task from its queue. Returns false if it has already started.
   private boolean remove(FairQueue<FutureTask<?>> queue, String origin, FutureTask<?> task) {
     lock.lock();
     try {
@@ -115,7 +117,7 @@ final class HashingThread implements AutoCloseable {
     }
   }
 
-  /// The number of tasks that wait.
+  /// Returns the number of queued tasks.
   int waiting() {
     lock.lock();
     try {

@@ -26,11 +26,12 @@ import javax.crypto.spec.SecretKeySpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which accounts have logged in at this server from which addresses. Kept in a file, so that a
-/// restart does not make their owners strangers. The file has keyed hashes, not addresses. A login
-/// never waits for the disk. Thread-safe.
+/// Remembers the addresses from which each account has logged in on this server. The pairs are
+/// stored in a file, so that `LoginThrottle` still recognizes them after a restart. The file
+/// contains keyed hashes, not addresses. A login never waits for the disk. Thread-safe.
 public final class KnownAddresses {
-  /// Pairs of account and address; beyond, those used least recently are forgotten.
+  /// Maximum number of account and address pairs. Beyond that, the least recently used pair is
+  /// evicted.
   private static final int PAIRS_MAX = 65_536;
 
   private static final Pattern LINE = Pattern.compile("[0-9a-f]{16}");
@@ -48,15 +49,15 @@ public final class KnownAddresses {
   private List<Long> unsaved = new ArrayList<>();
   private boolean isSaving;
 
-  /// Lines in the file, some of which may be forgotten.
+  /// Number of lines in the file, including those of evicted pairs.
   private int lines;
 
-  /// @param key of the hashes
+  /// @param key supplies the HMAC key
   public KnownAddresses(Path file, Supplier<byte[]> key) {
     this(file, key, save -> Thread.ofPlatform().name("known-addresses").daemon().start(save));
   }
 
-  /// @param saver runs what writes to the file
+  /// @param saver runs the tasks that write to the file
   KnownAddresses(Path file, Supplier<byte[]> key, Executor saver) {
     this.file = file;
     this.key = key;
@@ -135,7 +136,7 @@ public final class KnownAddresses {
     }
   }
 
-  /// Appends, or writes the file anew once half of it may be forgotten.
+  /// Appends pairs to the file, or rewrites it once half of its lines may be obsolete.
   private void write(List<Long> added) throws IOException {
     List<Long> all = List.of();
     synchronized (this) {
@@ -156,7 +157,8 @@ public final class KnownAddresses {
     Files.move(draft, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /// Each line begins with its newline, so that one that was torn spoils no other.
+  /// Formats pairs as lines. The newline comes first, so that a torn line does not corrupt the next
+  /// one.
   private static String text(List<Long> pairs) {
     return pairs.stream()
         .map(pair -> "\n" + HexFormat.of().toHexDigits(pair))
@@ -176,7 +178,7 @@ public final class KnownAddresses {
 
   private void warn(IOException e) {
     log.warn(
-        "{} cannot be used; after a restart, people may be locked out while others guess their passwords: {}",
+        "cannot read or write {}; after a restart, password guessing may lock users out of their accounts: {}",
         file,
         e.toString());
   }

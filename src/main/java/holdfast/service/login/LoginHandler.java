@@ -32,27 +32,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Handles LOGIN. A login is a read, so it works without a primary, except that refusals must be
-/// confirmed. Thread-safe; blocks the calling (virtual) thread.
+/// Handles LOGIN. A login is a read, so it can succeed without a primary. A rejection must be
+/// confirmed with a read index, because this server may lag. Thread-safe; blocks the calling
+/// virtual thread.
 public final class LoginHandler {
-  /// Logins that use the database or the replica thread at the same time. When all clients of a
-  /// failed server reconnect at once, the others wait here, so that requests of connected clients
-  /// are not delayed.
+  /// Maximum number of logins that use the database or the replica thread at the same time. When
+  /// all clients of a failed server reconnect at once, the others wait here, so that requests of
+  /// connected clients are not delayed.
   private static final int CONCURRENT_MAX = 16;
 
-  /// Time that a login waits for a slot; then it is refused with BUSY.
+  /// How long a login waits for a slot before it fails with BUSY.
   private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(4);
 
-  /// `last_seen` is set up to this long after a connection ends. So an announcement may be shown
-  /// twice, but not missed.
+  /// `last_seen` is set up to this long after a connection closes. With this margin, an
+  /// announcement may be shown twice, but is never missed.
   private static final long SEEN_LATE_MS_MAX = TimeUnit.SECONDS.toMillis(5);
 
-  /// The reply to LOGIN has the newest announcements of this time, and no more than these.
+  /// The LOGIN response includes at most `ANNOUNCEMENTS_MAX` announcements, none older than this.
   private static final long ANNOUNCED_MS_MAX = TimeUnit.DAYS.toMillis(7);
 
   private static final int ANNOUNCEMENTS_MAX = 10;
 
-  /// Password resets that the notice at a sign-in names. SESSIONS lists all.
+  /// Maximum number of password resets listed in the notice at sign-in. SESSIONS lists all of them.
   private static final int RESETS_NAMED_MAX = 3;
 
   private static final DateTimeFormatter RESET_TIME =
@@ -72,7 +73,7 @@ public final class LoginHandler {
   private final long tokenLifetimeMs;
   private final ResultCounts results = new ResultCounts();
 
-  /// @param tokenKeys derived from the cluster's valid secrets for tokens
+  /// @param tokenKeys supplies one token key for each valid cluster secret
   public LoginHandler(
       Node node,
       PasswordHasher hasher,
@@ -119,11 +120,11 @@ public final class LoginHandler {
         new LoginTokens.Claims(account.id(), account.generation(), begin, tokens.newSession()));
   }
 
-  /// Issues a token to a client that has just given the password.
+  /// Issues a token to a client that has just proved its password.
   ///
-  /// @param login the one to go on with, after a change of the password; `Login.NONE`: a new one
-  /// @param isRepeat the change was made earlier, so that nobody has given a password now: the
-  ///   token ends when the login's own one does
+  /// @param login the login whose session continues, or `Login.NONE` to start a new session
+  /// @param isDuplicate whether the request duplicates an earlier password change. No password was
+  ///   checked in that case, so the new token expires together with the login's current one.
   public String token(long account, long generation, Login login, boolean isRepeat)
       throws RequestRejectedException {
     return tokens.issue(
@@ -135,12 +136,12 @@ public final class LoginHandler {
             login.session() == 0 ? tokens.newSession() : login.session()));
   }
 
-  /// The results of all logins, for monitoring.
+  /// Returns the counts of all logins by result, for monitoring.
   public ResultCounts results() {
     return results;
   }
 
-  /// Logs the connection in, or refuses. The OK is queued before any event.
+  /// Logs the connection in, or throws. The OK is queued before any event.
   public void login(Responder responder, ClientRequest.Login request)
       throws RequestRejectedException, InterruptedException {
     try {
@@ -173,7 +174,8 @@ public final class LoginHandler {
     }
   }
 
-  /// Turns a login with an app password into a login by token, which is what that password is.
+  /// Converts a login with an app password into a login by token, because an app password is a
+  /// token.
   private ClientRequest.Login resolveAppPassword(ClientRequest.Login request)
       throws RequestRejectedException {
     Optional<String> password = request.password();
@@ -183,7 +185,7 @@ public final class LoginHandler {
         : request;
   }
 
-  /// A part of a login that does work but does not wait for the cluster.
+  /// A step of a login that does local work but does not wait for the cluster.
   private interface Part<T> {
     T run() throws RequestRejectedException, InterruptedException;
   }
@@ -192,7 +194,7 @@ public final class LoginHandler {
     if (!slots.tryAcquire(SLOT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new RequestRejectedException(
           ErrorCode.BUSY,
-          "too many logins at once; repeat in a few seconds, or use another server");
+          "too many logins at once; try again in a few seconds, or use another server");
     }
     try {
       return part.run();
@@ -201,22 +203,22 @@ public final class LoginHandler {
     }
   }
 
-  /// Returns false if the account's tokens were voided in the meantime.
+  /// Returns false if the account's tokens were revoked in the meantime.
   private boolean logIn(
       Responder responder,
       ClientRequest.Login request,
       Optional<EventCursor.Position> cursor,
       Account account)
       throws RequestRejectedException, InterruptedException {
-    // Unread messages are counted at one position, and events begin right after it: none is missed
-    // or counted twice.
+    // Count the unread messages at one position and start the events right after it, so that no
+    // message is missed or counted twice.
     reads.awaitAnnounced();
     long now = reads.appliedId();
     Unread unread = reads.unread(account.id());
     Optional<EventCursor.Position> resumed = cursor.filter(this::isOfThisHistory);
     EventCursor.Position from =
         resumed.orElseGet(() -> new EventCursor.Position(now, MissedEvents.WHOLE_COMMAND));
-    // A token stays what it is: using it does not make it live longer.
+    // Using a token does not extend its lifetime.
     String token =
         request.token().isPresent()
             ? tokens.renewed(tokenKey(), request.token().get())
@@ -250,8 +252,9 @@ public final class LoginHandler {
         sessions.logIn(responder.connection(), login, from, () -> responder.ok(ok)));
   }
 
-  /// The login that a sign-in renews, or `Login.NONE`. Administrators often give the password again
-  /// on their connection. That keeps the login session, with its push subscription.
+  /// Returns the login that this sign-in renews, or `Login.NONE`. Administrators often have to
+  /// enter their password again on an open connection. Doing so keeps the login session and its
+  /// push subscription.
   private Login renewed(Responder responder, Account account) {
     return responder
         .connection()
@@ -261,9 +264,9 @@ public final class LoginHandler {
         .orElse(Login.NONE);
   }
 
-  /// Tells the owner that an administrator has reset the password. Every sign-in by password gets
-  /// the notice, so an earlier one by that administrator does not use it up. Clients that resume,
-  /// as IRC clients always do, get it only while it is recent.
+  /// Returns the notice that an administrator has reset the password. Every sign-in by password
+  /// gets it, so that the administrator cannot dismiss it by signing in first. Clients that resume,
+  /// as IRC clients always do, get it only while the reset is recent.
   private Optional<OkPayload.Announcement> resetNotice(Account account, boolean isResumed) {
     List<AdminAction> resets = reads.admin(admin -> admin.resets(account.id()));
     if (resets.isEmpty()
@@ -286,8 +289,8 @@ public final class LoginHandler {
             resets.getFirst().time()));
   }
 
-  /// Returns what was announced since the account was last connected, up to the command `until`;
-  /// later ones arrive as events, as for a client that resumes.
+  /// Returns the announcements since the account was last connected, up to the command `until`.
+  /// Later ones arrive as events.
   private List<OkPayload.Announcement> announcements(Account account, long until) {
     long since = Math.max(account.lastSeen() - SEEN_LATE_MS_MAX, views.time() - ANNOUNCED_MS_MAX);
     return reads.announcementsSince(since, ANNOUNCEMENTS_MAX).stream()
@@ -311,17 +314,17 @@ public final class LoginHandler {
   static RequestRejectedException notFounded() {
     return new RequestRejectedException(
         ErrorCode.BEHIND,
-        "this server has not joined its cluster yet; repeat, or use another server");
+        "this server has not joined its cluster yet; try again, or use another server");
   }
 
   private Account authenticate(ClientRequest.Login request, String origin)
       throws RequestRejectedException, InterruptedException {
     Optional<Account> seen = accountNamed(request);
     Optional<Account> account = attempt(request, seen, origin);
-    // The account may have been enabled since.
+    // A disabled account is checked again too, because it may have been enabled since.
     if (account.map(Account::isDisabled).orElse(true)) {
       // The account may be missing or outdated on this server only: confirm a read index and check
-      // again. The same password hash gives the same result.
+      // again. If the stored hash is unchanged, the password need not be hashed again.
       consistency.confirmAbsence();
       Optional<Account> now = accountNamed(request);
       boolean isSame =
@@ -332,7 +335,7 @@ public final class LoginHandler {
     if (account.isEmpty()) {
       throw badCredentials();
     }
-    // The name of a guest may be another's tomorrow.
+    // Skip guests, because their names can be reused by other users.
     if (!account.get().isGuest()) {
       throttle.know(account.get().username(), origin);
     }
@@ -350,11 +353,13 @@ public final class LoginHandler {
     if (account.isReset()) {
       throw new RequestRejectedException(
           ErrorCode.PASSWORD_EXPIRED,
-          "this one-time password can only be replaced: choose a new password with SET_PASSWORD");
+          "this is a one-time password: choose a new password with SET_PASSWORD");
     }
   }
 
-  /// The account, if the credentials match. `known` is the row of the given name.
+  /// Returns the account if the credentials match.
+  ///
+  /// @param known the account with the request's username, if there is one
   private Optional<Account> attempt(
       ClientRequest.Login request, Optional<Account> known, String origin)
       throws RequestRejectedException, InterruptedException {
@@ -389,7 +394,8 @@ public final class LoginHandler {
         .filter(account -> ageMs <= account.tokenLifetimeMs(tokenLifetimeMs));
   }
 
-  /// The refusal of a wrong name, password, token or ticket. It does not say which.
+  /// Returns the error for a wrong name, password, token or ticket. It does not reveal which was
+  /// wrong.
   public static RequestRejectedException badCredentials() {
     return new RequestRejectedException(
         ErrorCode.BAD_CREDENTIALS, "wrong username, password or token");

@@ -50,38 +50,40 @@ final class LoginThrottle {
 
   /// What is counted, and how many failures are allowed within the window.
   private enum Kind {
-  /// Wrong passwords for one account from one address.
-  PASSWORD(5, "failed logins for this name"),
-  /// Wrong passwords for one account from all unknown addresses together.
-  PASSWORD_FROM_UNKNOWN_ADDRESSES(20, "failed logins for this name"),
-  /// Wrong invite codes from one address. The limit is high because codes have at least 54 random
-  /// bits, and a whole classroom may share one address.
-  INVITE_CODE(100, "wrong invite codes from your address"),
-  /// Failed single sign-ons from one address.
-  SSO(30, "failed single sign-ons from your address");
-  
-  private final int failuresMax;
-  private final String description;
-  
-  Kind(int failuresMax, String description) {
-  this.failuresMax = failuresMax;
-  this.description = description;
+    /// Wrong passwords for one account from one address.
+    PASSWORD(5, "failed logins for this name"),
+    /// Wrong passwords for one account from all unknown addresses together.
+    PASSWORD_FROM_UNKNOWN_ADDRESSES(20, "failed logins for this name"),
+    /// Wrong invite codes from one address. The limit is high because codes have at least 54 random
+    /// bits, and a whole classroom may share one address.
+    INVITE_CODE(100, "wrong invite codes from your address"),
+    /// Failed single sign-ons from one address.
+    SSO(30, "failed single sign-ons from your address");
+
+    private final int failuresMax;
+    private final String description;
+
+    Kind(int failuresMax, String description) {
+      this.failuresMax = failuresMax;
+      this.description = description;
+    }
   }
-  }
-  
+
   /// The key of a counter.
   ///
   /// @param username the account name, or empty for kinds that are not counted by account
   /// @param origin the client's address, or empty for kinds that are not counted by address
   private record Source(Kind kind, String username, String origin) implements Comparable<Source> {
-  private static final Comparator<Source> ORDER =
-  Comparator.comparing(Source::kind).thenComparing(Source::username).thenComparing(Source::origin);
-  
-  /// Lets `HashMap` use a tree, which keeps lookups fast if clients choose colliding names.
-  @Override
-  public int compareTo(Source other) {
-  return ORDER.compare(this, other);
-  }
+    private static final Comparator<Source> ORDER =
+        Comparator.comparing(Source::kind)
+            .thenComparing(Source::username)
+            .thenComparing(Source::origin);
+
+    /// Lets `HashMap` use a tree, which keeps lookups fast if clients choose colliding names.
+    @Override
+    public int compareTo(Source other) {
+      return ORDER.compare(this, other);
+    }
   }
 
   /// The attempts of one source.

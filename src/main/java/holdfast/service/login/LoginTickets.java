@@ -16,10 +16,10 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// One-time tickets that sign in another device of the same account, on any server: `t1.` +
-/// base64url(account id, generation, begin, until, session, asker, HMAC-SHA-256), signed like
-/// `LoginTokens`. Tickets are not stored: the login session that one begins marks it as used
-/// (`Command.UseTicket`). Thread-safe.
+/// One-time tickets that sign in another device of the same account, on any server. A ticket is
+/// `t1.` + base64url(account id, generation, begin, until, session, requester, HMAC-SHA-256),
+/// signed like `LoginTokens`. Tickets are not stored. A ticket counts as used once the login
+/// session that it starts exists (`Command.UseTicket`). Thread-safe.
 public final class LoginTickets {
   private static final String PREFIX = "t1.";
   private static final int FIELDS_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES;
@@ -27,7 +27,7 @@ public final class LoginTickets {
   /// Time within which a ticket must be used.
   private static final long VALID_MS = TimeUnit.SECONDS.toMillis(60);
 
-  /// Time after that within which a client that got no answer may repeat its LOGIN.
+  /// Grace period after `VALID_MS` in which a client that got no response may retry its LOGIN.
   private static final long REPEAT_MS = TimeUnit.SECONDS.toMillis(60);
 
   private final LoginTokens tokens;
@@ -51,11 +51,11 @@ public final class LoginTickets {
 
   /// The content of a ticket.
   ///
-  /// @param begin when the password was given for the session that asked for the ticket: the new
-  ///   token ends when that session's one does
-  /// @param until cluster time from which on the ticket is void, ms since the epoch
-  /// @param session id of the login session that the ticket begins
-  /// @param asker id of the login session that asked for it
+  /// @param begin when the requesting session signed in with the password; the new token expires
+  ///   together with that session's token
+  /// @param until the cluster time at which the ticket expires, in ms since the epoch
+  /// @param session the id of the login session that the ticket starts
+  /// @param requester the id of the login session that requested the ticket
   public record Ticket(
       long account, long generation, long begin, long until, long session, long asker) {
     /// Returns the command that uses this ticket for a session of the program `client`.
@@ -76,7 +76,7 @@ public final class LoginTickets {
     }
   }
 
-  /// Writes that a ticket is used, or refuses.
+  /// Submits the write that marks a ticket as used, and throws if it is rejected.
   public interface Use {
     void run(Ticket ticket) throws RequestRejectedException, InterruptedException;
   }
@@ -122,7 +122,7 @@ public final class LoginTickets {
     }
   }
 
-  /// The account that a ticket is said to be for. Anybody can write such a text.
+  /// Returns the account id in a ticket. The signature is not verified, so the id may be forged.
   private static Optional<Long> accountNamedBy(String ticket) {
     if (!ticket.startsWith(PREFIX)) {
       return Optional.empty();

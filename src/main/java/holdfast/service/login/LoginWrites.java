@@ -23,15 +23,15 @@ import holdfast.storage.Reads;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Handles the logins that begin with a write and go on as a login by token: of a guest, and with a
-/// ticket. Thread-safe; blocks the calling virtual thread.
+/// Handles the logins that need a write first: guest logins and logins with a ticket. Both then
+/// continue as a login by token. Thread-safe; blocks the calling virtual thread.
 public final class LoginWrites {
-  /// Time to wait for the name of a guest who is not connected. The primary frees it within about a
-  /// second.
+  /// How long to wait for a name that a disconnected guest still holds. The primary releases it
+  /// within about a second.
   private static final Duration NAME_WAIT_MAX = Duration.ofSeconds(4);
 
-  /// Time to wait for the end of another guest's connection: who leaves and comes back at once
-  /// finds themselves still here.
+  /// How long to wait for the name's current holder to go offline. A guest who reconnects
+  /// immediately may still be listed as online.
   private static final Duration LEAVING_MAX = Duration.ofMillis(300);
 
   private static final Duration POLL = Duration.ofMillis(25);
@@ -82,9 +82,9 @@ public final class LoginWrites {
             request.cursor()));
   }
 
-  /// Makes a guest's account, and returns its id. This is no repeat of an earlier attempt, whose
-  /// request_id others could guess: after a lost answer nobody is connected under the name, and it
-  /// is free again soon.
+  /// Creates a guest account and returns its id. Always uses a new request_id, because others could
+  /// guess the client's and take over the account. If the response is lost, the account has no
+  /// connection, so its name is soon free again.
   private long enter(ClientConnection connection, ClientRequest.Login request)
       throws RequestRejectedException, InterruptedException {
     String username = request.username().orElseThrow();
@@ -123,7 +123,8 @@ public final class LoginWrites {
     return account.isGuest() && !presence.isOnline(account.id());
   }
 
-  /// Waits until the account of another guest is deleted, which the refused command has asked for.
+  /// Waits until the guest who holds the name is deleted. The rejected command has prompted the
+  /// primary to do that.
   private void awaitEnd(Account holder, long deadline, Outcome.Rejected refused)
       throws RequestRejectedException, InterruptedException {
     while (reads.account(holder.id()).filter(this::isAway).isPresent()) {
@@ -149,8 +150,8 @@ public final class LoginWrites {
         .outcome();
   }
 
-  /// Uses a ticket up. Repeated with its request_id, the write has its first outcome, so that a
-  /// lost answer locks nobody out.
+  /// Marks a ticket as used. A retry with the same request_id gets the first outcome, so a lost
+  /// response does not lock the user out.
   private void use(
       ClientConnection connection,
       ClientRequest.Login request,
@@ -161,7 +162,7 @@ public final class LoginWrites {
     Command.Write command = ticket.use(key, connection.client());
     if (writeHandler.submitAndWait(connection, request.header(), key, command, begun).outcome()
         instanceof Outcome.Rejected refused) {
-      // The refusal of a deleted account speaks to a client that is signed in.
+      // NOT_LOGGED_IN means that the account was deleted. That code is meant for signed-in clients.
       throw refused.code() == RejectionCode.NOT_LOGGED_IN
           ? LoginHandler.badCredentials()
           : RequestRejectedException.of(refused);

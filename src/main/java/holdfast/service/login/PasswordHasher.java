@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
-/// Computes and verifies Argon2id password hashes (RFC 9106; 19 MiB, 2 passes, 1 lane: OWASP's
-/// minimum). One thread does all hashing, so that a flood of logins cannot take the processors from
-/// the chat. The server that handles the request computes the hash once; it is stored with salt and
-/// parameters in the usual form `$argon2id$v=19$m=19456,t=2,p=1$salt$hash`.
+/// Computes and verifies Argon2id password hashes (RFC 9106) with OWASP's minimum parameters: 19
+/// MiB, 2 passes, 1 lane. One thread does all hashing, so that a flood of logins cannot starve the
+/// chat of CPU. The server that handles the request computes the hash once. It is stored with its
+/// salt and parameters in the usual form `$argon2id$v=19$m=19456,t=2,p=1$salt$hash`.
 public final class PasswordHasher implements AutoCloseable {
   public static final int MEMORY_KIB = 19 * 1024;
 
@@ -26,7 +26,7 @@ public final class PasswordHasher implements AutoCloseable {
   private static final int SALT_BYTES = 16;
   private static final int HASH_BYTES = 32;
 
-  /// Memory blocks of 1 KiB reused for the next hash: those of one hash, and a few for the
+  /// Maximum number of 1 KiB blocks kept for reuse: enough for one hash, plus a few for the
   /// generator itself.
   private static final int BLOCKS_KEPT_MAX = MEMORY_KIB + 16;
 
@@ -36,8 +36,8 @@ public final class PasswordHasher implements AutoCloseable {
   private final SecureRandom random = new SecureRandom();
   private final HashingThread thread = new HashingThread();
 
-  /// The memory blocks of the last hash, unless the garbage collector needed them. Allocated again
-  /// for each hash, they would cause pauses of 20 to 60 ms in young collections and fill the old
+  /// The memory blocks of the last hash, unless the garbage collector has reclaimed them.
+  /// Allocating them for each hash would cause young collections of 20 to 60 ms and fill the old
   /// generation. Owned by the hashing thread.
   private SoftReference<Blocks> kept = new SoftReference<>(null);
 
@@ -59,14 +59,14 @@ public final class PasswordHasher implements AutoCloseable {
     }
   }
 
-  /// @param memoryKib `MEMORY_KIB`, except in tests: less takes less time
+  /// @param memoryKib `MEMORY_KIB`, except in tests, which use less to save time
   public PasswordHasher(int memoryKib) {
     this.memoryKib = memoryKib;
   }
 
-  /// Hashes `password` with a new salt. Blocks the calling (virtual) thread.
+  /// Hashes `password` with a new salt. Blocks the calling virtual thread.
   ///
-  /// @param origin who asks, see `Origin`
+  /// @param origin the client's address; see `Origin`
   public String hash(String password, String origin)
       throws RequestRejectedException, InterruptedException {
     byte[] salt = new byte[SALT_BYTES];
@@ -76,21 +76,21 @@ public final class PasswordHasher implements AutoCloseable {
         origin, () -> format(salt, argon2(normal, salt, memoryKib, PASSES, LANES)));
   }
 
-  /// Whether `password` matches the hash `stored`. Blocks the calling (virtual) thread.
+  /// Returns true if `password` matches the hash `stored`. Blocks the calling virtual thread.
   boolean verify(String password, String stored, String origin)
       throws RequestRejectedException, InterruptedException {
     String normal = normal(password);
     return thread.check(origin, () -> matches(normal, stored));
   }
 
-  /// Does the work of `verify` for a hash that no password has, so that the response time does not
-  /// reveal whether an account exists.
+  /// Verifies `password` against a hash that no password matches, so that the response time does
+  /// not reveal whether an account exists.
   void verifyAgainstDummy(String password, String origin)
       throws RequestRejectedException, InterruptedException {
     verify(password, format(new byte[SALT_BYTES], new byte[HASH_BYTES]), origin);
   }
 
-  /// Normalizes passwords that look the same but were composed differently by the keyboard (RFC
+  /// Normalizes a password, because keyboards may encode the same visible text differently (RFC
   /// 8265, OpaqueString).
   private static String normal(String password) {
     return Normalizer.normalize(SPACES.matcher(password).replaceAll(" "), Form.NFC);

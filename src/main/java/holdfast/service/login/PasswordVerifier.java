@@ -9,15 +9,15 @@ import holdfast.storage.Reads;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Compares passwords with those of accounts, and counts the wrong ones. Thread-safe; blocks the
-/// calling virtual thread.
+/// Verifies the passwords of accounts, and counts failures in `LoginThrottle`. Thread-safe; blocks
+/// the calling virtual thread.
 public final class PasswordVerifier {
   private final Reads reads;
   private final PasswordHasher hasher;
   private final LoginThrottle throttle;
   private final LongSupplier time;
 
-  /// @param time the cluster's time, ms since the epoch
+  /// @param time the cluster time, in ms since the epoch
   PasswordVerifier(Reads reads, PasswordHasher hasher, LoginThrottle throttle, LongSupplier time) {
     this.time = time;
     this.reads = reads;
@@ -31,10 +31,10 @@ public final class PasswordVerifier {
     return hasher.hash(password, origin);
   }
 
-  /// Whether the password is the account's.
+  /// Returns true if `password` is the account's password.
   ///
-  /// @param origin the client's address, as `ClientChannel.origin`
-  /// @throws RequestRejectedException RATE_LIMITED after too many wrong ones
+  /// @param origin the client's address; see `ClientChannel.origin`
+  /// @throws RequestRejectedException RATE_LIMITED after too many wrong passwords
   public boolean matches(String password, Account account, String origin)
       throws RequestRejectedException, InterruptedException {
     try (LoginThrottle.Attempt attempt = throttle.begin(account.username(), origin)) {
@@ -51,15 +51,16 @@ public final class PasswordVerifier {
     }
   }
 
-  /// Takes as long as any other comparison, so that a refusal does not reveal the account.
+  /// Checks the claim code of an imported account. Takes as long as a password check, so that the
+  /// response time does not reveal the kind of account.
   private boolean isClaimCode(String password, Account account, String origin)
       throws RequestRejectedException, InterruptedException {
     hasher.verifyAgainstDummy(password, origin);
     return Account.claimHash(password).equals(account.passwordHash());
   }
 
-  /// Compares a password given for a name that nobody has. That takes as long as for others and
-  /// counts as a wrong one, so that a refusal does not tell which names exist.
+  /// Simulates a password check for a name that does not exist. It takes as long as a real check
+  /// and counts as a failure, so that a rejection does not reveal which names exist.
   public void compareWithNobody(String password, String username, String origin)
       throws RequestRejectedException, InterruptedException {
     // Throttled under another key, so that a later sign-up with this name does not find it locked.
@@ -69,23 +70,24 @@ public final class PasswordVerifier {
     }
   }
 
-  /// Creates a check of the password that a logged-in user must repeat for sensitive requests, in
-  /// case somebody else uses the terminal. It can run twice: on this server's copy, and again after
-  /// a read index is confirmed, as the copy may lag. Not thread-safe.
+  /// Creates a check of the password that a logged-in user must enter again for sensitive requests,
+  /// in case another person is using the device. The check can run twice: first on the local
+  /// database, which may lag, and again after a read index is confirmed. The result is not
+  /// thread-safe.
   ///
-  /// @param origin the client's address, as `ClientChannel.origin`
+  /// @param origin the client's address; see `ClientChannel.origin`
   public Attempt attempt(String password, String origin) {
     return new Attempt(password, origin);
   }
 
   /// Confirms that the user of a login is the account's owner.
   public interface Confirmation {
-    /// Returns the account, or refuses.
+    /// Returns the account, or throws if the confirmation fails.
     Account check(Login login) throws RequestRejectedException, InterruptedException;
   }
 
-  /// Creates a check as `attempt` does, except that an account with single sign-on needs a recent
-  /// sign-in in place of the password.
+  /// Creates a check like `attempt`, except that an account with single sign-on needs a recent
+  /// sign-in instead of a password.
   public Confirmation confirmation(Optional<String> password, String origin) {
     Optional<Attempt> attempt = password.map(given -> attempt(given, origin));
     return login -> {
@@ -113,7 +115,7 @@ public final class PasswordVerifier {
       this.password = password;
     }
 
-    /// Returns the account if the password matches, else refuses with BAD_CREDENTIALS.
+    /// Returns the account if the password matches, and throws BAD_CREDENTIALS otherwise.
     public Account check(Login login) throws RequestRejectedException, InterruptedException {
       Optional<Account> account = reads.account(login.account()).filter(a -> !a.isDeleted());
       if (account.filter(Account::isGuest).isPresent()) {
@@ -124,7 +126,7 @@ public final class PasswordVerifier {
             ErrorCode.FORBIDDEN, "this account uses single sign-on, and has no password");
       }
       Optional<String> hash = account.map(Account::passwordHash);
-      // The password is not compared with an unchanged hash a second time.
+      // Reuse the earlier result if the stored hash has not changed.
       if (hash.isPresent()
           && (hash.equals(acceptedBy)
               || (!hash.equals(refusedBy) && matches(password, account.get(), origin)))) {

@@ -12,11 +12,11 @@ import holdfast.storage.Reads;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Refuses registrations that the rules will refuse, before this server hashes a password for them,
-/// and limits guesses at invite codes as those at passwords. The rules decide again when the
-/// command is applied. Thread-safe; blocks the calling virtual thread.
+/// Rejects registrations that the state machine would reject, before this server spends a password
+/// hash on them. Also throttles the guessing of invite codes. The state machine checks again when
+/// the command is applied. Thread-safe; blocks the calling virtual thread.
 public final class RegistrationGate {
-  /// The account that stands for the cluster.
+  /// The preferences of this account are the cluster's settings.
   private static final long CLUSTER = 0;
 
   private final Reads reads;
@@ -24,7 +24,7 @@ public final class RegistrationGate {
   private final LoginThrottle throttle;
   private final LongSupplier time;
 
-  /// @param time the time of the chat, ms since the epoch
+  /// @param time the cluster time, in ms since the epoch
   RegistrationGate(
       Reads reads, ReadConsistency consistency, LoginThrottle throttle, LongSupplier time) {
     this.reads = reads;
@@ -33,12 +33,12 @@ public final class RegistrationGate {
     this.time = time;
   }
 
-  /// Checks whether an account may be made.
+  /// Checks that an account may be created.
   ///
-  /// @param origin the client's address, as `ClientChannel.origin`
+  /// @param origin the client's address; see `ClientChannel.origin`
   public void checkRegistration(Optional<String> inviteCode, String origin)
       throws RequestRejectedException, InterruptedException {
-    // This server may lag behind the change that allows it.
+    // This server may not yet have applied the change that allows the registration.
     Optional<RequestRejectedException> refusal =
         consistency.confirmed(() -> refusal(inviteCode), Optional::isPresent);
     if (refusal.isPresent()) {
@@ -54,7 +54,7 @@ public final class RegistrationGate {
         Optional.ofNullable(reads.preferences(CLUSTER).get(Registration.PREFERENCE)));
   }
 
-  /// Refuses with FORBIDDEN if nobody may enter as a guest.
+  /// Throws FORBIDDEN if guests are not allowed.
   public void checkGuests() throws RequestRejectedException, InterruptedException {
     if (!consistency.confirmed(() -> registration() == Registration.GUESTS, allowed -> !allowed)) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Registration.NO_GUESTS);
@@ -75,7 +75,7 @@ public final class RegistrationGate {
     };
   }
 
-  /// Refuses with INVITE_CODE_NEEDED if no such code is valid.
+  /// Throws INVITE_CODE_NEEDED unless the code exists and is valid.
   public void checkCode(String inviteCode, String origin)
       throws RequestRejectedException, InterruptedException {
     try (LoginThrottle.Attempt attempt = throttle.beginCode(origin)) {
@@ -86,7 +86,8 @@ public final class RegistrationGate {
     }
   }
 
-  /// Tells where a valid code leads. Refuses as `checkCode` does.
+  /// Returns the room and the creator of an invite code. Throws like `checkCode` if the code is
+  /// invalid.
   public OkPayload.Invitation invitation(String inviteCode, String origin)
       throws RequestRejectedException, InterruptedException {
     checkCode(inviteCode, origin);

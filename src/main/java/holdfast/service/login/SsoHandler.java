@@ -27,11 +27,11 @@ import holdfast.session.RequestGate;
 import holdfast.storage.Reads;
 import java.util.Optional;
 
-/// Handles single sign-on: finds, creates or links the account of a person whom the provider has
+/// Handles single sign-on: finds, creates or links the account of a user whom the provider has
 /// authenticated, and issues an ordinary token. Thread-safe; blocks the calling virtual thread.
 ///
-/// A code can be redeemed only once, so these requests have no repeats. After a lost answer the
-/// client starts over, and finds the account if it was created or linked.
+/// An authorization code can be redeemed only once, so these requests cannot be retried. After a
+/// lost response, the client starts over, and finds the account if it was created or linked.
 public final class SsoHandler {
   /// The name of an app password's session in SESSIONS.
   private static final String APP_PASSWORD_CLIENT = "password for IRC and the console";
@@ -60,7 +60,7 @@ public final class SsoHandler {
     this.views = node.views();
   }
 
-  /// Runs a request and returns its answer.
+  /// Runs a request and returns its response.
   public OkPayload answer(ClientConnection connection, ClientRequest.SingleSignOn request)
       throws RequestRejectedException, InterruptedException {
     return switch (request) {
@@ -72,19 +72,20 @@ public final class SsoHandler {
 
   private OidcProvider provider() throws RequestRejectedException {
     return provider.orElseThrow(() ->
-        new RequestRejectedException(ErrorCode.FORBIDDEN, "this server has no single sign-on"));
+        new RequestRejectedException(
+            ErrorCode.FORBIDDEN, "single sign-on is not configured on this server"));
   }
 
   private OkPayload token(ClientConnection connection, ClientRequest.SsoToken request)
       throws RequestRejectedException, InterruptedException {
-    // Checked first, so that a refusal does not spend the code.
+    // Check this first, so that a rejection does not use up the code.
     Optional<Account> toLink =
         request.link() ? Optional.of(accountToLink(connection, request)) : Optional.empty();
     Person person = redeem(request, connection.origin());
     if (toLink.isPresent()) {
       link(connection, request, toLink.get(), person.identity());
     }
-    // This server may lag behind the creation of the account, or behind its enabling.
+    // This server may not yet have applied the command that created or enabled the account.
     Optional<Account> known =
         consistency.confirmed(
             () -> reads.accountOf(person.identity()),
@@ -96,15 +97,16 @@ public final class SsoHandler {
     return new OkPayload.SsoToken(account.username(), logins.newToken(account, begin(person)));
   }
 
-  /// The begin of the login session. A sign-in for which the provider asked nothing, because it
-  /// still had a session of its own, does not count as recent.
+  /// Returns the start time of the login session. If the provider reused an old session of its own
+  /// and did not ask for credentials, the sign-in does not count as recent.
   private long begin(Person person) {
     long now = views.time();
-    // With a margin: the time of another server may be a little behind.
+    // The factor 2 is a margin for servers whose cluster time lags slightly.
     return Math.clamp(person.authenticatedAt().orElse(now), now - 2 * Login.RECENT_MS, now);
   }
 
-  /// Counts every failure against the client's address, since each is a request to the provider.
+  /// Redeems the code. Counts every failure against the client's address, because each one costs a
+  /// request to the provider.
   private Person redeem(ClientRequest.SsoToken request, String origin)
       throws RequestRejectedException, InterruptedException {
     OidcProvider configured = provider();
@@ -118,7 +120,8 @@ public final class SsoHandler {
     }
   }
 
-  /// Checks the password. Otherwise a stolen token could lock the account's owner out for good.
+  /// Returns the account to link, after checking its password. Without that check, a stolen token
+  /// could lock the owner out permanently.
   private Account accountToLink(ClientConnection connection, ClientRequest.SsoToken request)
       throws RequestRejectedException, InterruptedException {
     Login login = RequestGate.requireLogin(connection);
@@ -159,14 +162,14 @@ public final class SsoHandler {
           new Command.SsoRegister(
               UNSTAMPED, key, person.identity(), name, NameSyntax.foldForSearch(name)));
     } catch (RequestRejectedException e) {
-      // A concurrent sign-in of the same person may have created the account.
+      // A concurrent sign-in by the same user may have created the account.
       return reads.accountOf(person.identity()).orElseThrow(() -> e);
     }
     return reads.accountOf(person.identity()).orElseThrow(LoginHandler::badCredentials);
   }
 
-  /// Derives an account's name from the provider's: `Jörg Meier` and `jorg.meier@example.org` both
-  /// become `jorg.meier`.
+  /// Derives an account name from the provider's username: `Jörg Meier` and
+  /// `jorg.meier@example.org` both become `jorg.meier`.
   private static Optional<String> accountName(String given) {
     String local = given.replaceFirst("@.*", "");
     return NameSyntax.account(
@@ -184,14 +187,14 @@ public final class SsoHandler {
     }
   }
 
-  /// An app password is the token of a session that the caller signs in with a ticket. So it is
-  /// listed, ends and expires like any other device's.
+  /// Creates an app password, which is the token of a new login session started with a ticket. It
+  /// is therefore listed, revoked and expired like the session of any other device.
   private OkPayload appPassword(ClientConnection connection, ClientRequest request)
       throws RequestRejectedException, InterruptedException {
     Login login = RequestGate.requireLogin(connection);
     if (reads.account(login.account()).filter(Account::isSso).isEmpty()) {
       throw new RequestRejectedException(
-          ErrorCode.FORBIDDEN, "this account has no single sign-on; use its password");
+          ErrorCode.FORBIDDEN, "this account does not use single sign-on; use its password");
     }
     RequestGate.requireRecent(login, views.time());
     RequestKey key = newKey(request, login.account(), Optional.empty());

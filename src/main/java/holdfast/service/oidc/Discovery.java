@@ -17,17 +17,18 @@ import org.jose4j.lang.JoseException;
 /// Fetches and caches the provider's endpoints and keys (OpenID Connect Discovery). Concurrent
 /// callers share one fetch, and a failure is cached, too. Thread-safe.
 final class Discovery {
-  /// How long a failure is cached. It limits the requests that strangers can cause.
+  /// How long a failure is cached. This limits the requests that unauthenticated clients can
+  /// trigger.
   private static final Duration FAILURE_LIFETIME = Duration.ofSeconds(1);
 
   private final String issuer;
   private final ProviderHttp http;
 
-  // The latest fetch and its start. Guarded by this object's lock.
+  // The latest fetch and its start time. Guarded by this object's lock.
   private Optional<Future<Metadata>> latest = Optional.empty();
   private long startedNanos;
 
-  /// What the provider publishes about itself.
+  /// The endpoints, scopes and keys that the provider publishes.
   record Metadata(
       URI authorization,
       URI token,
@@ -93,7 +94,7 @@ final class Discovery {
     try {
       return new JsonWebKeySet(JsonUtil.toJson(http.get(uri).json())).getJsonWebKeys();
     } catch (JoseException e) {
-      throw new ProviderException(uri + " does not answer with a key set");
+      throw new ProviderException(uri + " did not return a key set");
     }
   }
 

@@ -26,7 +26,6 @@ final class IdTokenVerifier {
     "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"
   };
 
-
   private final OidcConfig config;
   private final InstantSource clock;
 
@@ -36,19 +35,19 @@ final class IdTokenVerifier {
     private static final long serialVersionUID = 1L;
 
     private final boolean isBadSignature;
-    
+
     private InvalidTokenException(String reason) {
-    this(reason, false);
+      this(reason, false);
     }
-    
+
     private InvalidTokenException(String reason, boolean isBadSignature) {
-    super(reason, null, false, false);
-    this.isBadSignature = isBadSignature;
+      super(reason, null, false, false);
+      this.isBadSignature = isBadSignature;
     }
-    
+
     /// Returns true if the signature matched no key, so that newer keys may still verify it.
     boolean isBadSignature() {
-    return isBadSignature;
+      return isBadSignature;
     }
   }
 
@@ -99,10 +98,12 @@ final class IdTokenVerifier {
           new InvalidTokenException("it has expired, or is not valid yet; check the clocks");
       case ErrorCodes.AUDIENCE_INVALID, ErrorCodes.AUDIENCE_MISSING ->
           new InvalidTokenException("its audience is not oidc.client");
-      case ErrorCodes.ISSUER_INVALID, ErrorCodes.ISSUER_MISSING -> new InvalidTokenException("its issuer is not oidc.issuer");
+      case ErrorCodes.ISSUER_INVALID, ErrorCodes.ISSUER_MISSING ->
+          new InvalidTokenException("its issuer is not oidc.issuer");
       case ErrorCodes.EXPIRATION_MISSING, ErrorCodes.SUBJECT_MISSING, ErrorCodes.MALFORMED_CLAIM ->
           new InvalidTokenException("a required claim is missing or malformed");
-      default -> new InvalidTokenException("its signature matches none of the provider's keys", true);
+      default ->
+          new InvalidTokenException("its signature matches none of the provider's keys", true);
     };
   }
 }

@@ -32,19 +32,21 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The configured OpenID provider: the authorization code flow with PKCE (RFC 7636). Keeps nothing
-/// about a sign-in in progress. The client holds the code verifier, from which the challenge and
-/// the nonce are derived, so any server can finish what another one began.
+/// The client for the configured OpenID provider. Implements the authorization code flow with PKCE
+/// (RFC 7636). Keeps no state about a sign-in in progress: the client holds the code verifier, from
+/// which the challenge and the nonce are derived, so any server can finish a sign-in that another
+/// one began.
 ///
-/// As background work it polls the provider, so that STATUS warns before a sign-in fails.
+/// Also polls the provider in the background, so that STATUS warns before a sign-in fails.
 /// Thread-safe; blocks the calling virtual thread.
 public final class OidcProvider implements Workers.Work {
   private static final Duration METADATA_LIFETIME = Duration.ofMinutes(5);
 
-  /// Time between polls while the provider fails.
+  /// Interval between polls while the provider is failing.
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(30);
 
-  /// Codes that this server redeems at the same time, and how long further ones wait.
+  /// Maximum number of codes that this server redeems at the same time. Further ones wait up to
+  /// `SLOT_TIMEOUT`.
   private static final int CONCURRENT_MAX = 32;
 
   private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(2);
@@ -56,7 +58,7 @@ public final class OidcProvider implements Workers.Work {
 
   private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
 
-  /// What fits into an HTTP header (RFC 6749, appendix A.12).
+  /// Matches an access token that is valid in an HTTP header (RFC 6749, appendix A.12).
   private static final Pattern ACCESS_TOKEN = Pattern.compile("[ -~]+");
 
   private static final Logger log = LoggerFactory.getLogger(OidcProvider.class);
@@ -83,12 +85,12 @@ public final class OidcProvider implements Workers.Work {
     this.idTokens = new IdTokenVerifier(config, wallClock);
   }
 
-  /// The provider's host name.
+  /// Returns the provider's host name.
   public String host() {
     return config.host();
   }
 
-  /// The warning for STATUS while the provider fails.
+  /// Returns the warning for STATUS while the provider is failing.
   public Optional<String> warning() {
     return warning;
   }
@@ -121,15 +123,15 @@ public final class OidcProvider implements Workers.Work {
     return endpoint + (endpoint.getRawQuery() == null ? "?" : "&") + encode(query);
   }
 
-  /// Redeems an authorization code, and returns the person to whom it was issued.
+  /// Redeems an authorization code, and returns the user to whom it was issued.
   ///
   /// @throws RequestRejectedException BAD_CREDENTIALS for an invalid code or ID token, FORBIDDEN if
-  ///   `oidc.allow` excludes the person, PROVIDER_FAILED, or BUSY
+  ///   `oidc.allow` excludes the user, PROVIDER_FAILED, or BUSY
   public Person redeem(ClientRequest.SsoToken request)
       throws RequestRejectedException, InterruptedException {
     if (!slots.tryAcquire(SLOT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new RequestRejectedException(
-          ErrorCode.BUSY, "too many sign-ins at once; repeat in a moment");
+          ErrorCode.BUSY, "too many sign-ins at once; try again in a moment");
     }
     try {
       Metadata metadata = discovery.metadata(METADATA_LIFETIME);
@@ -171,7 +173,8 @@ public final class OidcProvider implements Workers.Work {
     // Anyone can send a malformed code, and that must not raise the warning.
     if (response.isError("invalid_grant") || response.isError("invalid_request")) {
       throw new RequestRejectedException(
-          ErrorCode.BAD_CREDENTIALS, "the provider's code is used or invalid; sign in again");
+          ErrorCode.BAD_CREDENTIALS,
+          "the provider's code is invalid or was already used; sign in again");
     }
     Map<String, Object> json = response.json();
     if (json.get("id_token") instanceof String id
@@ -179,10 +182,10 @@ public final class OidcProvider implements Workers.Work {
         && ACCESS_TOKEN.matcher(access).matches()) {
       return new Tokens(id, access);
     }
-    throw new ProviderException(endpoint + " does not answer with an ID token and an access token");
+    throw new ProviderException(endpoint + " did not return an ID token and an access token");
   }
 
-  /// The `Authorization` header with the client secret (RFC 6749, §2.3.1), if there is one.
+  /// Returns the `Authorization` header with the client secret (RFC 6749, §2.3.1), if there is one.
   private Optional<String> clientAuthorization() throws ProviderException, InterruptedException {
     if (config.secretFile().isEmpty()) {
       return Optional.empty();
@@ -199,8 +202,8 @@ public final class OidcProvider implements Workers.Work {
     }
   }
 
-  /// Fetches the keys again if none matches, since the provider may have rotated them. Only a
-  /// response of the provider can cause that, and never a client's input.
+  /// Verifies an ID token. Fetches the keys again if none matches, because the provider may have
+  /// rotated them. The token comes from the provider, so client input cannot trigger that fetch.
   private Map<String, Object> verify(String idToken, String nonce, Metadata metadata)
       throws InvalidTokenException, ProviderException, InterruptedException {
     try {
@@ -222,7 +225,7 @@ public final class OidcProvider implements Workers.Work {
       HttpRequest.Builder get = HttpRequest.newBuilder(metadata.userinfo().get());
       claims.putAll(http.send(get.header("Authorization", "Bearer " + accessToken)).json());
       if (!idClaims.get("sub").equals(claims.get("sub"))) {
-        throw new ProviderException("its UserInfo is about another subject than its ID token");
+        throw new ProviderException("its UserInfo and its ID token name different subjects");
       }
       isAllowed |= config.allow().admits(claims);
     }
@@ -241,7 +244,7 @@ public final class OidcProvider implements Workers.Work {
   private void logRefusal(String reason) {
     refusalLog
         .next(System.nanoTime())
-        .ifPresent(more -> log.warn("single sign-on refused: {}{}", reason, more));
+        .ifPresent(more -> log.warn("single sign-on rejected: {}{}", reason, more));
   }
 
   private RequestRejectedException onFailure(ProviderException failure) {

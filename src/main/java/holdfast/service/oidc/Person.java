@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// A person whom the provider has authenticated, and who may enter.
+/// A user whom the provider has authenticated and whom `oidc.allow` admits.
 ///
-/// @param username the name or e-mail address that the provider has; not necessarily unique
-/// @param authenticatedAt when the provider last asked for credentials, ms since the epoch; empty
-///   if it does not say
+/// @param username the user's name or e-mail address at the provider; not necessarily unique
+/// @param authenticatedAt when the provider last asked for credentials, in ms since the epoch, or
+///   empty if it does not report that
 public record Person(
     Identity identity,
     Optional<String> username,

@@ -1,7 +1,8 @@
 package holdfast.service.oidc;
 
-/// The provider cannot be reached, or its response is unusable. The message never contains a token
-/// or a code. There is no cause, because the libraries' exceptions quote their input.
+/// Thrown if the provider is unreachable or its response is unusable. The message never contains a
+/// token or a code. The exception has no cause, because the libraries' exceptions quote their
+/// input.
 final class ProviderException extends Exception {
   private static final long serialVersionUID = 1L;
 

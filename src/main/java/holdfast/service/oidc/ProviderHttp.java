@@ -25,7 +25,7 @@ import org.jose4j.lang.JoseException;
 final class ProviderHttp implements AutoCloseable {
   private static final int RESPONSE_BYTES_MAX = 64 << 10;
 
-  /// From connecting to the last byte of the response.
+  /// Timeout of a request, from connecting to the last byte of the response.
   private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
 
   private final HttpClient client =
@@ -40,16 +40,16 @@ final class ProviderHttp implements AutoCloseable {
     /// Returns the JSON object of a successful response.
     Map<String, Object> json() throws ProviderException {
       if (status != HttpURLConnection.HTTP_OK) {
-        throw new ProviderException("%s answers with status %d".formatted(uri, status));
+        throw new ProviderException("%s returned HTTP status %d".formatted(uri, status));
       }
       try {
         return JsonUtil.parseJson(body);
       } catch (JoseException e) {
-        throw new ProviderException(uri + " does not answer with a JSON object");
+        throw new ProviderException(uri + " did not return a JSON object");
       }
     }
 
-    /// Whether this is the OAuth error `code` (RFC 6749, §5.2).
+    /// Returns true if this response is the OAuth error `code` (RFC 6749, §5.2).
     boolean isError(String code) {
       try {
         return code.equals(JsonUtil.parseJson(body).get("error"));
@@ -79,7 +79,7 @@ final class ProviderHttp implements AutoCloseable {
       return new Response(request.uri(), response.statusCode(), response.body());
     } catch (TimeoutException e) {
       throw new ProviderException(
-          "%s did not answer within %d s".formatted(request.uri(), REQUEST_MAX.toSeconds()));
+          "%s did not respond within %d s".formatted(request.uri(), REQUEST_MAX.toSeconds()));
     } catch (ExecutionException e) {
       throw new ProviderException(request.uri() + ": " + describe(e.getCause()));
     } finally {

@@ -14,25 +14,27 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes messages that nobody can read any more: those of rooms that were closed, and between
-/// accounts that were deleted, a day ago. The primary proposes it in slices. The rules check each
-/// one when it is applied (`MessageRules.purge`), and SQLite uses the space again.
+/// Deletes messages that no user can read any more: those in rooms that were closed at least a day
+/// ago, and those between accounts that were both deleted by then. The primary proposes the
+/// deletions in batches. The state machine checks each batch when it is applied
+/// (`MessageRules.purge`), and SQLite reuses the space.
 public final class MessagePurge implements Workers.Work {
   private static final Logger log = LoggerFactory.getLogger(MessagePurge.class);
 
-  /// Messages in one command. Other writes wait for it, on a slow disk some milliseconds for each.
+  /// Number of messages per command. It is small because other writes wait for the command, and a
+  /// slow disk takes several milliseconds per message.
   static final int SLICE = 20;
 
-  /// Closed rooms and deleted accounts in one read.
+  /// Number of closed rooms and deleted accounts per read.
   private static final int ENDED = 100;
 
   private static final long SLICE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /// Checks in the time for which messages are kept: every ten minutes for a day.
+  /// Number of checks per retention period. For a period of one day, that is one every ten minutes.
   private static final int CHECKS = 144;
 
-  /// A slice that is still there after as many proposals waits for the next check. A member may be
-  /// outside, for example.
+  /// A batch that still exists after this many proposals is postponed to the next check. This
+  /// happens, for example, while a member is outside the voter list.
   private static final int PROPOSALS_MAX = 10;
 
   private final Reads reads;
@@ -41,14 +43,14 @@ public final class MessagePurge implements Workers.Work {
   private final Consumer<Command> propose;
   private final Deque<ConversationId> conversations = new ArrayDeque<>();
 
-  /// All up to here have been dealt with.
+  /// The last closed room or deleted account whose conversations have been queued.
   private Ended last = Ended.NONE;
 
   private List<Long> slice = List.of();
   private int proposals;
 
-  /// @param unreadMs how long nobody could read a message before it is deleted
-  /// @param propose submits a command of this server itself
+  /// @param retentionMs how long a message is kept after it has become unreadable
+  /// @param propose proposes an internal command
   public MessagePurge(Reads reads, ClusterViews views, long unreadMs, Consumer<Command> propose) {
     this.reads = reads;
     this.views = views;
@@ -64,7 +66,7 @@ public final class MessagePurge implements Workers.Work {
       if (Thread.currentThread().isInterrupted()) {
         return OVER;
       }
-      log.warn("messages that nobody can read were not deleted; the next attempt follows", e);
+      log.warn("cannot purge the messages of closed rooms and deleted accounts; will retry", e);
       return checkNanos();
     }
   }
@@ -73,7 +75,8 @@ public final class MessagePurge implements Workers.Work {
     return TimeUnit.MILLISECONDS.toNanos(unreadMs) / CHECKS;
   }
 
-  /// Proposes the next slice, or looks for more. Returns false if there is nothing to do for now.
+  /// Proposes the next batch, or looks for more conversations. Returns false if there is nothing to
+  /// do for now.
   private boolean purge() {
     if (conversations.isEmpty() && !findMore()) {
       return false;

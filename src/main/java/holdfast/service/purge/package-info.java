@@ -1,2 +1,2 @@
-/// Deletes the messages that nobody can read any more, in the background. See [MessagePurge].
+/// Deletes, in the background, the messages that no user can read any more. See [MessagePurge].
 package holdfast.service.purge;

@@ -17,27 +17,29 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 
 /// The push notifications that a primary has yet to send in its term. Decides when each is due, and
-/// sums them up for the next primary (`PushProgress`). Has no clock or I/O; owned by one thread.
+/// summarizes them for the next primary (`PushProgress`). Uses no clock or I/O. Owned by one
+/// thread.
 final class PushQueue {
-  /// Notifications that wait for one account. Beyond, its oldest is dropped, so that a flood of
-  /// messages to one account takes nothing from the others.
+  /// Maximum number of queued notifications per account. Beyond that, one of the account's own is
+  /// dropped, so that a flood of messages to one account does not affect the others.
   static final int PER_ACCOUNT_MAX = 32;
 
-  /// Accounts for which notifications wait; further ones get none.
+  /// Maximum number of accounts with queued notifications. Further accounts get none.
   private static final int ACCOUNTS_MAX = 20_000;
 
-  /// Deliveries in progress, at most one per account.
+  /// Maximum number of deliveries in flight. Each account has at most one.
   private static final int DELIVERIES_MAX = 64;
 
-  /// Accounts that a heartbeat names. If there are more, the next primary repeats more.
+  /// Maximum number of account backlogs in a heartbeat. If there are more, the next primary sends
+  /// more duplicates.
   static final int BACKLOGS_MAX = 32;
 
   private final long unreadMs;
   private final PushProgress inherited;
   private final Map<Long, Long> inheritedFrom = new HashMap<>();
 
-  /// By account, each list in log order and never empty. A notification stays until its delivery
-  /// has finished.
+  /// The queued notifications by account. Each list is in log order and never empty. A notification
+  /// stays until its delivery has finished.
   private final Map<Long, List<Notification>> waiting = new LinkedHashMap<>();
 
   /// The deliveries in progress, by account.
@@ -48,17 +50,17 @@ final class PushQueue {
 
   /// The notification of one account about one message.
   ///
-  /// @param failures attempts so far
-  /// @param notBefore the time of the next attempt, ms since the epoch
-  /// @param served login sessions that need no further attempt
+  /// @param failures the number of failed attempts
+  /// @param notBefore the earliest time of the next attempt, in ms since the epoch
+  /// @param served the login sessions that need no further attempt
   record Notification(Receiver receiver, int failures, long notBefore, Set<Long> served) {}
 
   /// The due notifications of one account in one conversation, newest first. A device shows one per
   /// conversation, so only the newest that still applies is sent.
   record Delivery(long account, List<Notification> notifications) {}
 
-  /// @param inherited what earlier primaries have done
-  /// @param unread how long a message must stay unread if its receiver is connected
+  /// @param inherited the progress of earlier primaries
+  /// @param unreadDelay how long a message must stay unread before a connected receiver is notified
   PushQueue(PushProgress inherited, Duration unread) {
     this.inherited = inherited;
     this.unreadMs = unread.toMillis();
@@ -90,8 +92,9 @@ final class PushQueue {
     cursor = slice.upTo();
   }
 
-  /// The index of a notification whose conversation has an older and a newer one: the older is due
-  /// first, and the newer has the last word. Otherwise that of the oldest.
+  /// Returns the index of the notification to drop. Prefers one whose conversation has both an
+  /// older notification, which is due sooner, and a newer one, which supersedes it. Otherwise picks
+  /// the oldest.
   private static int leastNeeded(List<Notification> own) {
     Map<ConversationId, List<Integer>> indexes = new HashMap<>();
     for (int i = 0; i < own.size(); i++) {
@@ -141,10 +144,10 @@ final class PushQueue {
                 .toList()));
   }
 
-  /// Ends a delivery, and with it older attempts in its conversation. The account's next one waits
-  /// behind those of the other accounts.
+  /// Completes a delivery, and drops the older notifications for its conversation. Moves the
+  /// account to the back of the queue.
   ///
-  /// @param retry what has to be sent again
+  /// @param retry the notification to send again, if any
   void finish(Delivery delivery, Optional<Notification> retry) {
     deliveries.remove(delivery.account());
     Receiver newest = delivery.notifications().getFirst().receiver();
@@ -159,7 +162,8 @@ final class PushQueue {
     }
   }
 
-  /// What the next primary needs to know. It may repeat notifications, but misses none.
+  /// Returns the point from which the next primary must continue. That primary may send duplicates,
+  /// but misses no notification.
   PushProgress progress() {
     if (cursor < inherited.upTo()) {
       return inherited;

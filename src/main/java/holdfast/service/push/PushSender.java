@@ -43,17 +43,18 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends push notifications for new messages while this server is primary. It follows the committed
-/// messages in the database, so a write does no work for it. Heartbeats tell the backups how far it
-/// is, and the next primary continues from there. It may repeat the last second; the service worker
-/// shows a repeat without a sound.
+/// Sends push notifications for new messages while this server is primary. It polls the database
+/// for committed messages, so it adds no work to the write path. Heartbeats carry its progress to
+/// the backups, and the next primary continues from there. That primary may resend the last
+/// second's notifications; the service worker shows a duplicate silently.
 public final class PushSender implements Workers.Work {
   private static final Duration POLL = Duration.ofMillis(250);
 
-  /// How far a primary goes back if it has heard from no other, as after a restart of all servers.
+  /// How far back a new primary starts if it knows of no earlier progress, as after a restart of
+  /// all servers.
   private static final Duration LOOK_BACK = Duration.ofMinutes(2);
 
-  /// The pauses after failed attempts, unless the push service names one.
+  /// The back-off after each failed attempt, unless the push service sends `Retry-After`.
   private static final List<Duration> RETRY_PAUSES =
       List.of(Duration.ofSeconds(5), Duration.ofSeconds(30), Duration.ofMinutes(3));
 
@@ -65,7 +66,7 @@ public final class PushSender implements Workers.Work {
   private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
   private static final int TEXT_CHARACTERS_MAX = 160;
 
-  /// The HTTP statuses of a subscription that has ended.
+  /// The HTTP statuses that mean that a subscription no longer exists.
   private static final Set<Integer> GONE = Set.of(404, 410);
 
   private static final int REDIRECTS_FROM = 300;
@@ -85,7 +86,7 @@ public final class PushSender implements Workers.Work {
   private final LogThrottle failures = new LogThrottle(LOG_PAUSE);
   private final ExecutorService deliveries = Executors.newVirtualThreadPerTaskExecutor();
 
-  /// The results of deliveries, which this worker's thread applies to their queue.
+  /// Results of deliveries, waiting for this worker's thread to apply them to the queue.
   private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
 
   /// Present while this server is primary in `term`.
@@ -93,21 +94,21 @@ public final class PushSender implements Workers.Work {
 
   private long term;
 
-  /// Set if the last request got no answer, and was a notification's last attempt.
+  /// Present if the last request got no response and was the final attempt for its notification.
   private volatile Optional<Outage> outage = Optional.empty();
 
   private record Outage(String host, long time) {}
 
-  /// What tests replace.
+  /// The parameters that tests override.
   ///
-  /// @param isService whether requests may go to an endpoint
-  /// @param unread how long a message must stay unread if its receiver is connected
+  /// @param isService tests whether requests may be sent to an endpoint
+  /// @param unreadDelay how long a message must stay unread before a connected receiver is notified
   public record Settings(Predicate<URI> isService, Duration unread) {
     public static final Settings USUAL =
         new Settings(WebPush::isKnownService, Duration.ofSeconds(20));
   }
 
-  /// @param unread see `Settings`
+  /// @param unreadDelay see `Settings`
   public PushSender(
       Node node, Clients clients, WebPush webPush, Duration unread, Duration tokenLifetime) {
     this.unread = unread;
@@ -120,12 +121,12 @@ public final class PushSender implements Workers.Work {
     this.propose = node.executor()::propose;
   }
 
-  /// What an operator should know, for STATUS.
+  /// Returns the warning for STATUS if a push service was recently unreachable.
   public Optional<String> warning() {
     return outage
         .filter(last -> views.time() - last.time() < WARNING_LIFETIME.toMillis())
         .map(last ->
-            "push notifications were lost: the primary cannot reach %s; allow it outgoing HTTPS, or check https_proxy"
+            "push notifications were lost: the primary cannot reach %s; allow outgoing HTTPS, or check https_proxy"
                 .formatted(last.host()));
   }
 
@@ -176,7 +177,7 @@ public final class PushSender implements Workers.Work {
 
   // ---- on the virtual thread of a delivery
 
-  /// Sends the newest notification that still applies. Returns what has to be sent again.
+  /// Sends the newest notification that still applies. Returns the notification to retry, if any.
   private Optional<Notification> deliver(Delivery delivery) {
     try {
       for (Notification notification : delivery.notifications()) {
@@ -196,8 +197,8 @@ public final class PushSender implements Workers.Work {
     }
   }
 
-  /// What the service worker gets. Empty if the message is read, deleted, muted, from a blocked or
-  /// ignored account, or in a room that the receiver has left.
+  /// Builds the payload for the service worker. Returns empty if the message is read, deleted,
+  /// muted, from a blocked or ignored account, or in a room that the receiver has left.
   private Optional<byte[]> payload(Receiver receiver) {
     long account = receiver.account();
     ConversationId conversation = receiver.conversation();
@@ -225,7 +226,7 @@ public final class PushSender implements Workers.Work {
         .map(message -> payload(account, name, message, hasText));
   }
 
-  /// What the page's service worker receives.
+  /// The JSON that the web client's service worker receives.
   ///
   /// @param name the sender's real name
   /// @param title the room's title
@@ -293,8 +294,8 @@ public final class PushSender implements Workers.Work {
         hasFailed = true;
         logFailure(device, e.getMessage());
         if (notification.failures() == RETRY_PAUSES.size()) {
-          // Users choose the first label of some services' hosts. Operators must not read their
-          // words.
+          // For some services, users can choose the first label of the host. Mask it, so that they
+          // cannot inject text into an operator's warning.
           String service = host(device).replaceFirst("^[^.]+(?=\\.(push|notify)\\.)", "*");
           outage = Optional.of(new Outage(service, views.time()));
         }
@@ -303,13 +304,14 @@ public final class PushSender implements Workers.Work {
     return hasFailed ? retry(notification, served, retryAfter) : Optional.empty();
   }
 
-  /// Handles the answer of a push service. Returns false if another attempt may succeed.
+  /// Handles the response of a push service. Returns false if a retry may succeed.
   private boolean isFinal(int status, long account, Subscription device) {
     outage = Optional.empty();
     if (GONE.contains(status)) {
       Digest digest = Digest.of(Digest.bytesOf(device.endpoint()));
       RequestKey key = new RequestKey(account, Optional.empty(), "~" + UUID.randomUUID(), digest);
-      // Time 0: the primary sets it. If the proposal is lost, the next message repeats it.
+      // The primary sets the time. If the proposal is lost, the next notification proposes it
+      // again.
       propose.accept(new Command.EndPush(0, key, device.endpoint()));
     } else if (status >= REDIRECTS_FROM) {
       logFailure(device, "HTTP status " + status);
@@ -328,7 +330,7 @@ public final class PushSender implements Workers.Work {
         new Notification(failed.receiver(), failed.failures() + 1, notBefore, served));
   }
 
-  /// The rest of an endpoint identifies a device, and stays out of the log.
+  /// Returns the endpoint's host. The rest of the URL identifies a device and must not be logged.
   private static String host(Subscription device) {
     return URI.create(device.endpoint()).getHost();
   }
@@ -339,7 +341,8 @@ public final class PushSender implements Workers.Work {
         .ifPresent(more -> log.warn("push to {} failed: {}{}", host(device), why, more));
   }
 
-  /// Reads are rejected while the server is busy or stopping, which needs no log line.
+  /// Logs a failure, except for rejected reads, which are normal while the server is busy or
+  /// stopping.
   private void onFailure(RuntimeException failure) {
     if (!(failure instanceof RejectedReadException) && !Thread.currentThread().isInterrupted()) {
       failures

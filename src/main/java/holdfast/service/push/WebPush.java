@@ -52,7 +52,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// 8291) and signs the request with the cluster's VAPID key (RFC 8292). Thread-safe.
 ///
 /// Browsers bind a subscription to that key, so it must outlive a change of `cluster.secret`. It is
-/// derived from the random key in the founding entry, which only `restore` replaces.
+/// derived from the random key in the bootstrap entry, which only `restore` replaces.
 public final class WebPush implements AutoCloseable {
   /// How long a push service keeps a message for a device that is offline.
   static final Duration TTL = Duration.ofDays(1);
@@ -65,7 +65,8 @@ public final class WebPush implements AutoCloseable {
               "fcm\\.googleapis\\.com|jmt17\\.google\\.com"
                   + "|[a-z0-9-]+\\.(push\\.services\\.mozilla|push\\.apple|notify\\.windows)\\.com"));
 
-  /// Apple refuses a token whose contact is missing, or is a local name.
+  /// Matches a URL that can serve as the contact. Apple rejects a token whose contact is missing or
+  /// is a local name.
   private static final Pattern PUBLIC_URL =
       Pattern.compile("https://([a-z0-9-]+\\.)+(?!(local|localhost)$)[a-z][a-z0-9-]*");
 
@@ -92,7 +93,7 @@ public final class WebPush implements AutoCloseable {
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
 
-  /// The 32 characters that a `Topic` may have.
+  /// Encodes to 32 base64 characters, the maximum length of a `Topic`.
   private static final int TOPIC_BYTES = 24;
 
   private final Supplier<Optional<byte[]>> foundingKey;
@@ -100,18 +101,18 @@ public final class WebPush implements AutoCloseable {
   private final String contact;
   private final SecureRandom random = new SecureRandom();
 
-  // Both are created at their first use, under the lock of this object.
+  // Both are created on first use, under this object's lock.
   private Optional<KeyPair> key = Optional.empty();
   private Optional<HttpClient> http = Optional.empty();
 
-  /// The answer of a push service.
+  /// The response of a push service.
   ///
   /// @param retryAfter its `Retry-After`, if given in seconds
   record Response(int status, Optional<Duration> retryAfter) {}
 
-  /// @param foundingKey empty until this server has applied the founding entry
-  /// @param isService whether requests may go to an endpoint
-  /// @param url the address of the page, which tells a push service who sends
+  /// @param bootstrapKey empty until this server has applied the bootstrap entry
+  /// @param isService tests whether requests may be sent to an endpoint
+  /// @param url the URL of the web client, which identifies the sender to push services
   public WebPush(
       Supplier<Optional<byte[]>> foundingKey, Predicate<URI> isService, Optional<String> url) {
     this.foundingKey = foundingKey;
@@ -119,12 +120,13 @@ public final class WebPush implements AutoCloseable {
     this.contact = url.filter(PUBLIC_URL.asMatchPredicate()).orElse(NO_CONTACT);
   }
 
-  /// Whether `endpoint` belongs to the push service of a browser vendor.
+  /// Returns true if `endpoint` belongs to the push service of a browser vendor.
   public static boolean isKnownService(URI endpoint) {
     return SERVICES.allows(endpoint);
   }
 
-  /// The public VAPID key, which a browser needs to subscribe. Somebody must be logged in.
+  /// Returns the public VAPID key, which a browser needs to subscribe. Requires the bootstrap
+  /// entry, which is always applied once a client is logged in.
   public String publicKey() {
     return text(bytes(key().getPublic()));
   }
@@ -138,7 +140,7 @@ public final class WebPush implements AutoCloseable {
     return key.get();
   }
 
-  /// Refuses a subscription to which no message can be sent.
+  /// Rejects a subscription to which no message can be sent.
   public void check(Subscription subscription) throws RequestRejectedException {
     if (endpoint(subscription).isEmpty()) {
       throw new RequestRejectedException(
@@ -162,10 +164,10 @@ public final class WebPush implements AutoCloseable {
     }
   }
 
-  /// Sends a message and waits for the answer. Follows no redirect.
+  /// Sends a message and waits for the response. Does not follow redirects.
   ///
-  /// @param topic a message replaces one with the same topic that still waits for the device
-  /// @param nowMs since the epoch
+  /// @param topic the message replaces any undelivered message with the same topic
+  /// @param nowMs the current time, in ms since the epoch
   Response send(Subscription to, String topic, byte[] message, long nowMs)
       throws IOException, InterruptedException {
     URI endpoint = endpoint(to).orElseThrow(() -> new IOException("not a known push service"));
@@ -208,13 +210,14 @@ public final class WebPush implements AutoCloseable {
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (TimeoutException e) {
-      throw new IOException("no answer within " + REQUEST_MAX.toSeconds() + " s", e);
+      throw new IOException("no response within " + REQUEST_MAX.toSeconds() + " s", e);
     } finally {
       exchange.cancel(true);
     }
   }
 
-  /// Creates the client at its first use. That reads the trust store, so a platform thread does it.
+  /// Returns the HTTP client, creating it on first use. Creation reads the trust store, so it runs
+  /// on a platform thread.
   private synchronized HttpClient http() {
     if (http.isEmpty()) {
       http =
@@ -241,7 +244,8 @@ public final class WebPush implements AutoCloseable {
 
   // ---- RFC 8292
 
-  /// The `Authorization` header: a JSON Web Token for the endpoint's origin, and the public key.
+  /// Returns the `Authorization` header: a JSON Web Token for the endpoint's origin, and the public
+  /// key.
   ///
   /// @param expiry seconds since the epoch
   static String authorization(KeyPair key, URI endpoint, String contact, long expiry)
@@ -275,7 +279,7 @@ public final class WebPush implements AutoCloseable {
 
   /// Encrypts a message as one `aes128gcm` record (RFC 8188).
   ///
-  /// @param own a key pair for this message alone, as is `salt`
+  /// @param own an ephemeral key pair; neither it nor `salt` may be reused
   static byte[] encrypt(Subscription to, byte[] message, int padding, KeyPair own, byte[] salt)
       throws GeneralSecurityException {
     byte[] auth = bytes(to.auth());
@@ -286,7 +290,7 @@ public final class WebPush implements AutoCloseable {
     byte[] ownPoint = bytes(own.getPublic());
     KeyAgreement ecdh = KeyAgreement.getInstance("ECDH");
     ecdh.init(own.getPrivate());
-    // Refuses a point that is not on the curve.
+    // This rejects a point that is not on the curve.
     ecdh.doPhase(publicKey(devicePoint, ((ECPublicKey) own.getPublic()).getParams()), true);
     byte[] label = "WebPush: info\0".getBytes(UTF_8);
     ByteBuffer info = ByteBuffer.allocate(label.length + 2 * POINT_BYTES);
@@ -335,7 +339,7 @@ public final class WebPush implements AutoCloseable {
         .generatePublic(new ECPublicKeySpec(new ECPoint(x, y), curve));
   }
 
-  /// The uncompressed point, with which the X.509 encoding ends.
+  /// Returns the key's uncompressed point, which is the end of its X.509 encoding.
   private static byte[] bytes(PublicKey key) {
     byte[] encoded = key.getEncoded();
     return Arrays.copyOfRange(encoded, encoded.length - POINT_BYTES, encoded.length);

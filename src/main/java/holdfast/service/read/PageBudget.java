@@ -10,22 +10,22 @@ import java.util.Map;
 ///
 /// @param pageBytes limit for all items of a page
 public record PageBudget(long pageBytes) {
-  /// Everything around the items: type, id, `more`.
+  /// Allowance for the fields around the items: type, id and `more`.
   private static final int FRAME_BYTES = 1_024;
 
-  /// Field names, numbers and names of one item.
+  /// Allowance for the field names, numbers and names of one item.
   private static final int ITEM_BYTES = 512;
 
-  /// A name with quotes and comma, and the JSON around its emoji.
+  /// Allowance for one reaction: a name with quotes and comma, and the JSON around its emoji.
   private static final int REACTION_BYTES = 40;
 
-  /// The longest name, a former guest's, with quotes and comma.
+  /// Size of the longest name, which is a former guest's, with quotes and comma.
   private static final int NAME_BYTES = 50;
 
-  /// The longest seq in a list.
+  /// Size of the longest seq in a list.
   private static final int SEQ_BYTES = 17;
 
-  /// The longest JSON escape sequence.
+  /// Size of the longest JSON escape sequence.
   private static final int ESCAPE_BYTES = 6;
 
   public static PageBudget ofFrame() {
@@ -58,7 +58,7 @@ public record PageBudget(long pageBytes) {
     return ITEM_BYTES + textBytes(room.topic());
   }
 
-  /// An upper bound for the length of `text` as a JSON string in UTF-8.
+  /// Returns an upper bound for the length of `text` as a JSON string in UTF-8.
   private static long textBytes(String text) {
     long bytes = 0;
     for (int i = 0; i < text.length(); i++) {

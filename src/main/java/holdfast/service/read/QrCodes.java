@@ -8,11 +8,11 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Answers QR_CODE. The page asks over its WebSocket, so a ticket in the text reaches no URL or
-/// log.
+/// Handles QR_CODE. The web client sends the request over its WebSocket, so that a ticket in the
+/// text never appears in a URL or a log.
 final class QrCodes {
-  /// A long text takes tens of milliseconds. On virtual threads, which have no time slices, a few
-  /// such requests would delay all clients.
+  /// Encodes on a platform thread. A long text takes tens of milliseconds, and virtual threads are
+  /// not preempted, so a few such requests would delay all clients.
   private static final Executor ENCODER =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("qr-codes").daemon().factory());
 

@@ -58,21 +58,21 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// Answers reads from this server's copy. The caller confirms refusals that may be due to a lagging
-/// copy. Thread-safe; blocks on the read pool.
+/// Serves reads from the local database. If a rejection may be due to replication lag, the caller
+/// must confirm it with a read index. Thread-safe; blocks on the read pool.
 public final class Queries {
-  /// Code points of the last message shown by CONVERSATIONS.
+  /// Maximum length of the last message in a CONVERSATIONS response.
   private static final int EXCERPT_CODE_POINTS = 200;
 
-  /// After this time a SEARCH is answered with what it has found, so that the first results are on
-  /// the screen within 100 ms. Its work is done in steps of 5 ms, between which others read.
+  /// After this time, a SEARCH returns the results found so far, so that the first results appear
+  /// within 100 ms. A search runs in steps of 5 ms, and other reads run between the steps.
   private static final long SEARCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(80);
 
-  /// Saved messages that one SAVED looks at.
+  /// Maximum number of saved messages that one SAVED request examines.
   private static final int SAVED_PAGE = 50;
 
-  /// Names without an account after which an imported message is not searched for more mentions.
-  /// Each costs a read, since only existing accounts are cached.
+  /// The search for mentions in an imported message stops after this many unknown names. Each costs
+  /// a database read, because only existing accounts are cached.
   private static final int UNKNOWN_MENTIONS_MAX = 8;
 
   private static final OkPayload RESET = new OkPayload.Synced(Optional.empty(), false, true);
@@ -116,7 +116,8 @@ public final class Queries {
     Optional<ConversationId> after = Optional.empty();
     if (request.after().isPresent()) {
       String name = request.after().get();
-      // A room that the account has left since is missing: the pages begin anew.
+      // If the account has left that room, it may not be found. Paging then restarts from the
+      // beginning.
       after =
           name.startsWith("#")
               ? names.findRoom(name, login).map(ConversationId::room)
@@ -225,8 +226,9 @@ public final class Queries {
     return new OkPayload.History(shown.messages(), shown.more(), page.next());
   }
 
-  /// A direct message addresses its receiver. One in a room addresses those whom it mentions, and
-  /// the author of the message that it answers.
+  /// Lists the addressees that a message cannot reach. A direct message addresses its receiver. A
+  /// room message addresses the accounts that it mentions, and the author of the message that it
+  /// replies to.
   private OkPayload unreached(ClientRequest.Unreached request, Login login)
       throws RequestRejectedException {
     ConversationId conversation = names.placeOfMessage(request.conversation(), login);
@@ -234,7 +236,8 @@ public final class Queries {
     names.requireParty(conversation, request.conversation(), login);
     if (message.sender() != login.account()) {
       throw new RequestRejectedException(
-          ErrorCode.FORBIDDEN, "only its sender can ask whom a message has not reached");
+          ErrorCode.FORBIDDEN,
+          "only the sender of a message can list the users that it did not reach");
     }
     Set<Long> addressees = new LinkedHashSet<>();
     if (conversation.isRoom()) {
@@ -317,7 +320,8 @@ public final class Queries {
         page.unseen().size());
   }
 
-  /// Cuts a page of ascending messages so that it fits into a frame that has `usedBytes` already.
+  /// Trims a page of messages in ascending order, so that it fits into a frame that already holds
+  /// `usedBytes`.
   private OkPayload.History fitted(
       Page<ShownMessage> page, boolean forward, long usedBytes, Login login) {
     List<OkPayload.HistoryMessage> messages = new ArrayList<>();
@@ -355,7 +359,7 @@ public final class Queries {
             request.before().isPresent()
                 ? SearchToken.parse(request.before().get())
                 : Long.MAX_VALUE);
-    // One match more than the page has room for shows that there is more.
+    // Fetch one extra match to find out whether there is another page.
     int wanted = request.limit() + 1;
     List<ShownMessage> matches = new ArrayList<>();
     long begun = System.nanoTime();
@@ -396,7 +400,8 @@ public final class Queries {
         unfinished);
   }
 
-  /// The newest pin first, or those that follow `before`. If that is no longer pinned, all of them.
+  /// Lists a room's pins, newest first, starting after `before`. Starts from the beginning if that
+  /// message is no longer pinned.
   private OkPayload pins(ClientRequest.Pins request, Login login) throws RequestRejectedException {
     ConversationId conversation = names.conversation(request.room(), login);
     List<Long> pins =
@@ -418,8 +423,8 @@ public final class Queries {
     return new OkPayload.SearchResults(found, next, next.isPresent(), false);
   }
 
-  /// The newest message first. Those that the account can no longer read are left out, so a page
-  /// may be empty although more follow.
+  /// Lists saved messages, newest first. Omits those that the account can no longer read, so a page
+  /// may be empty even though more follow.
   private OkPayload saved(ClientRequest.Saved request, Login login) {
     long last = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
     List<OkPayload.FoundMessage> found = new ArrayList<>();
@@ -437,7 +442,8 @@ public final class Queries {
     return new OkPayload.SearchResults(found, Optional.empty(), false, false);
   }
 
-  /// Checks the membership last, as `NameResolver.requireParty` demands.
+  /// Returns the message if the login may still read it. Checks the membership last; see
+  /// `NameResolver.requireParty`.
   private Optional<OkPayload.FoundMessage> readable(long id, Login login) {
     return reads
         .message(id)
@@ -451,7 +457,7 @@ public final class Queries {
                         || reads.member(row.conversation().roomId(), login.account()).isPresent()));
   }
 
-  /// The message `seq`, unless the reader has hidden it.
+  /// Returns the message `seq`, unless the reader has hidden it.
   private Optional<OkPayload.FoundMessage> message(
       ConversationId conversation, long seq, Login login) {
     return reads
@@ -463,7 +469,7 @@ public final class Queries {
         .findFirst();
   }
 
-  /// A message with its conversation, both as `login` sees them.
+  /// Returns a message with its conversation, both as `login` sees them.
   public OkPayload.FoundMessage foundMessage(ShownMessage message, Login login) {
     return new OkPayload.FoundMessage(
         conversationName(message.message().conversation(), login), historyMessage(message, login));
@@ -509,7 +515,8 @@ public final class Queries {
         message.isImported() ? mentions(message.text()) : List.of());
   }
 
-  /// Returns the names that an imported text mentions. They notified nobody, so none are stored.
+  /// Returns the names that an imported text mentions. They are not stored, because an import
+  /// notifies no one.
   private List<String> mentions(String text) {
     if (!Mentions.mayBeIn(text)) {
       return List.of();
@@ -648,7 +655,7 @@ public final class Queries {
         page.more());
   }
 
-  /// Room names start with `#`, which a pattern may omit.
+  /// Prepends `#` to a pattern that omits it, because all room names start with it.
   private static String roomPattern(String pattern) {
     return pattern.startsWith("#") ? pattern : "#" + pattern;
   }
@@ -667,7 +674,7 @@ public final class Queries {
 
   /// Lists the login sessions of an account.
   ///
-  /// @param current the session of the asking connection; 0: none
+  /// @param current the session of the requesting connection, or 0 if there is none
   public OkPayload.Sessions sessions(long account, long current) {
     return new OkPayload.Sessions(
         reads.sessions(account).stream()
@@ -684,9 +691,10 @@ public final class Queries {
             .toList());
   }
 
-  /// An action as the account `viewer` sees it: without the name of another's private room.
+  /// Describes an action for `viewer`. Omits the name of a private room unless the viewer is a
+  /// member.
   ///
-  /// @param viewer 0: an operator
+  /// @param viewer an account id, or 0 for an operator
   public OkPayload.ActionInfo action(AdminAction action, long viewer) {
     return new OkPayload.ActionInfo(
         action.time(),
@@ -702,7 +710,7 @@ public final class Queries {
         Optional.of(action.detail()).filter(detail -> !detail.isEmpty()));
   }
 
-  /// Where the login session gets push notifications, if it does.
+  /// Returns the push endpoint of the login's session, if it has subscribed.
   Optional<String> pushEndpoint(Login login) {
     return reads.sessions(login.account()).stream()
         .filter(session -> session.id() == login.session())
@@ -711,7 +719,7 @@ public final class Queries {
         .findFirst();
   }
 
-  /// The name of a deleted account counts as taken.
+  /// Checks whether a name is taken. The name of a deleted account counts as taken.
   OkPayload.Existence exists(ClientRequest.Exists request) {
     return new OkPayload.Existence(reads.accountNamed(request.username()).isPresent());
   }

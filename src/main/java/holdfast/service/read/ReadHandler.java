@@ -28,13 +28,13 @@ import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles read requests: waits until this server's copy is recent enough, and confirms a read
-/// index before a refusal that may be due to a lagging copy. Thread-safe.
+/// Handles read requests. Waits until the local database is recent enough, and confirms a read
+/// index before sending a rejection that may be due to replication lag. Thread-safe.
 public final class ReadHandler {
-  /// Time a linearizable read waits for a primary.
+  /// How long a linearizable read waits for a primary.
   private static final Duration CONFIRM = Duration.ofSeconds(3);
 
-  /// Time a read waits for earlier writes of its connection.
+  /// How long a read waits for earlier writes on its connection.
   private static final long WRITES_BEFORE_MAX_MS = 250;
 
   private static final Logger log = LoggerFactory.getLogger(ReadHandler.class);
@@ -48,20 +48,21 @@ public final class ReadHandler {
   private final LongPredicate isGuest;
   private final Turns turns = new Turns();
 
-  /// Limits the reads that run at the same time, each of which may hold a page in memory. Accounts
-  /// take turns; all guests of an address are one, since a guest costs nothing. For any number of
-  /// threads.
+  /// Limits the number of concurrent reads, each of which may hold a page in memory. Waiting reads
+  /// are served round-robin by account. All guests from one address count as one account, because
+  /// guest accounts are free to create. Thread-safe.
   static final class Turns {
     static final int RUNNING_MAX = 16;
 
-    /// Reads that may wait for their turn. Beyond, the one with the most is refused.
+    /// Maximum number of waiting reads. A full queue rejects a read of the account with the most.
     static final int WAITING_MAX = 8_192;
 
     // Guarded by this object's lock.
     private final FairQueue<CompletableFuture<Boolean>> waiting = new FairQueue<>(WAITING_MAX);
     private int running;
 
-    /// Completes when the read may run, and then must `end`; or with false: it is refused.
+    /// Requests a slot. The future completes with true when the read may run, after which the
+    /// caller must call `release`. It completes with false if the read is rejected.
     synchronized CompletableFuture<Boolean> await(String reader) {
       CompletableFuture<Boolean> turn = new CompletableFuture<>();
       if (running < RUNNING_MAX) {
@@ -90,7 +91,7 @@ public final class ReadHandler {
     this.isGuest = clients.names()::isGuest;
   }
 
-  /// Answers on a virtual thread of its own, so that a slow read does not delay later requests.
+  /// Serves a read on its own virtual thread, so that a slow read does not delay later requests.
   public void read(Responder responder, ClientRequest.Read request) {
     ClientConnection connection = responder.connection();
     responder.answer(() -> {
@@ -107,7 +108,7 @@ public final class ReadHandler {
     });
   }
 
-  /// Answers EXISTS, which needs no login. Blocks the calling virtual thread.
+  /// Handles EXISTS, which needs no login. Blocks the calling virtual thread.
   public void exists(Responder responder, ClientRequest.Exists request) {
     responder.answer(() -> {
       limits.onExists(responder.connection().allowance());
@@ -141,7 +142,7 @@ public final class ReadHandler {
     try {
       writes.get(WRITES_BEFORE_MAX_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      log.trace("read does not wait any longer for earlier writes", e);
+      log.trace("read stopped waiting for earlier writes", e);
     }
   }
 
@@ -181,8 +182,8 @@ public final class ReadHandler {
     }
   }
 
-  /// Runs a query when it is the turn of `reader`. It must not wait for anything but the read pool
-  /// or the QR encoder.
+  /// Runs a query once `reader` has a slot. The query must not wait for anything except the read
+  /// pool or the QR encoder.
   private <T> T inTurn(String reader, ReadConsistency.Query<T> query)
       throws RequestRejectedException, InterruptedException {
     if (!turns.await(reader).join()) {
@@ -195,7 +196,7 @@ public final class ReadHandler {
     }
   }
 
-  /// Waits until this server's copy satisfies `min_index` and the read level.
+  /// Waits until the local database satisfies `min_index` and the read level.
   private void awaitState(RequestHeader header)
       throws RequestRejectedException, InterruptedException {
     if (header.minIndex().isPresent()) {

@@ -1,3 +1,3 @@
-/// Answers reads from this server's copy. [ReadHandler] waits until the copy is recent enough, and
-/// [Queries] builds the answers.
+/// Serves reads from the local database. [ReadHandler] waits until it is recent enough, and
+/// [Queries] builds the responses.
 package holdfast.service.read;

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides whom a new message for a room notifies. The result is part of the command, so the rules
-/// here can change with any version. It is absent until all members can read it. Thread-safe; may
-/// block on the read pool.
+/// Decides whom a new room message notifies. The result is stored in the command, so these rules
+/// can change in any version. Commands omit it until all members can read that field. Thread-safe;
+/// may block on the read pool.
 public final class Audiences {
 
   private final NameCache names;
@@ -27,10 +27,10 @@ public final class Audiences {
     this.views = views;
   }
 
-  /// Returns the audience of a member's message. Empty, without blocking, if it has no `@` and no
-  /// parent.
+  /// Returns the audience of a member's message. Returns empty without blocking if the message has
+  /// no `@` and no parent.
   ///
-  /// @param parent the message whose thread is to be notified
+  /// @param parent the message being replied to, whose thread followers are notified
   public Optional<Audience> ofMessage(String text, Optional<Message> parent) {
     if ((parent.isEmpty() && !Mentions.mayBeIn(text)) || !views.mayLog(Command.VERSION_1_1)) {
       return Optional.empty();
@@ -41,8 +41,8 @@ public final class Audiences {
     return Optional.of(new Audience(accounts, mentioned.all()));
   }
 
-  /// Returns the audience of a webhook's post. Its text never mentions all members, because it may
-  /// quote strangers.
+  /// Returns the audience of a webhook's post. An `@all` in the text is ignored, because the post
+  /// may quote untrusted text.
   public Optional<Audience> ofPost(String text, boolean all) {
     return (all || Mentions.mayBeIn(text)) && views.mayLog(Command.VERSION_1_1)
         ? Optional.of(new Audience(mentionedIn(text).accounts(), all))

@@ -19,18 +19,19 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs who did what to whom, with the result: one line for each request of an operator, and for
-/// each ban. Thread-safe.
+/// Writes the audit log: one line, with the result, for each request of an operator or
+/// administrator, and for each ban. Thread-safe.
 public final class AuditLog {
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
 
-  /// Lines about forbidden requests from one address.
+  /// Throttles the lines about forbidden requests, per address.
   private static final LogThrottle FORBIDDEN = new LogThrottle(Duration.ofMinutes(1), 5, 64);
 
-  /// Lines about one account's bans.
+  /// Throttles the lines about bans, per moderator.
   private static final LogThrottle MODERATORS = new LogThrottle(Duration.ofMinutes(1), 60, 1_024);
 
-  /// Lines about one administrator's reads. Their changes are rate-limited, and all logged.
+  /// Throttles the lines about reads, per administrator. Changes are always logged, because they
+  /// are rate-limited.
   private static final LogThrottle READS = new LogThrottle(Duration.ofMinutes(1), 10, 1_024);
 
   private AuditLog() {}
@@ -40,7 +41,9 @@ public final class AuditLog {
     OkPayload run() throws RequestRejectedException, InterruptedException;
   }
 
-  /// Does the request of an operator or administrator, whom `who` names, and logs it.
+  /// Runs the request of an operator or administrator, and logs it.
+  ///
+  /// @param actor describes the requester in the log line
   public static OkPayload logged(
       ClientConnection connection, String who, ClientRequest.Operator request, Work work)
       throws RequestRejectedException, InterruptedException {
@@ -72,8 +75,8 @@ public final class AuditLog {
     }
   }
 
-  /// Returns the end of the request's line, or empty to omit the line. Otherwise an administrator
-  /// could rotate the log files away by reading.
+  /// Returns the suffix of the request's log line, or empty if the line is throttled. Without
+  /// throttling, an administrator could rotate old log files away by flooding the log with reads.
   private static Optional<String> lineEnd(
       ClientConnection connection, String who, ClientRequest.Operator request) {
     return request instanceof UserAdmin.Change || connection.operatorAuth().isProven()
@@ -81,13 +84,13 @@ public final class AuditLog {
         : READS.next(who, System.nanoTime());
   }
 
-  /// Whether the request had no effect and the operator's command repeats it by itself.
+  /// Returns true if the request had no effect and the operator's command retries it automatically.
   static boolean isRepeated(ClientRequest.Operator request, ErrorCode code) {
     return request instanceof UserAdmin.Change && code.retry() && code != ErrorCode.TIMEOUT;
   }
 
-  /// What the request is about, without secrets. Empty for the next piece of something that is
-  /// logged already.
+  /// Describes the request, without secrets. Returns empty for requests that are not logged, such
+  /// as later pages of a listing.
   private static Optional<String> description(ClientRequest.Operator request) {
     return switch (request) {
       case UserAdmin.ResetPassword r -> Optional.of("reset the password of " + r.username());
@@ -138,8 +141,8 @@ public final class AuditLog {
           Optional.of("accept the database of server " + r.serverId());
       case ServerAdmin.ReadSlice r ->
           r.skip().filter(skip -> skip == 0).map(_ -> "read rows of table " + r.table());
-      case ServerAdmin.FoundCluster _ -> Optional.of("found a cluster");
-      case ServerAdmin.AcceptLoss _ -> Optional.of("accept the loss of damaged log entries");
+      case ServerAdmin.FoundCluster _ -> Optional.of("bootstrap a cluster");
+      case ServerAdmin.AcceptLoss _ -> Optional.of("accept the loss of corrupt log entries");
       case ServerAdmin.OrderCertificate _ -> Optional.of("order the public certificate");
       case ServerAdmin.Survive _ -> Optional.of("let this server continue alone");
       case ServerAdmin.Unreplayable r ->
@@ -172,11 +175,11 @@ public final class AuditLog {
     return "%s:%d:%d".formatted(host.contains(":") ? "[" + host + "]" : host, clientPort, peerPort);
   }
 
-  /// Logs a write of an account that concerns another one, once it is applied.
+  /// Logs an applied write if it bans or unbans an account.
   public static void onApplied(
       ClientConnection connection, String username, ClientRequest.Write write, Outcome outcome) {
     String result =
-        outcome instanceof Outcome.Rejected refused ? "refused, " + refused.message() : "done";
+        outcome instanceof Outcome.Rejected refused ? "rejected, " + refused.message() : "done";
     String who = "%s from %s".formatted(username, connection.remote());
     switch (write) {
       case ClientRequest.Ban ban ->

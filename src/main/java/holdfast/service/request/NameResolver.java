@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Resolves names in requests to ids, or refuses. The refusal may be due to a lagging copy.
-/// Thread-safe; may block on the read pool.
+/// Resolves the names in requests to ids, and throws if a name is unknown. A name may be unknown
+/// only because this server lags. Thread-safe; may block on the read pool.
 public final class NameResolver {
-  /// Rooms that an error about an ambiguous title lists.
+  /// Maximum number of rooms listed in the error about an ambiguous title.
   private static final int MATCHES_SHOWN_MAX = 10;
 
   private final NameCache nameCache;
@@ -30,23 +30,23 @@ public final class NameResolver {
     this.reads = reads;
   }
 
-  /// The conversation that `name` (`@account` or `#room`) means for this login.
+  /// Returns the conversation that `name` (`@account` or `#room`) refers to for this login.
   public ConversationId conversation(String name, Login login) throws RequestRejectedException {
     return name.startsWith("#")
         ? ConversationId.room(room(name, login))
         : ConversationId.direct(login.account(), account(name.substring(1)));
   }
 
-  /// The conversation `name`, if this login may write there.
+  /// Resolves a conversation and checks that this login takes part in it.
   public ConversationId place(String name, Login login) throws RequestRejectedException {
     ConversationId conversation = conversation(name, login);
     requireParty(conversation, name, login);
     return conversation;
   }
 
-  /// Refuses with NOT_A_MEMBER unless this login may see the conversation, which the request calls
-  /// `name`. What is read for the answer must be read before this check: an account that was
-  /// removed from a room in between must not get what was written there since.
+  /// Throws NOT_A_MEMBER unless this login may see the conversation, which the request calls
+  /// `name`. Callers must read the data for the response before this check. Otherwise, an account
+  /// that is removed from the room in between could receive messages written after its removal.
   public void requireParty(ConversationId conversation, String name, Login login)
       throws RequestRejectedException {
     if (conversation.isRoom()) {
@@ -54,9 +54,9 @@ public final class NameResolver {
     }
   }
 
-  /// The conversation of a message that is looked up next. Non-members of a private room are
-  /// refused here, so that they do not learn which messages exist. For a public room, a missing
-  /// message is reported before the missing membership.
+  /// Resolves the conversation in which the caller will look up a message. Rejects non-members of a
+  /// private room at this point, so that they cannot learn which messages exist. For a public room,
+  /// a missing message is reported before a missing membership.
   public ConversationId placeOfMessage(String name, Login login) throws RequestRejectedException {
     ConversationId conversation = conversation(name, login);
     if (conversation.isRoom()
@@ -74,8 +74,8 @@ public final class NameResolver {
     return id.get();
   }
 
-  /// The open room `name`. A private one is missing for everybody but its members and those who are
-  /// invited, so that nobody else learns that it exists.
+  /// Returns the id of the open room `name`. A private room is reported as missing to everyone
+  /// except its members and invited users, so that its existence is not revealed.
   public long room(String name, Login login) throws RequestRejectedException {
     Optional<Long> found = findRoom(name, login);
     if (found.isEmpty()) {
@@ -86,8 +86,8 @@ public final class NameResolver {
     return found.get();
   }
 
-  /// Resolves the value of a search's `in:` to a conversation's name. Titles are sought among the
-  /// login's own rooms only.
+  /// Resolves the value of a search's `in:` to a conversation name. Matches titles only against the
+  /// login's own rooms.
   ///
   /// @throws RequestRejectedException BAD_REQUEST if several rooms match
   public String conversationName(String text, Login login) throws RequestRejectedException {
@@ -111,14 +111,15 @@ public final class NameResolver {
     return matches.isEmpty() ? "#" + text.replaceFirst("^#", "") : matches.getFirst();
   }
 
-  /// As `room`; empty if it is missing.
+  /// Resolves a room like `room`, but returns empty instead of throwing.
   public Optional<Long> findRoom(String name, Login login) {
-    // Only the replica thread caches rooms: this one may be closed or private by the time that it
-    // is written to the cache.
+    // Do not cache the result: the room may be closed or private by then. Only the replica thread
+    // caches rooms.
     return nameCache.cachedRoomId(name).or(() -> uncachedRoom(name, login));
   }
 
-  /// Looks as often for a missing room as for a private one, so that the time tells nothing.
+  /// Reads a room from the database. Performs the same reads for a missing room as for a private
+  /// one, so that the response time does not reveal which it is.
   private Optional<Long> uncachedRoom(String name, Login login) {
     Optional<Room> room = reads.roomNamed(name);
     if (room.isPresent() && !room.get().isPrivate()) {
@@ -134,13 +135,14 @@ public final class NameResolver {
     return reads.messageAt(conversation, seq).orElseThrow(() -> noSuchMessage(seq));
   }
 
-  /// The refusal of a `seq` that its conversation does not have.
+  /// Returns the error for a `seq` that does not exist in its conversation.
   public static RequestRejectedException noSuchMessage(long seq) {
     return new RequestRejectedException(
         ErrorCode.NO_SUCH_MESSAGE, "the conversation has no message with seq " + seq);
   }
 
-  /// As `requireParty`. Returns the login's membership of `room`.
+  /// Returns the login's membership of `room`, or throws NOT_A_MEMBER. See `requireParty` for when
+  /// to call this.
   public RoomMember requireMember(long room, String name, Login login)
       throws RequestRejectedException {
     Optional<RoomMember> member = reads.member(room, login.account());

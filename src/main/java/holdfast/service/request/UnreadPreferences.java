@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Parses the preferences that decide what is unread. Clients set them to any text, so values that
-/// make no sense are skipped.
+/// Parses the preferences that affect which messages are unread. Clients can set them to any text,
+/// so invalid values are skipped.
 public final class UnreadPreferences {
   private static final String IGNORE = "ignore";
   private static final String MARK_PREFIX = "unread.";
@@ -18,7 +18,7 @@ public final class UnreadPreferences {
     return names.isEmpty() ? List.of() : List.of(names.split(" +", -1));
   }
 
-  /// Returns the seq from which each conversation is marked as unread, by the conversation's name.
+  /// Maps each conversation name to the seq from which the user marked it as unread.
   public static Map<String, Long> marks(Map<String, String> preferences) {
     Map<String, Long> marks = new HashMap<>();
     preferences.forEach((name, value) -> {

@@ -1,3 +1,3 @@
-/// What the handlers of all requests share: the resolution of names to ids ([NameResolver]), and
-/// the log of who did what ([AuditLog]).
+/// Helpers that all request handlers share, such as name resolution ([NameResolver]) and the audit
+/// log ([AuditLog]).
 package holdfast.service.request;

@@ -17,23 +17,24 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Links to files, valid on every server: `/f/` + base64url(account id, generation, week, file id,
-/// session, begin, HMAC-SHA-256), signed like `LoginTokens`. A link only says who asks. Whether
-/// that session is valid and may read the file is checked at each download, so signing needs no
-/// look-up. Thread-safe.
+/// Signed links to files, valid on every server. A link is `/f/` + base64url(account id,
+/// generation, week, file id, session, begin, HMAC-SHA-256), signed like `LoginTokens`. It only
+/// identifies the requester. Each download checks that the session is valid and may read the file,
+/// so signing needs no lookup. Thread-safe.
 public final class FileLinks {
   public static final String PREFIX = "/f/";
 
   private static final int ID_BYTES = 16;
 
-  /// The links of release 1.0 have no session, and those of 1.1 no begin. Each form is issued until
-  /// all members can read the next, and accepted until it expires.
+  /// Links of release 1.0 lack `session` and `begin`, and those of 1.1 lack `begin`. Each format is
+  /// issued until all members can read the next one, and accepted until the link expires.
   private static final int FIELDS_BYTES_1_0 = 2 * Long.BYTES + Integer.BYTES + ID_BYTES;
 
   private static final int FIELDS_BYTES_1_1 = FIELDS_BYTES_1_0 + Long.BYTES;
   private static final int FIELDS_BYTES = FIELDS_BYTES_1_1 + Long.BYTES;
 
-  /// A link stays the same for a week, so that browsers' caches work, and is valid for the next.
+  /// A link stays the same for a week, so that browsers can cache the file, and remains valid
+  /// during the following week.
   private static final long WEEK_MS = TimeUnit.DAYS.toMillis(7);
 
   private final LoginTokens tokens;
@@ -44,14 +45,14 @@ public final class FileLinks {
 
   /// The content of an authentic link that has not expired.
   ///
-  /// @param session the login session that asked for the link; 0: unknown
-  /// @param begin when that session's token began, ms since the epoch; 0: unknown
+  /// @param session the login session that requested the link, or 0 if unknown
+  /// @param begin when that session signed in, in ms since the epoch, or 0 if unknown
   public record Claims(long account, long generation, String file, long session, long begin) {}
 
-  /// A file that the account of a link may read.
+  /// A file that the link's account may read.
   ///
-  /// @param name as its message has it
-  /// @param time of its message, ms since the epoch
+  /// @param name the file name in the message
+  /// @param time the time of the message, in ms since the epoch
   public record Granted(StoredFile file, String name, long time) {}
 
   public FileLinks(
@@ -67,7 +68,7 @@ public final class FileLinks {
     this.tokenLifetimeMs = tokenLifetime.toMillis();
   }
 
-  /// The path at which `login` gets the file with the id `file`. Does not block.
+  /// Returns the path from which `login` can download the file with the id `file`. Does not block.
   public String path(Login login, String file) {
     byte[] fields =
         ByteBuffer.allocate(FIELDS_BYTES)
@@ -131,7 +132,7 @@ public final class FileLinks {
                 () -> new RequestRejectedException(ErrorCode.NO_SUCH_MESSAGE, "no such file")));
   }
 
-  /// Whether the link is a guest's, or was.
+  /// Returns true if the link belongs to a guest.
   public boolean isOfGuest(Claims claims) {
     return reads.account(claims.account()).filter(Account::isGuest).isPresent();
   }

@@ -12,12 +12,14 @@ import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Login tokens, valid on every server: `h1.` + base64url(account id, generation, begin, session,
-/// HMAC-SHA-256). While the cluster replaces its secret there are two HMACs, so that servers with
-/// either secret, or both, accept the token. The key is made of one in replicated state and of one
-/// derived from the cluster's secret: neither a copy of the database nor an old secret is enough to
-/// make tokens, and another secret voids all. Tokens are not stored; raising an account's
-/// generation voids all of its.
+/// Login tokens, valid on every server. A token is `h1.` + base64url(account id, generation, begin,
+/// session, HMAC-SHA-256). While the cluster secret is being rotated, a token has two HMACs, so
+/// that servers with either secret accept it.
+///
+/// The signing key combines a key in the replicated state with one derived from the cluster secret.
+/// Neither a copy of the database nor an old secret is therefore enough to forge a token, and
+/// replacing the secret revokes all tokens. Tokens are not stored: incrementing an account's
+/// generation revokes all of its tokens.
 public final class LoginTokens {
   private static final String PREFIX = "h1.";
   private static final int FIELDS_BYTES = 4 * Long.BYTES;
@@ -30,25 +32,25 @@ public final class LoginTokens {
   private final SecureRandom random = new SecureRandom();
   private final Supplier<List<byte[]>> secretKeys;
 
-  /// @param secretKeys derived from the cluster's valid secrets, one each
+  /// @param secretKeys supplies one key for each valid cluster secret
   public LoginTokens(Supplier<List<byte[]>> secretKeys) {
     this.secretKeys = secretKeys;
   }
 
   /// The content of an authentic token. The caller checks generation and age.
   ///
-  /// @param begin cluster time when the password was given, ms since the epoch
-  /// @param session id of the login session
+  /// @param begin the cluster time of the sign-in, in ms since the epoch
+  /// @param session the id of the login session
   public record Claims(long account, long generation, long begin, long session) {}
 
-  /// A random id of nine digits, which people can type. It is no secret.
+  /// Returns a random session id of nine digits, short enough to type. It is not a secret.
   public long newSession() {
     return random.nextLong(SESSION_MIN, SESSION_END);
   }
 
   /// Returns a signed token with these claims.
   ///
-  /// @param key the one in replicated state
+  /// @param key the token key from the replicated state
   public String issue(byte[] key, Claims claims) {
     byte[] fields =
         ByteBuffer.allocate(FIELDS_BYTES)
@@ -60,10 +62,10 @@ public final class LoginTokens {
     return PREFIX + sign(key, fields);
   }
 
-  /// Signs the fields of a token or a ticket. Those of each kind have a length of their own, so
-  /// that none can stand for another.
+  /// Signs the fields of a token, a ticket or a file link. Each kind has a different length, so
+  /// that one cannot be passed off as another.
   ///
-  /// @param key the one in replicated state
+  /// @param key the token key from the replicated state
   public String sign(byte[] key, byte[] fields) {
     List<byte[]> macs = macs(key, fields);
     ByteBuffer signed = ByteBuffer.allocate(fields.length + macs.size() * MAC_BYTES).put(fields);
@@ -88,7 +90,7 @@ public final class LoginTokens {
     return found;
   }
 
-  /// The claims of a token that was signed with `key`; empty for any other text.
+  /// Returns the claims of a token that was signed with `key`, or empty for any other text.
   public Optional<Claims> verify(byte[] key, String token) {
     if (!token.startsWith(PREFIX)) {
       return Optional.empty();
@@ -99,7 +101,7 @@ public final class LoginTokens {
             new Claims(values.getLong(), values.getLong(), values.getLong(), values.getLong()));
   }
 
-  /// The fields that `sign` has signed with `key`; empty for any other text.
+  /// Returns the fields that `sign` has signed with `key`, or empty for any other text.
   public Optional<byte[]> open(byte[] key, String signed, int fieldsBytes) {
     byte[] bytes;
     try {

@@ -38,29 +38,30 @@ import java.util.regex.Pattern;
 
 /// Handles POST_WEBHOOK. Thread-safe; blocks the calling virtual thread.
 ///
-/// Most senders have no request id. They repeat the same text when they get no answer, but they may
-/// also mean to say the same twice. So an equal text is a repeat only if the earlier attempt may
-/// have gone unanswered: it failed here or lost its connection, or the server that took it is gone.
-/// The repeat is then submitted under the request id of that attempt.
+/// Most senders provide no request id. They retry with the same text when they get no response, but
+/// they may also post the same text twice on purpose. An equal text therefore counts as a retry
+/// only if the earlier attempt may have gone unanswered: it failed here, it lost its connection, or
+/// the server that handled it is gone. The retry is then submitted under the request id of that
+/// attempt.
 public final class WebhookPosts {
-  /// A later post with the same text is never a repeat.
+  /// A post with the same text counts as a retry only within this time.
   private static final long REPEAT_MS_MAX = 60_000;
 
-  /// The newest messages of a room, among which an earlier attempt is looked for.
+  /// Number of the room's newest messages that are searched for an earlier attempt.
   private static final int RECENT_MESSAGES = 100;
 
-  /// Attempts that are remembered; beyond, the oldest is forgotten.
+  /// Maximum number of remembered attempts. Beyond that, the oldest is evicted.
   private static final int ATTEMPTS_MAX = 4_096;
 
-  /// Time to wait for a primary.
+  /// How long a post waits for a primary.
   private static final Duration CONFIRM = Duration.ofSeconds(3);
 
-  /// While the outcome is unknown, a post is submitted again for so long. The sender's own repeat
-  /// may go to another server, which does not know of this attempt.
+  /// How long this server resubmits a post whose outcome is unknown. It does not leave that to the
+  /// sender, whose retry may go to another server that does not know of this attempt.
   private static final Duration SUBMIT_MAX = Duration.ofSeconds(10);
 
-  /// The request id of a post without one: the server that took it, a random name of that process,
-  /// and a counter.
+  /// Matches a generated request id: the id of the server that handled the post, a random name of
+  /// that process, and a counter.
   private static final Pattern MADE_ID = Pattern.compile("(\\d{1,4})(~[\\w-]++)\\.\\d++");
 
   private final int server;
@@ -76,13 +77,13 @@ public final class WebhookPosts {
 
   // Guarded by this object's lock.
 
-  /// Recent attempts at this server by their request ids, oldest first.
+  /// Recent attempts on this server by request id, oldest first.
   private final LinkedHashMap<String, Attempt> attempts = new LinkedHashMap<>();
 
   private long lastNumber;
 
   /// @param content the digest of the webhook and the text
-  /// @param waiting the connection until the attempt ends
+  /// @param waiting the sender's connection, while the attempt is in flight
   private record Attempt(
       Digest content, long time, Optional<ClientConnection> waiting, boolean isAnswered) {
     boolean mayBeRepeated() {
@@ -107,7 +108,8 @@ public final class WebhookPosts {
   public OkPayload post(
       ClientConnection connection, RequestHeader header, String secret, ChatSession.PostText body)
       throws RequestRejectedException, InterruptedException {
-    // Afterwards this server has every webhook, and what a dead server has posted.
+    // After this, the local database has every webhook, and every post that a failed server
+    // committed.
     consistency.confirm(CONFIRM);
     Webhook webhook =
         reads
@@ -120,7 +122,7 @@ public final class WebhookPosts {
     ClientRequest.PostWebhook post = body.read();
     Digest content = Digest.of(webhook.secret().toBytes(), Digest.bytesOf(post.text()));
     if (header.requestId().isPresent()) {
-      // Webhooks share accounts, so the id must be one of this webhook alone.
+      // Webhooks share accounts, so derive an id that is unique to this webhook.
       Digest id = Digest.of(content.toBytes(), Digest.bytesOf(header.requestId().get()));
       return submit(connection, webhook, post, HexFormat.of().formatHex(id.toBytes()), content);
     }
@@ -135,8 +137,8 @@ public final class WebhookPosts {
     }
   }
 
-  /// The request ids of recent messages with this content whose server has died or lost its link
-  /// since.
+  /// Returns the request ids of recent messages with this content whose server has since restarted,
+  /// failed or lost its link.
   private List<String> orphans(Webhook webhook, Digest content) {
     long since = time.getAsLong() - REPEAT_MS_MAX;
     if (webhook.used() < since) {
@@ -167,7 +169,8 @@ public final class WebhookPosts {
         : !presence.isLinkedSince(taker, message.time());
   }
 
-  /// Records an attempt, and returns its request id. An earlier attempt is repeated at most once.
+  /// Records an attempt and returns its request id, which is that of an earlier attempt if this is
+  /// a retry. Only one retry at a time can take over an earlier attempt.
   private synchronized String begin(
       ClientConnection connection, Digest content, List<String> orphans) {
     long now = time.getAsLong();
@@ -188,7 +191,7 @@ public final class WebhookPosts {
     return requestId;
   }
 
-  /// Records the end of an attempt, unless a repeat on another connection has taken its place.
+  /// Records the end of an attempt, unless a retry on another connection has taken its place.
   private synchronized void end(String requestId, ClientConnection connection, boolean isAnswered) {
     attempts.computeIfPresent(
         requestId,

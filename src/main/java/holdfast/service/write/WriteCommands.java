@@ -40,7 +40,8 @@ public final class WriteCommands {
 
   private static final int ASCII_END = 0x80;
 
-  /// The limit for emoji in requests. Clients can then send back any emoji they receive.
+  /// Maximum length of an emoji in a request. A normalized emoji must not exceed it, so that
+  /// clients can send back any emoji they receive.
   private static final int EMOJI_CHARACTERS_MAX = 16;
 
   private final NameResolver names;
@@ -133,7 +134,7 @@ public final class WriteCommands {
         delete.reason());
   }
 
-  /// The ids of the messages with these seqs, ascending.
+  /// Returns the ids of the messages with these seqs, in ascending order.
   private List<Long> ids(ConversationId conversation, List<Long> seqs)
       throws RequestRejectedException {
     TreeSet<Long> messages = new TreeSet<>();
@@ -191,7 +192,7 @@ public final class WriteCommands {
           new Command.JoinRoom(UNSTAMPED, key, names.room(join.room(), login));
       case ClientRequest.LeaveRoom leave ->
           new Command.LeaveRoom(UNSTAMPED, key, names.room(leave.room(), login), leave.reason());
-      // With two names, the account's is resolved first: that is the order of errors in PROTOCOL.
+      // Resolve the account before the room, because PROTOCOL specifies that order of errors.
       case ClientRequest.Invite invite -> {
         long account = names.account(invite.username());
         yield new Command.Invite(UNSTAMPED, key, names.room(invite.room(), login), account);
@@ -269,8 +270,9 @@ public final class WriteCommands {
         UNSTAMPED, key, conversation.roomId(), names.messageAt(conversation, seq).id(), remove);
   }
 
-  /// The form that emoji keyboards send ("fully-qualified" in Unicode's emoji-test.txt). So ❤ and
-  /// ❤️, which differ in an invisible character, are one reaction.
+  /// Normalizes an emoji to the form that emoji keyboards send ("fully-qualified" in Unicode's
+  /// emoji-test.txt). That makes ❤ and ❤️, which differ in an invisible character, the same
+  /// reaction.
   static String normalForm(String emoji) {
     int[] signs = emoji.codePoints().filter(sign -> sign != PICTURE).toArray();
     StringBuilder usual = new StringBuilder();

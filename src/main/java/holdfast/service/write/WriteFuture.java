@@ -33,7 +33,8 @@ public final class WriteFuture implements WriteReply {
     result.completeExceptionally(refusal);
   }
 
-  /// Waits for the outcome, at most `requestTimeout`, after which `PendingWrites` fails the write.
+  /// Waits for the outcome. This returns within `requestTimeout`, after which `PendingWrites` fails
+  /// the write.
   public Result await() throws RequestRejectedException, InterruptedException {
     try {
       return result.get();

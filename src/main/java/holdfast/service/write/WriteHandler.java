@@ -35,15 +35,15 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Turns a write request into a command, submits it to the replica thread, and sends the reply.
+/// Turns a write request into a command, submits it to the replica thread, and sends the response.
 /// Thread-safe.
 public final class WriteHandler {
-  /// The time of a command until the primary sets it.
+  /// Placeholder for a command's time, which the primary sets.
   public static final long UNSTAMPED = 0;
 
   private static final int NEW_ID_BYTES = 16;
 
-  /// Longer than any write takes to be answered.
+  /// An upper bound on the response time of any write.
   private static final Duration ANSWERED_MAX = Duration.ofMinutes(2);
 
   private static final Logger log = LoggerFactory.getLogger(WriteHandler.class);
@@ -55,12 +55,12 @@ public final class WriteHandler {
   private final TokenIssuer tokens;
   private final SecureRandom random = new SecureRandom();
 
-  /// Builds a command without its time. May block, and may be called again after a refusal.
+  /// Builds a command without its time. May block, and may be called again after it has thrown.
   public interface CommandBuilder {
     Command.Write build(RequestKey key) throws RequestRejectedException, InterruptedException;
   }
 
-  /// Issues the token with which a login goes on after a change of its password.
+  /// Issues the new token with which a login continues after a password change.
   public interface TokenIssuer {
     String issue(long account, long generation, Login login, boolean isRepeat)
         throws RequestRejectedException;
@@ -74,8 +74,8 @@ public final class WriteHandler {
     this.tokens = tokens;
   }
 
-  /// Builds the command of a write by `login`, and submits it. The answer follows when the command
-  /// is applied.
+  /// Builds the command for a write by `login`, and submits it. The response is sent when the
+  /// command is applied.
   public void submit(
       Responder responder, ClientRequest.Write write, Login login, CommandBuilder builder)
       throws RequestRejectedException, InterruptedException {
@@ -100,8 +100,8 @@ public final class WriteHandler {
     submitCommand(responder.connection(), write.header(), key, command, reply, begun);
   }
 
-  /// Refuses a write that may be retried, in its place among the connection's writes. Does not
-  /// check whether it is a repeat.
+  /// Rejects a write with a retryable error, in order with the connection's other writes. Does not
+  /// check whether the write is a duplicate.
   public void refuse(
       Responder responder, ClientRequest.Write write, RequestRejectedException refusal) {
     ClientConnection connection = responder.connection();
@@ -113,31 +113,32 @@ public final class WriteHandler {
         refusal);
   }
 
-  /// Answers a repeat of a remembered write. Returns false if it is not one.
+  /// Sends the stored outcome if `write` is a duplicate. Returns false if it is not.
   public boolean answerRepeat(Responder responder, ClientRequest.Write write, Login login)
       throws RequestRejectedException, InterruptedException {
     if (write.header().requestId().isEmpty()) {
       return false;
     }
     RequestKey key = key(write, login.account(), Optional.empty());
-    // No write begins unless it is submitted.
+    // Do not call `beginWrite`: if this is no duplicate, nothing would complete that future.
     return answerRepeat(write, key, replyTo(responder, write, key, new CompletableFuture<>()));
   }
 
-  /// Waits until a write is answered. If its connection is closed there may be no answer.
+  /// Waits until a write has its response. Times out silently, because there may be no response if
+  /// the connection is closed.
   ///
-  /// @param write from `ClientConnection.lastWrite`
+  /// @param write a future from `ClientConnection.lastWrite`
   public static void awaitAnswered(CompletableFuture<Void> write) throws InterruptedException {
     try {
       write.get(ANSWERED_MAX.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      log.debug("no answer to a write", e);
+      log.debug("no response to a write", e);
     }
   }
 
   /// Submits a command and waits for its outcome.
   ///
-  /// @param begun as for `submitCommand`
+  /// @param startNanos see `submitCommand`
   public WriteFuture.Result submitAndWait(
       ClientConnection connection,
       RequestHeader header,
@@ -150,9 +151,10 @@ public final class WriteHandler {
     return pending.await();
   }
 
-  /// Submits a command in its place among the connection's writes.
+  /// Submits a command, in order with the connection's other writes.
   ///
-  /// @param begun start of the request, as System.nanoTime; `requestTimeout` counts from there
+  /// @param startNanos when the request started (`System.nanoTime`); `requestTimeout` counts from
+  ///   then
   public void submitCommand(
       ClientConnection connection,
       RequestHeader header,
@@ -175,9 +177,9 @@ public final class WriteHandler {
             begun));
   }
 
-  /// The key that identifies repeats of `write`.
+  /// Returns the key that identifies duplicates of `write`.
   ///
-  /// @param username for REGISTER, which has no account yet
+  /// @param username identifies the sender of a REGISTER, who has no account yet
   public RequestKey key(ClientRequest write, long account, Optional<String> username) {
     return new RequestKey(
         account,
@@ -194,8 +196,8 @@ public final class WriteHandler {
     return "~" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /// Builds the command. What the write names may be the work of the connection's earlier write,
-  /// which is on its way, or be missing on this server only.
+  /// Builds the command. If a name is not found, tries again after the connection's previous write,
+  /// which may create it, and after a read index, because this server may lag.
   private Command.Write resolve(
       CommandBuilder builder, RequestKey key, CompletableFuture<Void> earlier)
       throws RequestRejectedException, InterruptedException {
@@ -212,14 +214,16 @@ public final class WriteHandler {
     return consistency.confirmed(() -> builder.build(key));
   }
 
-  /// Whether one may always do it. Each of these costs a login or a password.
+  /// Returns true for writes that secure an account, which are exempt from the disk budget. They
+  /// are hard to abuse, because each costs a login or a password check.
   private static boolean protectsAccount(ClientRequest.Write write) {
     return write instanceof ClientRequest.Logout
         || write instanceof ClientRequest.SetPassword
         || write instanceof ClientRequest.DeleteAccount;
   }
 
-  /// Answers a repeat with its first outcome, even if something it names no longer exists.
+  /// Responds to a duplicate with its first outcome, even if something that it names no longer
+  /// exists.
   private boolean answerRepeat(ClientRequest.Write write, RequestKey key, WriteReply reply)
       throws RequestRejectedException, InterruptedException {
     if (write.header().requestId().isEmpty()) {
@@ -234,7 +238,7 @@ public final class WriteHandler {
         || command instanceof Command.DeleteAccount;
   }
 
-  /// @param answered completes with the answer
+  /// @param responded completed when the response is sent
   private WriteReply replyTo(
       Responder responder,
       ClientRequest.Write write,
@@ -276,7 +280,7 @@ public final class WriteHandler {
       @Override
       public void failed(RequestRejectedException refusal) {
         if (refusal.code() != ErrorCode.TIMEOUT) {
-          // After a timeout it may still be done.
+          // After a timeout, the write may still be applied, so keep the entry in that case.
           connection.pendingTokenVoids().remove(key.requestId());
         }
         responder.refuse(refusal);
@@ -286,7 +290,9 @@ public final class WriteHandler {
     };
   }
 
-  /// Answers an applied write of `account` (0 for REGISTER).
+  /// Sends the response for an applied write.
+  ///
+  /// @param account the writer's account, or 0 for REGISTER
   public void replyOutcome(
       Responder responder,
       ClientRequest.Write write,
@@ -301,7 +307,8 @@ public final class WriteHandler {
           responder.ok(new OkPayload.Sent(send.to(), sent.seq(), sent.time(), index, acked));
       case Outcome.Done done when write instanceof ClientRequest.Register register ->
           responder.ok(new OkPayload.Registered(register.username(), index, acked));
-      // Without a login a repeat proves nothing: its token would be for anybody who guesses the id.
+      // Issue a token only to a logged-in client. Otherwise, anyone who guessed the request id
+      // could get one by sending a duplicate.
       case Outcome.Done(long generation)
           when write instanceof ClientRequest.SetPassword set && set.username().isEmpty() ->
           responder.answer(() ->

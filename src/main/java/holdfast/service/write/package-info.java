@@ -1,3 +1,3 @@
 /// Turns write requests into commands ([WriteCommands]), submits them to the replica thread and
-/// answers with their outcome ([WriteHandler]).
+/// responds with their outcome ([WriteHandler]).
 package holdfast.service.write;

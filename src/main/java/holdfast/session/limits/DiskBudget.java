@@ -12,19 +12,22 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Limits what strangers take of the servers' disks: guests, and accounts that signed up without an
-/// invitation. Counts the log entries that this server applies, whichever server took the requests,
-/// so that a budget holds for all servers and connections together. Each server refuses requests by
-/// it, before they reach the log. It counts from its own start.
+/// Limits the disk space used by guests and by uninvited users, who signed up without an
+/// invitation. Thread-safe.
 ///
-/// All strangers of a kind share one budget, because one of them can be thousands. Each also has a
-/// small budget of their own. Those who exceed it may use only half of the shared one, so they are
-/// refused first. When all of the shared budget is used up, nobody new enters. Thread-safe.
+/// Each server counts all log entries that it has applied since it started, so a budget covers all
+/// servers and connections together. The server rejects a request over budget before it reaches the
+/// log.
+///
+/// All guests share one budget, and all uninvited users share another, because one person can
+/// create thousands of accounts. Each account also has a small budget of its own. An account that
+/// exceeds it may use only half of the shared budget, so heavy users are rejected first. When a
+/// shared budget is exhausted, no new account of that kind is admitted.
 public final class DiskBudget {
-  /// Accounts with a budget of their own. A full table is cleared; the shared budgets remain.
+  /// Maximum number of per-account budgets. A full table is cleared; the shared budgets remain.
   private static final int ACCOUNTS_MAX = 65_536;
 
-  /// At most one line for each kind in this time.
+  /// Minimum interval between two warnings about the same shared budget.
   private static final Duration LOG_PAUSE = Duration.ofMinutes(10);
 
   private static final Logger log = LoggerFactory.getLogger(DiskBudget.class);
@@ -34,7 +37,7 @@ public final class DiskBudget {
   private final Shared guests =
       new Shared(
           "guests",
-          "sign up to go on at once",
+          "sign up to continue right away",
           bucket(Limits.GUESTS_HOUR, Limits.GUESTS_DAY),
           Limits.GUEST_HOUR,
           Limits.GUEST_DAY,
@@ -42,29 +45,30 @@ public final class DiskBudget {
   private final Shared uninvited =
       new Shared(
           "accounts without an invitation",
-          "with an invite code it goes on at once",
+          "use an invite code to continue right away",
           bucket(Limits.ACCOUNTS_HOUR, Limits.ACCOUNTS_DAY),
           Limits.ACCOUNT_HOUR,
           Limits.ACCOUNT_DAY,
           new LogThrottle(LOG_PAUSE));
   private final ConcurrentHashMap<Long, Own> accounts = new ConcurrentHashMap<>();
 
-  /// The time of the last counted entry, ms since the epoch.
+  /// The time of the last counted entry, in ms since the epoch.
   private volatile long countedMs;
 
-  /// In bytes of log entries. The database grows by about as much for good.
+  /// The budgets, in bytes of log entries. The database grows permanently by about the same amount.
   static final class Limits {
     static final long GUESTS_HOUR = 64_000_000;
     static final long GUESTS_DAY = 256_000_000;
     static final long GUEST_HOUR = 64_000;
     static final long GUEST_DAY = 256_000;
 
-    /// Half of it is above what one account can send at full speed in five minutes.
+    /// Half of this is more than one account can send at full speed in five minutes.
     static final long ACCOUNTS_HOUR = 4_000_000_000L;
 
     static final long ACCOUNTS_DAY = 16_000_000_000L;
 
-    /// Accounts are refused only while a disk has less free than this.
+    /// The budgets of uninvited users are enforced only while some disk has less free space than
+    /// this.
     static final long DISK_FREE = 32_000_000_000L;
 
     static final long ACCOUNT_HOUR = 256_000;
@@ -73,20 +77,22 @@ public final class DiskBudget {
     private Limits() {}
   }
 
-  /// @param remedy what ends the limit for one of them
+  /// A budget that all accounts of one kind share.
+  ///
+  /// @param remedy what a user can do to lift the limit
   private record Shared(
       String who, String remedy, TokenBucket bucket, long ownHour, long ownDay, LogThrottle log) {}
 
   private record Own(Shared shared, TokenBucket bucket) {}
 
-  /// @param time the time of the chat, ms since the epoch
-  /// @param diskFree free bytes on the fullest disk of a server; 0: not known
+  /// @param time the cluster time, in ms since the epoch
+  /// @param diskFree free bytes on the fullest disk of any server, or 0 if unknown
   public DiskBudget(LongSupplier time, LongSupplier diskFree) {
     this.time = time;
     this.diskFree = diskFree;
   }
 
-  /// Admits `hour` bytes at once, and `day` bytes in a day.
+  /// Creates a bucket that admits a burst of `hour` bytes, and `day` bytes per day.
   private static TokenBucket bucket(long hour, long day) {
     long perSecond = (day - hour) / TimeUnit.DAYS.toSeconds(1);
     return new TokenBucket(Math.toIntExact(perSecond), hour, 0);
@@ -94,7 +100,7 @@ public final class DiskBudget {
 
   /// Counts an applied entry.
   ///
-  /// @param isNew whether the entry made the account
+  /// @param isNew whether the entry created the account
   public void onApplied(Account account, boolean isNew, int bytes, long timeMs) {
     Optional<Shared> kind = kindOf(account);
     if (kind.isEmpty()) {
@@ -113,7 +119,8 @@ public final class DiskBudget {
       accounts.put(account.id(), own);
     }
     own.bucket().add(bytes, now);
-    // The number of guests is limited, that of accounts only by the budget that each may need.
+    // A new uninvited account is charged its whole burst up front. Unlike the number of guests, the
+    // number of such accounts has no other limit.
     shared.bucket().add(isNew && !account.isGuest() ? shared.ownHour() : bytes, now);
   }
 
@@ -124,7 +131,7 @@ public final class DiskBudget {
     return account.uninvited() ? Optional.of(uninvited) : Optional.empty();
   }
 
-  /// Refuses a write of `account` with LIMIT if its own budget and half of the shared one are used
+  /// Rejects a write of `account` with LIMIT if its own budget and half of the shared one are used
   /// up.
   public void checkWrite(long account) throws RequestRejectedException {
     Own own = accounts.get(account);
@@ -135,12 +142,12 @@ public final class DiskBudget {
     }
   }
 
-  /// Refuses a further guest with LIMIT if the budget of all is used up.
+  /// Rejects a new guest with LIMIT if the guests' shared budget is used up.
   public void checkGuest() throws RequestRejectedException {
     checkNew(guests);
   }
 
-  /// Refuses a further account without an invitation with LIMIT if the budget of all is used up.
+  /// Rejects a new uninvited account with LIMIT if the shared budget of such accounts is used up.
   public void checkUninvited() throws RequestRejectedException {
     checkNew(uninvited);
   }
@@ -149,22 +156,23 @@ public final class DiskBudget {
     refuseUnless(shared, shared.bucket().waitMs(nowNanos()));
   }
 
-  /// Never earlier than a counted entry. When the cluster's time jumps forward, an entry may have
-  /// the new time before this server's clock does, and would look like a debt of the whole jump.
+  /// Returns the cluster time, but never a time before the last counted entry. When the cluster
+  /// time jumps forward, an entry may carry the new time before this server's clock does. The whole
+  /// jump would then count as used budget.
   private long nowNanos() {
     return TimeUnit.MILLISECONDS.toNanos(Math.max(time.getAsLong(), countedMs));
   }
 
   private void refuseUnless(Shared shared, long waitMs) throws RequestRejectedException {
     if (waitMs > 0 && (shared.equals(guests) || diskFree.getAsLong() < Limits.DISK_FREE)) {
-      String budget = shared.who() + " have used up their share of the servers' disks";
+      String budget = shared.who() + " have used up their disk quota";
       shared
           .log()
           .next(System.nanoTime())
-          .ifPresent(more -> log.warn("{}: their writes are refused{}", budget, more));
+          .ifPresent(more -> log.warn("{}: their writes are rejected{}", budget, more));
       throw new RequestRejectedException(
           ErrorCode.LIMIT,
-          "%s: repeat it in %d min; %s"
+          "%s: try again in %d min, or %s"
               .formatted(budget, TimeUnit.MILLISECONDS.toMinutes(waitMs) + 1, shared.remedy()),
           waitMs);
     }

@@ -6,45 +6,48 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// Limits the requests that could be abused: look-ups of names, invitations, guests, webhooks and
-/// administrators' changes. Thread-safe.
+/// Rate-limits the requests that could be abused: name lookups, invitations, guest logins, webhook
+/// posts and administrators' changes. Thread-safe.
 public final class RateLimits {
-  /// Accounts or webhooks that are counted. A full table is cleared.
+  /// Maximum number of accounts or webhooks per table. A full table is cleared.
   private static final int ACCOUNTS_MAX = 65_536;
 
-  /// Answers that tell whether a name exists are always limited, so that names cannot be
-  /// enumerated: per connection, and per address, since anybody can open many. What one address has
-  /// used up keeps nobody else from signing up.
+  /// Rate of responses that reveal whether a name exists. The limit prevents the enumeration of
+  /// names. It applies per connection, and also per address because a client can open many
+  /// connections. There is no global limit, so one address cannot keep others from signing up.
   private static final int EXISTS_PER_SECOND = 1;
 
   private static final int EXISTS_BURST = 10;
   private static final int EXISTS_OF_ADDRESS_PER_SECOND = 50;
   private static final int EXISTS_OF_ADDRESS_BURST = 500;
 
-  /// Invitations of one account: each shows a name and a topic to somebody who did not ask.
+  /// Rate of invitations per account. Each invitation shows an unsolicited name and topic to its
+  /// receiver.
   private static final long INVITATION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int INVITATIONS_BURST = 100;
 
-  /// Guests are always limited, since each costs log entries that are kept: those of one address,
-  /// which may be a whole school's, and of all.
+  /// Rate of new guests per address, and in total. Each guest costs permanent log entries. The
+  /// burst is large because a whole school may share one address.
   private static final int GUESTS_PER_SECOND = 1;
 
   private static final int GUESTS_BURST = 300;
   private static final int GUESTS_OF_ALL_PER_SECOND = 10;
   private static final int GUESTS_OF_ALL_BURST = 1_000;
 
-  /// Messages of one webhook. The burst is large because GitHub never repeats an event.
+  /// Rate of messages per webhook. The burst is large because GitHub never retries an event.
   private static final int POSTS_PER_SECOND = 1;
 
   private static final int POSTS_BURST = 200;
 
-  /// Changes by one administrator. Each stays in the audit log for a year, so this bounds its size.
+  /// Rate of changes per administrator. Each change stays in the audit log for a year, so this
+  /// bounds the size of that log.
   private static final long CHANGE_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final int CHANGES_BURST = 500;
 
-  /// Addresses that are counted. A full table is cleared; the bound of all guests remains.
+  /// Maximum number of addresses per table. A full table is cleared; the total limit for guests
+  /// remains.
   private static final int ADDRESSES_MAX = 4_096;
 
   private final ConcurrentHashMap<String, TokenBucket> existsOfAddress = new ConcurrentHashMap<>();
@@ -54,13 +57,14 @@ public final class RateLimits {
   private final ConcurrentHashMap<String, TokenBucket> guests = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, TokenBucket> posts = new ConcurrentHashMap<>();
 
-  /// By administrator. Only operators appoint those, so clients cannot fill this table.
+  /// Buckets by administrator. Only operators appoint administrators, so clients cannot fill this
+  /// table.
   private final ConcurrentHashMap<Long, TokenBucket> changes = new ConcurrentHashMap<>();
 
   private final TokenBucket allGuests =
       new TokenBucket(GUESTS_OF_ALL_PER_SECOND, GUESTS_OF_ALL_BURST, System.nanoTime());
 
-  /// The rate limits of one connection.
+  /// The rate limiters of one connection.
   public final class Allowance {
     private final String origin;
     private Optional<TokenBucket> exists = Optional.empty();
@@ -69,7 +73,7 @@ public final class RateLimits {
       this.origin = origin;
     }
 
-    /// Counts an answer that tells whether a name is taken.
+    /// Counts a response that reveals whether a name is taken.
     public void onNameTold() {
       long now = System.nanoTime();
       exists(now).take(now);
@@ -84,9 +88,9 @@ public final class RateLimits {
     }
   }
 
-  /// Creates the limits of a new connection.
+  /// Creates the rate limiters for a new connection.
   ///
-  /// @param origin the client's address, as `ClientChannel.origin`
+  /// @param origin the client's address; see `ClientChannel.origin`
   public Allowance allowance(String origin) {
     return new Allowance(origin);
   }
@@ -99,14 +103,14 @@ public final class RateLimits {
         origin, _ -> new TokenBucket(EXISTS_OF_ADDRESS_PER_SECOND, EXISTS_OF_ADDRESS_BURST, now));
   }
 
-  /// Counts an EXISTS request, or refuses it with RATE_LIMITED.
+  /// Counts an EXISTS request, or rejects it with RATE_LIMITED.
   public void onExists(Allowance allowance) throws RequestRejectedException {
     checkNames(allowance);
     allowance.onNameTold();
   }
 
-  /// Refuses with RATE_LIMITED a request that might tell that a name is taken, if too many have.
-  /// Called before the name is looked up, so that the refusal tells nothing.
+  /// Throws RATE_LIMITED if too many responses have revealed whether a name is taken. Call this
+  /// before the name is looked up, so that the rejection itself reveals nothing.
   public void checkNames(Allowance allowance) throws RequestRejectedException {
     long now = System.nanoTime();
     refuseUnless(allowance.exists(now).waitMs(now), "too many names looked up on this connection");
@@ -114,7 +118,7 @@ public final class RateLimits {
         existsOf(allowance.origin, now).waitMs(now), "too many names looked up from this address");
   }
 
-  /// Counts an invitation by `account`, or refuses it with RATE_LIMITED.
+  /// Counts an invitation by `account`, or rejects it with RATE_LIMITED.
   public void onInvitation(long account) throws RequestRejectedException {
     long now = System.nanoTime();
     if (invitations.size() >= ACCOUNTS_MAX) {
@@ -125,7 +129,7 @@ public final class RateLimits {
             .computeIfAbsent(
                 account, _ -> new TokenBucket(INVITATION_INTERVAL_NANOS, INVITATIONS_BURST, now))
             .take(now),
-        "too many invitations of this account");
+        "too many invitations from this account");
   }
 
   /// Counts a change by an administrator, or rejects it with RATE_LIMITED.
@@ -139,7 +143,7 @@ public final class RateLimits {
         "too many changes by this administrator");
   }
 
-  /// Counts a message of the webhook with this id, or refuses it with RATE_LIMITED.
+  /// Counts a message from the webhook with this id, or rejects it with RATE_LIMITED.
   public void onPost(String webhook) throws RequestRejectedException {
     long now = System.nanoTime();
     if (posts.size() >= ACCOUNTS_MAX) {
@@ -149,12 +153,12 @@ public final class RateLimits {
         posts
             .computeIfAbsent(webhook, _ -> new TokenBucket(POSTS_PER_SECOND, POSTS_BURST, now))
             .take(now),
-        "too many messages of this webhook");
+        "too many messages from this webhook");
   }
 
-  /// Counts a guest who enters, or refuses them with RATE_LIMITED.
+  /// Counts a new guest, or rejects the guest with RATE_LIMITED.
   ///
-  /// @param origin the client's address, as `ClientChannel.origin`
+  /// @param origin the client's address; see `ClientChannel.origin`
   public void onGuest(String origin) throws RequestRejectedException {
     long now = System.nanoTime();
     if (guests.size() >= ADDRESSES_MAX) {
@@ -163,13 +167,13 @@ public final class RateLimits {
     TokenBucket own =
         guests.computeIfAbsent(origin, _ -> new TokenBucket(GUESTS_PER_SECOND, GUESTS_BURST, now));
     refuseUnless(own.take(now), "too many guests from this address");
-    refuseUnless(allGuests.take(now), "too many guests at this server");
+    refuseUnless(allGuests.take(now), "too many guests on this server");
   }
 
   private static void refuseUnless(long retryAfterMs, String what) throws RequestRejectedException {
     if (retryAfterMs > 0) {
       throw new RequestRejectedException(
-          ErrorCode.RATE_LIMITED, what + "; repeat after retry_after_ms", retryAfterMs);
+          ErrorCode.RATE_LIMITED, what + "; retry after retry_after_ms", retryAfterMs);
     }
   }
 }

@@ -2,20 +2,20 @@ package holdfast.session.limits;
 
 import java.util.concurrent.TimeUnit;
 
-/// Rate limiter: a fixed rate per second, with a burst after a pause. Thread-safe.
+/// A rate limiter with a fixed rate, which allows a burst after an idle period. Thread-safe.
 final class TokenBucket {
   private final long intervalNanos;
   private final long burstNanos;
 
-  /// The time at which everything admitted so far would have happened at an even rate.
+  /// The time by which all events admitted so far would have happened at the fixed rate.
   private long paidUntil;
 
-  /// @param burst number admitted at once after a pause
+  /// @param burst the number of events admitted at once after an idle period
   TokenBucket(int perSecond, long burst, long nowNanos) {
     this(TimeUnit.SECONDS.toNanos(1) / perSecond, burst, nowNanos);
   }
 
-  /// @param intervalNanos time for one event
+  /// @param intervalNanos the time between two events at the fixed rate
   TokenBucket(long intervalNanos, long burst, long nowNanos) {
     this.intervalNanos = intervalNanos;
     burstNanos = intervalNanos * burst;
@@ -23,7 +23,7 @@ final class TokenBucket {
   }
 
   /// Admits one event and returns 0, or returns the milliseconds after which to try again. A
-  /// refused attempt is not counted.
+  /// rejected attempt is not counted.
   synchronized long take(long nowNanos) {
     long waitMs = waitMs(nowNanos);
     if (waitMs == 0) {
@@ -32,17 +32,18 @@ final class TokenBucket {
     return waitMs;
   }
 
-  /// Counts events that have happened, even if they were too many.
+  /// Counts events that have already happened, even if they exceed the limit.
   synchronized void add(long events, long nowNanos) {
     paidUntil = nowNanos + Math.max(0, paidUntil - nowNanos) + events * intervalNanos;
   }
 
-  /// The milliseconds until an event is admitted; 0: it is now.
+  /// Returns the milliseconds until an event would be admitted, or 0 if it would be admitted now.
   synchronized long waitMs(long nowNanos) {
     return waitMs(nowNanos, burstNanos);
   }
 
-  /// The milliseconds until less than half of the burst is used; 0: it is now.
+  /// Returns the milliseconds until less than half of the burst is used, or 0 if that is already
+  /// so.
   synchronized long waitForHalfMs(long nowNanos) {
     return waitMs(nowNanos, burstNanos / 2);
   }

@@ -14,10 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A bounded pool of platform threads for file I/O and long computations, which must not run on a
-/// virtual thread (DESIGN, Threads). Owners take turns; a full queue rejects the newest task of the
-/// owner with the most. Threads end when idle, so a pool needs no closing. Thread-safe.
+/// virtual thread (DESIGN, Threads). Tasks are scheduled round-robin by owner. A full queue rejects
+/// the newest task of the owner with the most tasks. Idle threads exit, so a pool does not need to
+/// be closed. Thread-safe.
 public final class WorkerPool {
-  /// Time after which a thread without work ends.
+  /// Time after which an idle thread exits.
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
   private static final Logger log = LoggerFactory.getLogger(WorkerPool.class);
@@ -37,8 +38,8 @@ public final class WorkerPool {
   }
 
   /// @param name the name of the threads
-  /// @param queuedTasksMax tasks that may wait for a thread
-  /// @param timeout the time that `call` waits, in the queue and for the result together
+  /// @param queuedTasksMax the maximum number of tasks that wait for a thread
+  /// @param timeout how long `call` waits for a result, including the time in the queue
   public WorkerPool(String name, int threadsMax, int queuedTasksMax, Duration timeout) {
     this.name = name;
     this.threadsMax = threadsMax;
@@ -112,14 +113,14 @@ public final class WorkerPool {
     queue.remove(owner, task);
   }
 
-  /// The number of tasks that wait for a thread.
+  /// Returns the number of tasks that are waiting for a thread.
   synchronized int queuedTasks() {
     return queue.size();
   }
 
   private void work() {
     while (runNext()) {
-      // No variable refers to the last task while the thread is idle.
+      // The task is local to `runNext`, so an idle thread does not keep its last task alive.
     }
   }
 
@@ -129,7 +130,8 @@ public final class WorkerPool {
     return task.isPresent();
   }
 
-  /// Waits for a task. If there is none, the calling thread must end.
+  /// Waits for a task. Returns empty after the idle timeout, in which case the calling thread must
+  /// exit.
   private synchronized Optional<FutureTask<?>> take() {
     long deadlineNanos = System.nanoTime() + IDLE_MAX.toNanos();
     idleThreads++;

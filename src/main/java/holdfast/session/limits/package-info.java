@@ -1,24 +1,25 @@
-/// How much one client may use: rates of requests ([RateLimits]) and the disk space of strangers
-/// ([DiskBudget]).
+/// Limits what one client may use: request rates ([RateLimits]), and the disk space of guests and
+/// uninvited users ([DiskBudget]).
 ///
-/// These are the pools and queues that people share, and who gives way when one runs short:
+/// Clients share the following pools and queues. The last column says how each stays fair under
+/// load.
 ///
-/// | pool or queue | where | who gives way |
+/// | pool or queue | class | policy |
 /// |---|---|---|
-/// | connections and their memory | `ConnectionBudget` | unauthenticated clients, slow readers, the largest user |
-/// | TLS handshakes | `HandshakeSlots` | addresses take turns |
-/// | reads at the web port | `ReadScheduler` | addresses take turns |
-/// | password hashing | `HashingThread` | addresses take turns; the one with most is refused |
-/// | reads | `ReadHandler.Turns` | accounts take turns; the one with most is refused |
-/// | file I/O, webhook bodies | `WorkerPool` | owners take turns; the largest is rejected |
-/// | logins, missed events | `LoginHandler`, `CatchUp` | connections take turns, one step each |
-/// | the replica thread's input | `TaskQueue` | nobody first: `RequestWindow` bounds a connection |
-/// | uncommitted writes | `PendingWrites` | a connection holds at most what is free |
-/// | strangers' disk space | `DiskBudget` | those above their own budget, at half of the pool |
-/// | places for guests | `RateLimits` | a rate per address; when all are taken, newcomers |
-/// | space for files | `Uploads` | an account holds at most a tenth, and at most what is free |
-/// | copies between servers | `FileKeeper` | the file with most bytes left |
-/// | verifying files | `FileService` | large files queue, once after a start; small ones do not |
-/// | downloads | `DownloadSlots` | an account holds at most an eighth of what is free |
-/// | push notifications | `PushQueue` | each account has its own queue and one delivery |
+/// | connection memory | `ConnectionBudget` | evicts unauthenticated, slow, then largest clients |
+/// | TLS handshakes | `HandshakeSlots` | round-robin by address |
+/// | reads at the web port | `ReadScheduler` | round-robin by address |
+/// | password hashing | `HashingThread` | round-robin by address; rejects the busiest |
+/// | database reads | `ReadHandler.ReadSlots` | round-robin by account; rejects the busiest |
+/// | file I/O, webhook bodies | `WorkerPool` | round-robin by owner; rejects the busiest |
+/// | logins, missed events | `LoginHandler`, `CatchUp` | round-robin by connection |
+/// | the replica thread's input | `TaskQueue` | FIFO; `RequestWindow` bounds each connection |
+/// | uncommitted writes | `PendingWrites` | a connection holds at most as much as is free |
+/// | disk space | `DiskBudget` | accounts over their own budget get only half of the pool |
+/// | new guests | `RateLimits` | a rate per address, and a total rate |
+/// | file storage | `Uploads` | an account holds at most a tenth, and at most as much as is free |
+/// | file replication | `FileKeeper` | the file with the fewest bytes left goes first |
+/// | file verification | `FileService` | large files queue, once per start; small files do not |
+/// | downloads | `DownloadSlots` | an account holds at most an eighth of the free slots |
+/// | push notifications | `PushQueue` | one queue and one delivery in flight per account |
 package holdfast.session.limits;

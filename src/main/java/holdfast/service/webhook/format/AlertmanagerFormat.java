@@ -15,12 +15,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// The webhook of Prometheus Alertmanager, and Grafana's extension of it.
+/// Formats the webhooks of Prometheus Alertmanager, including Grafana's extensions.
 final class AlertmanagerFormat {
-  /// Annotations that have a place of their own in the text.
+  /// Annotations that are shown first, without their names.
   private static final Set<String> PROMINENT = Set.of("summary", "description");
 
-  /// Grafana's default title and message only repeat the alerts.
+  /// Matches Grafana's default title. It is omitted, like the default message, because it only
+  /// repeats the alerts.
   private static final Pattern DEFAULT_TITLE =
       Pattern.compile("\\[(FIRING:\\d++(, RESOLVED:\\d++)?|RESOLVED)] .*+");
 

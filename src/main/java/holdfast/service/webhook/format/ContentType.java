@@ -26,7 +26,8 @@ record ContentType(Kind kind, Charset charset, String boundary) {
     JSON,
     TEXT,
     MULTIPART,
-    /// A form, or no type at all. The content decides, since `curl -d` labels everything a form.
+    /// A URL-encoded form, or no type at all. The body is inspected, because `curl -d` labels
+    /// everything as a form.
     UNSPECIFIC
   }
 
@@ -64,7 +65,7 @@ record ContentType(Kind kind, Charset charset, String boundary) {
     };
   }
 
-  /// Decodes text. A byte order mark of UTF-16, which PowerShell writes, overrides UTF-8.
+  /// Decodes text. A UTF-16 byte order mark, which PowerShell writes, overrides UTF-8.
   ///
   /// @throws RequestRejectedException BAD_REQUEST if the bytes are not valid in the charset
   String decode(byte[] bytes) throws RequestRejectedException {

@@ -7,7 +7,7 @@ import static holdfast.service.webhook.format.Texts.words;
 
 import holdfast.util.Emoji;
 
-/// Discord's webhooks: `content` and `embeds`.
+/// Formats Discord's webhooks, which have `content` and `embeds`.
 final class DiscordFormat {
   private DiscordFormat() {}
 

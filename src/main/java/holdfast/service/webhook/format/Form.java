@@ -31,15 +31,16 @@ record Form(Map<String, String> fields, List<String> files) {
   /// The field in which Slack and GitHub wrap their JSON.
   static final String PAYLOAD = "payload";
 
-  /// Fields that wrap JSON: those of Slack, Discord and Uptime Kuma.
+  /// The fields in which Slack, Discord and Uptime Kuma wrap their JSON.
   private static final List<String> WRAPPERS = List.of(PAYLOAD, "payload_json", "data");
 
   private static final int FIELDS_MAX = 100;
 
-  /// RFC 2046, §5.1.1. The search for a boundary takes up to its length for each byte of the body.
+  /// The limit from RFC 2046, §5.1.1. It also bounds the cost of searching for the boundary, which
+  /// is up to its length for each byte of the body.
   private static final int BOUNDARY_CHARACTERS_MAX = 70;
 
-  /// A field as an encoder writes it. Text that a person passed to `curl -d` rarely matches.
+  /// Matches a properly encoded field. Plain text passed to `curl -d` rarely matches.
   private static final Pattern ENCODED_FIELD = Pattern.compile("[\\w.%\\[\\]-]++=\\S*+");
 
   private static final Pattern REPLACEMENT_CHARACTER = Pattern.compile("(?i)%EF%BF%BD|\ufffd");

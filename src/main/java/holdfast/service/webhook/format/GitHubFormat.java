@@ -10,8 +10,8 @@ import static holdfast.service.webhook.format.Texts.linked;
 import static holdfast.service.webhook.format.Texts.prefixed;
 import static holdfast.service.webhook.format.Texts.words;
 
-/// The events of GitHub, and those of Gitea, Forgejo and Gogs, which imitate them. Every event is
-/// accepted: GitHub never repeats one.
+/// Formats the events of GitHub, and those of Gitea, Forgejo and Gogs, which imitate them. Every
+/// event is accepted, because GitHub never retries one.
 final class GitHubFormat {
   private GitHubFormat() {}
 
@@ -151,7 +151,8 @@ final class GitHubFormat {
         prefixed("Severity: ", severity));
   }
 
-  /// Reads an event of a pull request, an issue or a discussion, or a comment or review there.
+  /// Reads an event about a pull request, an issue or a discussion, or about a comment or review on
+  /// one.
   private static ProjectEvent conversation(String event, Json body) {
     Json subject = body.object("pull_request", "issue", "discussion");
     Json remark = body.object("comment", "review", "answer");
@@ -173,7 +174,7 @@ final class GitHubFormat {
                 : action.matches("opened|created") ? subject.text("body") : ""));
   }
 
-  /// Reads any other event. Most have an object that is named after them.
+  /// Reads any other event. Most events have an object with the same name as the event.
   private static ProjectEvent other(String event, Json body) {
     Json subject =
         body.object(event, "forkee", "member", "rule", "key", "workflow_run", "package", "team");

@@ -11,13 +11,13 @@ import static holdfast.service.webhook.format.Texts.words;
 
 import java.util.List;
 
-/// The events of GitLab's project, group and system hooks. Every event is accepted: GitLab disables
-/// a hook after four failures.
+/// Formats the events of GitLab's project, group and system hooks. Every event is accepted, because
+/// GitLab disables a hook after four failures.
 final class GitLabFormat {
-  /// Failed jobs that are listed for a pipeline; further ones are counted.
+  /// Maximum number of failed jobs listed for a pipeline. The rest are only counted.
   private static final int JOBS_MAX = 50;
 
-  /// The longest address of a project that links are made from. It is repeated for each job.
+  /// Maximum length of a project URL that is used for links, because it is repeated for each job.
   private static final int PROJECT_URL_CHARACTERS_MAX = 1_000;
 
   private GitLabFormat() {}
@@ -146,7 +146,7 @@ final class GitLabFormat {
         prefixed("Role: ", body.text("group_access", "access_level")));
   }
 
-  /// Returns the address of a job or pipeline, which most events lack.
+  /// Builds the URL of a job or pipeline, because most events do not include it.
   private static String page(Json body, String section, String id) {
     String project = body.text("project.web_url", "repository.homepage");
     return project.isEmpty() || project.length() > PROJECT_URL_CHARACTERS_MAX || id.isEmpty()

@@ -87,7 +87,7 @@ record Json(JsonNode node) {
     return node.isValueNode() && !node.isNull() ? node.asString() : "";
   }
 
-  /// Returns the first value at one of the paths that is not empty.
+  /// Returns the first non-empty value at one of the paths.
   String text(String... paths) {
     for (String path : paths) {
       String value = at(path).value();
@@ -108,7 +108,7 @@ record Json(JsonNode node) {
     return array.node.isArray() ? array.each() : Stream.empty();
   }
 
-  /// Returns the elements of an array; any other value is its own only element.
+  /// Returns the elements of an array, or just this value if it is not an array.
   Stream<Json> each() {
     return node.isArray() ? node.valueStream().map(Json::new) : Stream.of(this);
   }

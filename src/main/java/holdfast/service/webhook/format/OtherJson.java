@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 /// A body may hold cookies or tokens, so a field is shown only if its name is well known, or if its
 /// value is too short to be a secret.
 final class OtherJson {
-  /// The meaning of a field, by its name in lower case without `_` and `-`. The first match counts.
+  /// The meaning of a field. It is found by matching the field's name, in lower case and without
+  /// `_` and `-`. The first match wins.
   private enum Role {
     TITLE("title|subject|summary|headline|(description|activity|alert|event)title"),
     MESSAGE(
@@ -27,7 +28,7 @@ final class OtherJson {
             + "|(alert|event|error|long)(message|msg|description)|activity(text|subtitle)"),
     NAME("name|(alert|alarm|check|rule|monitor|job|task|display)(friendly)?name"),
     LINK("weburl|htmlurl|permalink|(rule|alert|full|incident|build|run)url|link|url"),
-    /// Never the only thing shown, and never left out.
+    /// An outcome. It is always shown, but is not enough for a message by itself.
     STATUS(
         ".*(status|state|statevalue|level|severity|priority|result|outcome|conclusion|reason)"
             + "|ok|up|healthy|passed|succe(ss|ssful|eded)|resolved|phase|action|event"
@@ -39,7 +40,7 @@ final class OtherJson {
             + "|job|branch|culprit|value|threshold"),
     /// A list of names and values.
     FACTS("facts|fields|evalmatches"),
-    /// Holds the actual event. So may a field with any other role.
+    /// A wrapper around the actual event. An object in a field with another role is unwrapped, too.
     ENVELOPE(
         "data|payload|issue|incident|alerts?|alarm|check|build|notification|metricalert|sections"
             + "|events|messages");
@@ -59,10 +60,11 @@ final class OtherJson {
     }
   }
 
-  /// The longest name of a field that has a role. A name is shown with each value of its list.
+  /// Maximum length of a field name that can have a role. The name is repeated for each value of a
+  /// list, so it must be bounded.
   private static final int NAME_CHARACTERS_MAX = 64;
 
-  /// Levels of nested objects that are read.
+  /// Maximum depth of nested objects that are read.
   private static final int DEPTH_MAX = 4;
 
   /// Values that may report an outcome, such as an exit code, a count or an HTTP status.
@@ -76,7 +78,8 @@ final class OtherJson {
 
   /// Reads a body. Returns the empty string if nothing in it says what happened.
   ///
-  /// @param slackText what [SlackFormat] has read of the body, including the field `text`
+  /// @param slackText the text that [SlackFormat] extracted from the body, including the field
+  ///   `text`
   static String read(Json body, String slackText) {
     OtherJson found = new OtherJson();
     found.collect(body, 0);
@@ -100,7 +103,7 @@ final class OtherJson {
             prose,
             status,
             context,
-            // Slack's and Mattermost's formats have options with such values.
+            // In Slack's and Mattermost's formats, short values are options rather than outcomes.
             slackText.isEmpty() ? shortValues(body) : "",
             lines(found.values(Role.FACTS)),
             found.link()));
@@ -151,15 +154,15 @@ final class OtherJson {
     return join(", ", fields(role).map(field -> labelled(field.name(), field.value())).distinct());
   }
 
-  /// Returns a dot only if all fields agree on it, and never a green one: the meaning of an unknown
-  /// sender's fields is a guess.
+  /// Returns a status dot only if all fields agree on it. Never returns a green one, because the
+  /// meaning of an unknown sender's fields is only a guess.
   private String dot() {
     List<String> dots =
         values(Role.STATUS).map(StatusDot::ofStatus).filter(d -> !d.isEmpty()).distinct().toList();
     return dots.size() == 1 && !dots.contains(StatusDot.GREEN) ? dots.getFirst() : "";
   }
 
-  /// Prefers any other link to `url`, which is often an address of the sender's API.
+  /// Returns the best link. `url` is the last choice, because it often points to the sender's API.
   private String link() {
     return fields(Role.LINK)
         .min(Comparator.comparing(field -> field.name().equalsIgnoreCase("url")))

@@ -14,7 +14,7 @@ import java.util.List;
 /// @param status the outcome or severity, which selects the dot; may be empty
 /// @param summary what happened, such as `job unit-tests failed on main`
 record ProjectEvent(String status, String summary, String details) {
-  /// Commits that are listed for a push; further ones are counted.
+  /// Maximum number of commits listed for a push. The rest are only counted.
   private static final int COMMITS_MAX = 20;
 
   static ProjectEvent of(String status, String summary, String... details) {

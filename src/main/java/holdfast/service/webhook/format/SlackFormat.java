@@ -16,17 +16,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// Slack's incoming webhooks, which Mattermost and Rocket.Chat share: `text`, Block Kit and
-/// attachments. An instance reads one body.
+/// Formats Slack's incoming webhooks, which Mattermost and Rocket.Chat also use: `text`, Block Kit
+/// and attachments. An instance reads one body.
 public final class SlackFormat {
-  /// Links and mentions: `<target>` or `<target|label>`. No attempt reads past the next `<`.
+  /// Matches links and mentions: `<target>` or `<target|label>`. A match never scans past the next
+  /// `<`, which keeps the time linear.
   private static final Pattern MARKUP =
       Pattern.compile("<((?:https?://|mailto:|[!@#])[^<>|]*+)(?:\\|([^<>]*+))?+>");
 
   private static final Set<String> BROADCASTS = Set.of("!channel", "!here", "!everyone");
 
-  /// Levels of nested blocks that are read. Each level copies the text of those inside it. Block
-  /// Kit has at most five.
+  /// Maximum depth of nested blocks that are read, because each level copies the text inside it.
+  /// Block Kit has at most five levels.
   private static final int DEPTH_MAX = 10;
 
   /// The fields that may hold the children of a block.
@@ -35,7 +36,7 @@ public final class SlackFormat {
 
   private boolean notifiesRoom;
 
-  /// The number of blocks around the one that is being read.
+  /// The nesting depth of the current block.
   private int depth;
 
   private SlackFormat() {}
@@ -50,7 +51,8 @@ public final class SlackFormat {
                     format.blocks(body),
                     lines(body.items("attachments").map(format::attachment)))
                 .distinct());
-    // `username` becomes part of the text, since a sender could choose any name.
+    // `username` goes into the text and does not replace the account name, because the sender could
+    // choose any name.
     return new WebhookMessage(
         text.isEmpty() ? "" : labelled(body.text("username"), text), format.notifiesRoom);
   }
@@ -100,7 +102,7 @@ public final class SlackFormat {
     return text;
   }
 
-  /// A type that is not listed shows its children.
+  /// Formats a block by its type. For an unknown type, formats its children.
   private String blockByType(Json block) {
     return switch (block.text("type")) {
       case "plain_text", "raw_text" -> unescaped(block.text("text"));
@@ -146,7 +148,7 @@ public final class SlackFormat {
     };
   }
 
-  /// Converts markup before it unescapes, so that an escaped `<!channel>` stays text.
+  /// Converts markup to text. Unescapes last, so that an escaped `<!channel>` stays plain text.
   private String markup(String text) {
     if (text.isEmpty()) {
       return text;

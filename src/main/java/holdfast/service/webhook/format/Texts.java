@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /// Assembles a message from parts, any of which may be empty.
 final class Texts {
-  /// The length to which a comment or description is cut. Its link leads to the rest.
+  /// Maximum length of a comment or description. Readers follow the link for the rest.
   private static final int EXCERPT_CHARACTERS_MAX = 1_000;
 
   /// The longest name that is searched for in a text.
@@ -23,7 +23,8 @@ final class Texts {
     return parts.filter(part -> !part.isEmpty()).collect(Collectors.joining(separator));
   }
 
-  /// Uses no stream, because it runs several times for each element of a list.
+  /// Joins the parts that are not empty. Avoids streams, because it runs several times per list
+  /// element.
   static String join(String separator, String... parts) {
     String joined = "";
     for (String part : parts) {
@@ -58,7 +59,7 @@ final class Texts {
         : label + " (" + url + ")";
   }
 
-  /// Returns the prefix and the value, or nothing if the value is empty.
+  /// Returns the prefix followed by the value, or the empty string if the value is empty.
   static String prefixed(String prefix, String value) {
     return value.isEmpty() ? "" : prefix + value;
   }
@@ -87,8 +88,8 @@ final class Texts {
     return shortened(text, EXCERPT_CHARACTERS_MAX);
   }
 
-  /// Shortens a text to at most `charactersMax` code points, at grapheme borders. The end is kept,
-  /// because that is where a log reports its failure.
+  /// Shortens a text to at most `charactersMax` code points by removing its middle, at grapheme
+  /// boundaries. The end is kept, because that is where a log reports its failure.
   static String shortened(String text, int charactersMax) {
     if (text.codePointCount(0, text.length()) <= charactersMax) {
       return text;

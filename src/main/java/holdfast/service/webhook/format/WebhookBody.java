@@ -23,7 +23,7 @@ public final class WebhookBody {
   private static final Pattern UNENCODED_PAYLOAD =
       Pattern.compile(Form.PAYLOAD + "=(?=\\{\\s*+\")");
 
-  /// ANSI colour codes, which the output of programs often has.
+  /// Matches ANSI colour codes, which are common in program output.
   private static final Pattern TERMINAL_COLOUR = Pattern.compile("\\e\\[[\\d;]*+m");
 
   private static final Pattern LINE_END = Pattern.compile("\\r\\n?+");
@@ -83,7 +83,7 @@ public final class WebhookBody {
         throw new RequestRejectedException(
             ErrorCode.BAD_REQUEST, "the field payload is not URL-encoded");
       }
-      // Otherwise it is a text that resembles a form, such as `load=9`.
+      // A body without a usable field is plain text that only resembles a form, such as `load=9`.
       if (hasPayload || !message.text().isEmpty()) {
         return message;
       }
@@ -99,7 +99,8 @@ public final class WebhookBody {
         : event(headers, Json.of(form.fields()));
   }
 
-  /// Reads valid JSON whatever its declared type, since many senders label it `text/plain`.
+  /// Reads content as JSON if it is valid JSON, whatever its declared type, because many senders
+  /// label JSON as `text/plain`.
   private static WebhookMessage textOrJson(WebhookHeaders headers, Kind kind, String content)
       throws RequestRejectedException {
     boolean looksLikeJson = JSON_START.matcher(content).lookingAt();
@@ -116,7 +117,8 @@ public final class WebhookBody {
     List<WebhookMessage> messages = new ArrayList<>();
     for (Json event : events.get()) {
       WebhookMessage message = event(headers, event);
-      // One unreadable event refuses the batch: it may be the failure among successes.
+      // Reject the whole batch if one event is unreadable: it may be the only one that reports a
+      // failure.
       if (message.text().isEmpty()) {
         throw noText();
       }
@@ -127,7 +129,8 @@ public final class WebhookBody {
         messages.stream().anyMatch(WebhookMessage::notifiesRoom));
   }
 
-  /// Selects the format. The text is empty if none can read the event.
+  /// Formats one event in the first format that matches. The text is empty if no format can read
+  /// it.
   private static WebhookMessage event(WebhookHeaders headers, Json event) {
     if (!event.isObject()) {
       return WebhookMessage.of(event.node().isString() ? event.value() : "");

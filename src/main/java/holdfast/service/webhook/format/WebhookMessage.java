@@ -7,10 +7,11 @@ import holdfast.api.RequestHeader;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.wire.ErrorMessages;
 
-/// The message that a webhook's body stands for.
+/// The message extracted from a webhook's body.
 ///
 /// @param notifiesRoom whether the sender asked to notify all members, with Slack's `<!channel>`,
-///   `<!here>` or `<!everyone>`. A literal `@all` never does: it may be a stranger's text.
+///   `<!here>` or `<!everyone>`. A literal `@all` never notifies them, because the body may quote
+///   untrusted text.
 public record WebhookMessage(String text, boolean notifiesRoom) {
   static WebhookMessage of(String text) {
     return new WebhookMessage(text, false);
