@@ -208,7 +208,7 @@ final class RequestDispatcher implements ChatService {
 
   // ---- with login
 
-  /// Stores a chunk of a file, in order with the connection's other requests. Then waits for the
+  /// Stores a piece of a file, in order with the connection's other requests. Then waits for the
   /// other servers on a separate thread, so that the upload delays no message.
   private void upload(Responder responder, ClientRequest.Upload request) {
     ClientConnection connection = responder.connection();

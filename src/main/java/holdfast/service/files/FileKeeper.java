@@ -81,8 +81,8 @@ final class FileKeeper implements Workers.Work {
 
   private static final int PIECE_BYTES_MIN = 4 << 10;
 
-  /// The chunk size grows as long as a chunk takes at most this much longer than the fastest one.
-  /// That bounds how long a heartbeat or a log entry waits behind a chunk.
+  /// The piece size grows as long as a piece takes at most this much longer than the fastest one.
+  /// That bounds how long a heartbeat or a log entry waits behind a piece.
   private static final long PIECE_DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final FileService.Settings settings;
@@ -543,7 +543,7 @@ final class FileKeeper implements Workers.Work {
 
   // ---- fetching
 
-  /// Fetches a chunk of the urgent file with the fewest bytes left, so that a screenshot does not
+  /// Fetches a piece of the urgent file with the fewest bytes left, so that a screenshot does not
   /// wait for a large file.
   private boolean fetchUrgent() throws IOException, InterruptedException {
     Optional<StoredFile> next =
@@ -581,7 +581,7 @@ final class FileKeeper implements Workers.Work {
     return true;
   }
 
-  /// Fetches one chunk. Only one chunk is in flight to this server at a time. Returns false when
+  /// Fetches one piece. Only one piece is in flight to this server at a time. Returns false when
   /// the fetch has ended, successfully or not.
   private boolean fetchPiece(StoredFile file, Optional<ServerId> offeredBy)
       throws IOException, InterruptedException {
@@ -639,7 +639,7 @@ final class FileKeeper implements Workers.Work {
       preferred.filter(sources::remove).ifPresent(sources::addFirst);
     }
 
-    /// Fetches the next chunk. Returns false when the file is complete, or no source is left.
+    /// Fetches the next piece. Returns false when the file is complete, or no source is left.
     boolean advance() throws IOException, InterruptedException {
       if (sources.isEmpty()) {
         return false;

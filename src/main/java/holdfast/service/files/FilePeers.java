@@ -123,7 +123,7 @@ final class FilePeers {
     }
   }
 
-  // ---- chunks
+  // ---- pieces
 
   /// Fetches up to `length` bytes. Returns empty if `source` does not respond, and an empty array
   /// if it has no intact copy. Only one thread may call this.

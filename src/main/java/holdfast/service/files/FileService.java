@@ -141,7 +141,7 @@ public final class FileService {
     }
   }
 
-  /// The pending response to an UPLOAD whose chunk has been stored.
+  /// The pending response to an UPLOAD whose piece has been stored.
   public interface Receipt {
     /// Returns the response. For a complete file, waits up to a second for a majority.
     OkPayload.Uploaded await() throws InterruptedException;
@@ -183,13 +183,13 @@ public final class FileService {
 
   // ---- clients
 
-  /// Stores the chunk of an UPLOAD.
+  /// Stores the piece of an UPLOAD.
   public Receipt upload(long account, ClientRequest.Upload request)
       throws RequestRejectedException, InterruptedException {
     return upload(account, request, false);
   }
 
-  /// Stores a chunk of an imported file. Only `files.limit` and the free disk space apply, not the
+  /// Stores a piece of an imported file. Only `files.limit` and the free disk space apply, not the
   /// account's quotas.
   public Receipt uploadImported(long account, ClientRequest.Upload request)
       throws RequestRejectedException, InterruptedException {
@@ -377,7 +377,7 @@ public final class FileService {
     return settings.limitBytes();
   }
 
-  /// Reads a chunk for a backup. Returns an empty array if the copy is missing or corrupt.
+  /// Reads a piece for a backup. Returns an empty array if the copy is missing or corrupt.
   public byte[] piece(StoredFile file, long at, int length)
       throws RequestRejectedException, InterruptedException {
     return copiers.call(OPERATOR, () -> readPiece(file, at, length));

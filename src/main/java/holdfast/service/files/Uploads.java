@@ -59,7 +59,7 @@ final class Uploads {
 
   private record Key(long account, String id) {}
 
-  /// An upload in progress. The draft is guarded by `this`, because an account can send chunks of
+  /// An upload in progress. The draft is guarded by `this`, because an account can send pieces of
   /// one file on several connections.
   private static final class Upload {
     final Account account;
@@ -89,7 +89,7 @@ final class Uploads {
     this.keeper = keeper;
   }
 
-  /// Appends `chunk` if the upload's length is exactly `at`. Ignores any other chunk, so that
+  /// Appends `piece` if the upload's length is exactly `at`. Ignores any other piece, so that
   /// retries are idempotent.
   Progress append(long account, String id, long size, long at, byte[] piece, boolean isImported)
       throws RequestRejectedException, IOException {
