@@ -109,7 +109,7 @@ public final class ReplicaExecutor {
     try {
       tasks.offer(() -> driver.pendingWrites().submit(session, write), write.body.length);
     } catch (RequestRejectedException e) {
-      failEarly(session, write.repeatableId(), write.reply, e);
+      failEarly(session, write.retryableId(), write.reply, e);
     }
   }
 

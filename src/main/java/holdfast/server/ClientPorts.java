@@ -141,7 +141,7 @@ final class ClientPorts implements AutoCloseable {
                 "{} clients are connected, which is the limit: others are refused{}",
                 connections.size(),
                 more));
-    connections.answers().error(ErrorCode.BUSY);
+    connections.responseCounts().error(ErrorCode.BUSY);
     return new Response.Rejected(
         ErrorCode.BUSY, "this server has reached its limit of connections; use another server");
   }

@@ -101,7 +101,7 @@ final class Gateways {
             diskBytes,
             status,
             node.metrics(),
-            connections.answers(),
+            connections.responseCounts(),
             services.loginResults(),
             certificates);
     HostCheck hosts = new ServerHosts(config, node.views()).check();

@@ -54,7 +54,7 @@ final class GracefulStop {
       transferPrimaryRole();
       gateways.stopListening();
       connections.forEach(connection ->
-          connection.askToLeave(
+          connection.requestReconnect(
               "this server is stopping; connect to another. Requests sent here until then are still answered"));
       await(connections::isEmpty, LEAVE_MAX);
       gate.beginShutdown();
@@ -79,7 +79,7 @@ final class GracefulStop {
   private boolean isAnswered() throws InterruptedException {
     try {
       return replicaExecutor.call((driver, _) -> driver.pendingWrites().isEmpty())
-          && connections.allMatch(ClientConnection::isAnswered);
+          && connections.allMatch(ClientConnection::hasNoOpenRequests);
     } catch (RequestRejectedException e) {
       return true;
     }

@@ -108,7 +108,7 @@ public final class Server implements AutoCloseable {
             InstantSource.system(),
             ChatLimits.defaults(),
             PasswordHasher.MEMORY_KIB,
-            PushSender.Settings.USUAL,
+            PushSender.Settings.DEFAULT,
             Scrubber.Settings.USUAL,
             Preallocation.DEFAULT);
   }

@@ -72,8 +72,8 @@ final class Watchdog implements AutoCloseable {
       // The only server of a cluster has no other to send its clients to: they wait.
       boolean alone = views.current().membership().members().size() == 1;
       boolean hangs = looks >= HANGING_LOOKS && !alone;
-      if (hangs != gate.isHanging()) {
-        gate.setHanging(hangs);
+      if (hangs != gate.isStalled()) {
+        gate.setStalled(hangs);
         if (hangs) {
           blockedNanos = now;
           log.error(
@@ -89,7 +89,7 @@ final class Watchdog implements AutoCloseable {
       if (avoided && !sentAway) {
         String cause = views.current().fault().isPresent() ? "apply its log" : "use its disk";
         connections.forEach(connection ->
-            connection.askToLeave("this server cannot " + cause + "; use another server"));
+            connection.requestReconnect("this server cannot " + cause + "; use another server"));
       }
       sentAway = avoided;
       gateways.setAvoided(avoided);
@@ -118,7 +118,7 @@ final class Watchdog implements AutoCloseable {
   /// Closes connections with open requests, which only the blocked replica thread could answer.
   private void closeWaiting() {
     connections.forEach(connection -> {
-      if (!connection.isAnswered()) {
+      if (!connection.hasNoOpenRequests()) {
         connection.closeWith(
             ErrorCode.TIMEOUT,
             "timed out: the disk of this server does not respond. Open requests may still take effect; repeat them with the"

@@ -104,8 +104,8 @@ final class RequestDispatcher implements ChatService {
   }
 
   private void invitation(Responder responder, ClientRequest.Invitation request) {
-    responder.answer(() -> {
-      gate.refuseWhenStopping();
+    responder.handle(() -> {
+      gate.checkAvailable();
       responder.ok(
           loginHandler
               .registrations()
@@ -115,23 +115,23 @@ final class RequestDispatcher implements ChatService {
 
   private void post(
       Responder responder, RequestHeader header, String secret, ChatSession.PostText text) {
-    responder.answer(() -> {
-      gate.refuseWhenStopping();
+    responder.handle(() -> {
+      gate.checkAvailable();
       responder.ok(webhookPosts.post(responder.connection(), header, secret, text));
     });
   }
 
   /// Handles an operator's request, which may take long and delays only its own connection.
-  private void answerOperator(Responder responder, ClientRequest.Operator request) {
-    responder.answer(() -> {
-      gate.refuseWhenStopping();
+  private void handleOperator(Responder responder, ClientRequest.Operator request) {
+    responder.handle(() -> {
+      gate.checkAvailable();
       if (request instanceof UserAdmin.CreateAccount create) {
         checkNotClusterName(create.username());
       }
       if (request instanceof ImportAdmin.ImportAccount account && !account.existing()) {
         checkNotClusterName(account.username());
       }
-      responder.ok(admin.answer(responder.connection(), request));
+      responder.ok(admin.handle(responder.connection(), request));
     });
   }
 
@@ -144,12 +144,12 @@ final class RequestDispatcher implements ChatService {
       case ClientRequest.Ping _ -> responder.ok(info.pong());
       case ClientRequest.Hello hello -> {
         hello.client().ifPresent(connection::setClient);
-        hello.silenceMaxMs().map(Duration::ofMillis).ifPresent(connection::setSilenceMax);
-        answer(responder, info::hello);
+        hello.silenceMaxMs().map(Duration::ofMillis).ifPresent(connection::setIdleTimeout);
+        respond(responder, info::hello);
       }
-      case ClientRequest.Status _ -> answer(responder, info::status);
-      case ClientRequest.Elections _ -> answer(responder, info::elections);
-      case ClientRequest.Help _ -> answer(responder, info::help);
+      case ClientRequest.Status _ -> respond(responder, info::status);
+      case ClientRequest.Elections _ -> respond(responder, info::elections);
+      case ClientRequest.Help _ -> respond(responder, info::help);
       case ClientRequest.Exists exists ->
           connection.runInBackground(() -> readHandler.exists(responder, exists));
       case ClientRequest.Invitation invitation ->
@@ -159,15 +159,15 @@ final class RequestDispatcher implements ChatService {
               () -> post(responder, post.header(), post.secret(), () -> post));
       case ClientRequest.Quit _ -> {
         // Wait for all requests except QUIT itself, which gets the last response.
-        connection.awaitReplies(1);
+        connection.awaitResponses(1);
         responder.ok(new OkPayload.Empty());
         connection.closeAfterFlush();
       }
       case ClientRequest.Login login -> connection.runInBackground(() -> login(responder, login));
       case ClientRequest.SingleSignOn step ->
-          connection.runInBackground(() -> answerSso(responder, step));
+          connection.runInBackground(() -> handleSso(responder, step));
       case ClientRequest.Operator operator ->
-          connection.runInBackground(() -> answerOperator(responder, operator));
+          connection.runInBackground(() -> handleOperator(responder, operator));
       case ClientRequest.Typing typing ->
           connection.runInBackground(() -> typing(responder, typing));
       case ClientRequest.Upload upload ->
@@ -181,13 +181,13 @@ final class RequestDispatcher implements ChatService {
   // ---- without login
 
   /// Responds from memory, without blocking.
-  private void answer(Responder responder, Supplier<OkPayload> answer) {
-    responder.answer(() -> responder.ok(answer.get()));
+  private void respond(Responder responder, Supplier<OkPayload> payload) {
+    responder.handle(() -> responder.ok(payload.get()));
   }
 
   private void login(Responder responder, ClientRequest.Login request) {
-    responder.answer(() -> {
-      gate.refuseWhenStopping();
+    responder.handle(() -> {
+      gate.checkAvailable();
       if (request.guest()) {
         checkNewName(responder.connection(), request.username().orElseThrow());
       }
@@ -199,10 +199,10 @@ final class RequestDispatcher implements ChatService {
     });
   }
 
-  private void answerSso(Responder responder, ClientRequest.SingleSignOn request) {
-    responder.answer(() -> {
-      gate.refuseWhenStopping();
-      responder.ok(sso.answer(responder.connection(), request));
+  private void handleSso(Responder responder, ClientRequest.SingleSignOn request) {
+    responder.handle(() -> {
+      gate.checkAvailable();
+      responder.ok(sso.handle(responder.connection(), request));
     });
   }
 
@@ -212,22 +212,22 @@ final class RequestDispatcher implements ChatService {
   /// other servers on a separate thread, so that the upload delays no message.
   private void upload(Responder responder, ClientRequest.Upload request) {
     ClientConnection connection = responder.connection();
-    responder.answer(() -> {
+    responder.handle(() -> {
       Login login = RequestGate.requireLogin(connection);
-      gate.refuseWhenStopping();
+      gate.checkAvailable();
       FileService.Receipt receipt = files.upload(login.account(), request);
       connection.beginRead();
       Thread.ofVirtual()
           .name("client-" + connection.number() + "-upload")
           .start(() -> {
-            responder.answer(() -> responder.ok(receipt.await()));
+            responder.handle(() -> responder.ok(receipt.await()));
             connection.endRead();
           });
     });
   }
 
   private void links(Responder responder, ClientRequest.Links request) {
-    responder.answer(() -> {
+    responder.handle(() -> {
       Login login = RequestGate.requireLogin(responder.connection());
       responder.ok(
           new OkPayload.Links(
@@ -240,11 +240,11 @@ final class RequestDispatcher implements ChatService {
   /// Handles TYPING: notifies the others if the account may write in the conversation.
   private void typing(Responder responder, ClientRequest.Typing request) {
     ClientConnection connection = responder.connection();
-    responder.answer(() -> {
+    responder.handle(() -> {
       Login login = RequestGate.requireLogin(connection);
-      gate.refuseWhenStopping();
+      gate.checkAvailable();
       ConversationId conversation =
-          consistency.confirmed(() -> names.place(request.conversation(), login));
+          consistency.confirmed(() -> names.conversationOfParty(request.conversation(), login));
       replicaExecutor.run((_, sessions) -> {
         sessions.typingNotifier().onRequest(connection, conversation);
         responder.ok(new OkPayload.Empty());
@@ -254,15 +254,15 @@ final class RequestDispatcher implements ChatService {
 
   private void write(Responder responder, ClientRequest.Write write) {
     ClientConnection connection = responder.connection();
-    if (gate.isHanging()) {
+    if (gate.isStalled()) {
       // Only the stalled replica thread knows the order of this connection's writes. Close the
       // connection, so that no later write overtakes an earlier one.
-      responder.refuse(RequestGate.diskHangs());
+      responder.reject(RequestGate.diskStalled());
       connection.closeWith(
           ErrorCode.SHUTTING_DOWN, "the disk of this server does not respond; use another server");
       return;
     }
-    responder.answer(() -> {
+    responder.handle(() -> {
       Login login =
           write instanceof ClientRequest.Open
               ? connection.login().orElse(Login.NONE)
@@ -279,9 +279,9 @@ final class RequestDispatcher implements ChatService {
         if (!e.code().retry()) {
           throw e;
         }
-        writeHandler.refuse(responder, write, e);
+        writeHandler.reject(responder, write, e);
       } catch (RejectedReadException e) {
-        writeHandler.refuse(responder, write, Responder.refusalOf(e));
+        writeHandler.reject(responder, write, Responder.rejectionOf(e));
       }
     });
   }
@@ -334,7 +334,7 @@ final class RequestDispatcher implements ChatService {
     public void submitAfterEvents(int bytes, Function<Response, byte[]> encoder) {
       Responder responder = connection.beginRequest(bytes, encoder);
       connection.run(() ->
-          responder.answer(
+          responder.handle(
               () -> replicaExecutor.run((_, _) -> responder.ok(new OkPayload.Empty()))));
     }
 
@@ -347,26 +347,26 @@ final class RequestDispatcher implements ChatService {
 
     @Override
     public void awaitReady() {
-      connection.awaitRoom();
+      connection.awaitCapacity();
     }
 
     @Override
     public void reject(
-        Response.Rejected refusal,
+        Response.Rejected rejection,
         boolean needsLogin,
         int bytes,
         Function<Response, byte[]> encoder) {
       Responder responder = connection.beginRequest(bytes, encoder);
       connection.run(() ->
-          responder.refuse(
+          responder.reject(
               needsLogin && connection.login().isEmpty()
-                  ? RequestGate.loginFirst().response()
-                  : refusal));
+                  ? RequestGate.notLoggedIn().response()
+                  : rejection));
     }
 
     @Override
     public Optional<String> fileLink(String file) {
-      return info.page()
+      return info.webUrl()
           .flatMap(web ->
               connection.login().map(login -> web + loginHandler.fileLinks().path(login, file)));
     }
@@ -378,13 +378,13 @@ final class RequestDispatcher implements ChatService {
 
     @Override
     public void end() {
-      connection.awaitReplies(0);
+      connection.awaitResponses(0);
       connection.closeAfterFlush();
     }
 
     @Override
     public void endWithError(Response.Rejected last, Function<Response, byte[]> encoder) {
-      connection.awaitReplies(0);
+      connection.awaitResponses(0);
       connection.closeWith(last, encoder);
     }
 

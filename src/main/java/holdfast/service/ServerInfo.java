@@ -100,7 +100,7 @@ final class ServerInfo {
   }
 
   /// Returns the URL of the web client on this server or, if it has none, on another server.
-  Optional<String> page() {
+  Optional<String> webUrl() {
     return views.current().addresses().stream()
         .sorted(Comparator.comparing(server -> !server.serverId().equals(serverId)))
         .flatMap(server -> server.web().stream())

@@ -106,7 +106,9 @@ public final class Services {
     purge = new MessagePurge(node.reads(), node.views(), requestAgeMs, node.executor()::propose);
     WebPush webPush =
         new WebPush(node.views()::tokenKey, settings.push().isService(), config.web().url());
-    push = new PushSender(node, clients, webPush, settings.push().unread(), config.tokenLifetime());
+    push =
+        new PushSender(
+            node, clients, webPush, settings.push().unreadDelay(), config.tokenLifetime());
     provider = config.oidc().map(oidc -> new OidcProvider(oidc, settings.wallClock()));
     ServerInfo info = new ServerInfo(config.clusterName(), provider, node, status);
     dispatcher = new RequestDispatcher(info, node, clients, logins, admin, files, webPush);
@@ -156,9 +158,9 @@ public final class Services {
   }
 
   /// Stops the threads that serve requests. Waits for those that use the data directory.
-  public void close(Duration atMost) {
-    admin.close(atMost);
+  public void close(Duration timeout) {
+    admin.close(timeout);
     hasher.close();
-    known.awaitSaved(atMost);
+    known.awaitSaved(timeout);
   }
 }

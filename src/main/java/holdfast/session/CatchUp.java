@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// thread makes the connection live.
 final class CatchUp {
   /// Number of events per database read.
-  private static final int PAGE = 256;
+  private static final int PAGE_EVENTS = 256;
 
   /// Maximum number of connections that hold a page in memory at the same time. When many clients
   /// reconnect at once, the others wait here instead of in the read pool, where they would delay
@@ -37,19 +37,19 @@ final class CatchUp {
   private final Reads reads;
   private final EventEncoder encoder;
   private final Semaphore slots = new Semaphore(CONCURRENT_MAX, true);
-  private final Done done;
+  private final Listener listener;
 
   /// Called on any thread when every event up to a position has been sent.
-  interface Done {
+  interface Listener {
     void caughtUp(ClientConnection connection, int epoch, EventCursor.Position position);
   }
 
-  CatchUp(Reads reads, NameCache nameCache, Done done) {
+  CatchUp(Reads reads, NameCache nameCache, Listener listener) {
     this.reads = reads;
     this.encoder =
         new EventEncoder(
             reads::clusterId, nameCache::accountName, nameCache::roomName, nameCache::isGuest);
-    this.done = done;
+    this.listener = listener;
   }
 
   void start(ClientConnection connection, Login login, int epoch, EventCursor.Position from) {
@@ -64,13 +64,13 @@ final class CatchUp {
     boolean more = true;
     try {
       while (more && connection.epoch() == epoch && !connection.isClosed()) {
-        if (!connection.awaitBelow(queuedMax, ClientConnection.STALLED_MAX)) {
+        if (!connection.awaitBelow(queuedMax, ClientConnection.STALL_TIMEOUT)) {
           closeSlow(connection);
           return;
         }
         slots.acquire();
         try {
-          switch (missed(connection, login, position)) {
+          switch (readMissed(connection, login, position)) {
             case MissedEvents.TooOld() -> {
               connection.closeWith(
                   ErrorCode.INTERNAL,
@@ -98,7 +98,7 @@ final class CatchUp {
         }
       }
       if (!more) {
-        done.caughtUp(connection, epoch, position);
+        listener.caughtUp(connection, epoch, position);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -119,14 +119,16 @@ final class CatchUp {
         "the client reads too slowly; reconnect and resume with the cursor");
   }
 
-  private MissedEvents missed(ClientConnection connection, Login login, EventCursor.Position after)
+  private MissedEvents readMissed(
+      ClientConnection connection, Login login, EventCursor.Position after)
       throws InterruptedException {
-    return whenNotBusy(
+    return retryWhileBusy(
         connection,
         () -> {
           // The position may lie in a transaction that is not committed yet.
           reads.awaitAnnounced();
-          return reads.missed(login.account(), after.id(), after.part(), reads.appliedId(), PAGE);
+          return reads.missed(
+              login.account(), after.id(), after.part(), reads.appliedId(), PAGE_EVENTS);
         });
   }
 
@@ -137,7 +139,7 @@ final class CatchUp {
     EventCursor.Position sent = before;
     for (ChatEvent event : page.events()) {
       Optional<SharedEvent> shown =
-          whenNotBusy(connection, () -> encoder.event(event, login.account()));
+          retryWhileBusy(connection, () -> encoder.event(event, login.account()));
       if (shown.isPresent() && !connection.offer(shown.get())) {
         return sent;
       }
@@ -152,7 +154,7 @@ final class CatchUp {
 
   /// Retries `work` while the read pool is busy. Throws RejectedReadException once the connection
   /// is closed.
-  private static <T> T whenNotBusy(ClientConnection connection, Supplier<T> work)
+  private static <T> T retryWhileBusy(ClientConnection connection, Supplier<T> work)
       throws InterruptedException {
     while (true) {
       try {

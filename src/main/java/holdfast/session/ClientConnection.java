@@ -32,7 +32,7 @@ public final class ClientConnection {
   private static final long READ_QUEUED_BYTES_MAX = 256 << 10;
 
   /// A client that reads nothing for this long is disconnected.
-  public static final Duration STALLED_MAX = Duration.ofMinutes(2);
+  public static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
   /// Maximum number of events that are held back until the OK of an ack=all write has been sent.
   private static final int HELD_EVENTS_MAX = 4_096;
@@ -46,9 +46,9 @@ public final class ClientConnection {
   private static final Duration SLOW_DRAIN = Duration.ofSeconds(10);
 
   /// Time allowed for open requests to finish after the client has closed its sending side.
-  private static final Duration LAST_REPLIES_MAX = Duration.ofSeconds(10);
+  private static final Duration LAST_RESPONSES_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY_FRAME = {};
 
   private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
 
@@ -58,7 +58,7 @@ public final class ClientConnection {
   private final Function<SharedEvent, byte[]> eventEncoder;
   private final RateLimits.Allowance allowance;
   private final FlushQueue flushQueue;
-  private final ResultCounts answers;
+  private final ResultCounts responseCounts;
   private final RequestWindow window;
   private final SerialExecutor executor;
   private final Semaphore readSlots = new Semaphore(CONCURRENT_READS_MAX, true);
@@ -91,11 +91,11 @@ public final class ClientConnection {
   /// Written by the replica thread.
   private volatile EventCursor.Position eventsFrom = position;
 
-  private final Set<String> pendingTokenVoids = ConcurrentHashMap.newKeySet();
+  private final Set<String> pendingRevocations = ConcurrentHashMap.newKeySet();
 
   /// The ack=all writes that are applied but have no response yet. While there are any, events are
   /// collected in `heldEvents`. Replica thread only.
-  private final Set<WriteReply> unansweredWrites = new HashSet<>();
+  private final Set<WriteReply> writesAwaitingAcks = new HashSet<>();
 
   private final List<byte[]> heldEvents = new ArrayList<>();
 
@@ -110,14 +110,14 @@ public final class ClientConnection {
       ClientProtocol protocol,
       RateLimits.Allowance allowance,
       FlushQueue flushQueue,
-      ResultCounts answers) {
+      ResultCounts responseCounts) {
     this.number = number;
     this.channel = channel;
     this.protocol = protocol;
     this.eventEncoder = protocol::event;
     this.allowance = allowance;
     this.flushQueue = flushQueue;
-    this.answers = answers;
+    this.responseCounts = responseCounts;
     this.window = new RequestWindow(channel.memory(), channel::isClosed);
     this.executor = new SerialExecutor("client-" + number + "-steps", channel::close);
   }
@@ -174,8 +174,8 @@ public final class ClientConnection {
   }
 
   /// See `ClientChannel.setIdleTimeout`.
-  public void setSilenceMax(Duration most) {
-    channel.setIdleTimeout(most);
+  public void setIdleTimeout(Duration timeout) {
+    channel.setIdleTimeout(timeout);
   }
 
   public Optional<Login> login() {
@@ -198,7 +198,7 @@ public final class ClientConnection {
 
   /// Marks the client as an authenticated operator, so that it is not evicted in favour of
   /// unauthenticated clients.
-  public void trustOperator() {
+  public void markOperator() {
     channel.memory().markAuthenticated(0);
   }
 
@@ -224,8 +224,8 @@ public final class ClientConnection {
 
   /// Returns the request ids of this connection's writes that revoke tokens and are not yet applied
   /// on this server.
-  public Set<String> pendingTokenVoids() {
-    return pendingTokenVoids;
+  public Set<String> pendingRevocations() {
+    return pendingRevocations;
   }
 
   // ---- requests
@@ -261,27 +261,27 @@ public final class ClientConnection {
   }
 
   /// Waits until another request may be read, or the connection is closing.
-  public void awaitRoom() {
-    window.awaitRoom();
+  public void awaitCapacity() {
+    window.awaitCapacity();
   }
 
   /// Returns true if every request has its response.
-  public boolean isAnswered() {
+  public boolean hasNoOpenRequests() {
     return window.isEmpty();
   }
 
   /// Waits until at most `left` requests are open, but no longer than `LAST_RESPONSES_TIMEOUT`.
-  public void awaitReplies(int left) {
-    if (!window.awaitAtMost(left, LAST_REPLIES_MAX)) {
+  public void awaitResponses(int left) {
+    if (!window.awaitAtMost(left, LAST_RESPONSES_TIMEOUT)) {
       log.debug("client {} is being closed while it still has open requests", number);
     }
   }
 
   /// Registers a new write. The caller completes the returned future when it sends the response.
   public CompletableFuture<Void> beginWrite() {
-    CompletableFuture<Void> answered = new CompletableFuture<>();
-    lastWrite = answered;
-    return answered;
+    CompletableFuture<Void> responded = new CompletableFuture<>();
+    lastWrite = responded;
+    return responded;
   }
 
   /// Returns a future that completes when the newest write has its response.
@@ -304,7 +304,7 @@ public final class ClientConnection {
   /// reading, in which case this method closes it.
   public boolean acquireReadSlot() throws InterruptedException {
     readSlots.acquire();
-    if (channel.isClosed() || !channel.awaitBelow(READ_QUEUED_BYTES_MAX, STALLED_MAX)) {
+    if (channel.isClosed() || !channel.awaitBelow(READ_QUEUED_BYTES_MAX, STALL_TIMEOUT)) {
       readSlots.release();
       closeSlow("the client is not reading its responses; reconnect and retry the request");
       return false;
@@ -319,29 +319,29 @@ public final class ClientConnection {
   // ---- responses
 
   /// Sends the response to an open request.
-  void answer(Response answer, Function<Response, byte[]> encoder) {
-    push(encode(answer, encoder));
+  void respond(Response response, Function<Response, byte[]> encoder) {
+    push(encode(response, encoder));
     // Queue the frame first: once no request is open, the connection may close its queue.
     window.end(1);
   }
 
-  private <A extends Response> byte[] encode(A answer, Function<? super A, byte[]> encoder) {
-    switch (answer) {
-      case Response.Ok _ -> answers.ok();
-      case Response.Rejected refused -> answers.error(refused.code());
+  private <A extends Response> byte[] encode(A response, Function<? super A, byte[]> encoder) {
+    switch (response) {
+      case Response.Ok _ -> responseCounts.ok();
+      case Response.Rejected rejected -> responseCounts.error(rejected.code());
     }
-    return encodeSafely(answer, encoder);
+    return encodeSafely(response, encoder);
   }
 
   /// Encodes a response or an event. If the encoder throws, closes this connection, so that the
   /// exception does not reach the replica thread.
-  private <T> byte[] encodeSafely(T told, Function<? super T, byte[]> encoder) {
+  private <T> byte[] encodeSafely(T value, Function<? super T, byte[]> encoder) {
     try {
-      return encoder.apply(told);
+      return encoder.apply(value);
     } catch (RuntimeException e) {
-      log.error("client {}: cannot encode {}", number, told.getClass().getSimpleName(), e);
+      log.error("client {}: cannot encode {}", number, value.getClass().getSimpleName(), e);
       channel.close();
-      return NOTHING;
+      return EMPTY_FRAME;
     }
   }
 
@@ -375,13 +375,13 @@ public final class ClientConnection {
   /// Holds back events until the write of `reply`, which is already applied, has its response.
   /// Replica thread only.
   public void holdEvents(WriteReply reply) {
-    unansweredWrites.add(reply);
+    writesAwaitingAcks.add(reply);
   }
 
   /// Records that the write of `reply` has its response, and sends the held events unless another
   /// write still holds them. Replica thread only.
   public void releaseEvents(WriteReply reply) {
-    if (unansweredWrites.remove(reply) && unansweredWrites.isEmpty()) {
+    if (writesAwaitingAcks.remove(reply) && writesAwaitingAcks.isEmpty()) {
       List<byte[]> frames = List.copyOf(heldEvents);
       heldEvents.clear();
       frames.forEach(this::push);
@@ -409,7 +409,7 @@ public final class ClientConnection {
       return;
     }
     byte[] frame = encodeSafely(event, eventEncoder);
-    if (unansweredWrites.isEmpty()) {
+    if (writesAwaitingAcks.isEmpty()) {
       push(frame);
     } else if (heldEvents.size() < HELD_EVENTS_MAX) {
       heldEvents.add(frame);
@@ -456,7 +456,7 @@ public final class ClientConnection {
 
   /// Marks the connection as waiting for `FlushQueue.flush`. Returns false if it was already
   /// marked. Replica thread only.
-  boolean awaitFlush() {
+  boolean markForFlush() {
     boolean isNew = !awaitsFlush;
     awaitsFlush = true;
     return isNew;
@@ -480,15 +480,15 @@ public final class ClientConnection {
     return visibleId;
   }
 
-  public boolean awaitBelow(long bytes, Duration within) throws InterruptedException {
-    return channel.awaitBelow(bytes, within);
+  public boolean awaitBelow(long bytes, Duration timeout) throws InterruptedException {
+    return channel.awaitBelow(bytes, timeout);
   }
 
   // ---- closing
 
   /// Sends the queued frames, then closes.
   public void closeAfterFlush() {
-    channel.closeAfterFlush(NOTHING, DRAIN);
+    channel.closeAfterFlush(EMPTY_FRAME, DRAIN);
   }
 
   /// Sends the queued frames and a last ERROR, then closes.
@@ -514,7 +514,7 @@ public final class ClientConnection {
 
   /// Asks the client to switch to another server while this one still serves its requests. If the
   /// client switches between two requests, none of its requests fails or needs a retry.
-  public void askToLeave(String reason) {
+  public void requestReconnect(String reason) {
     pushError(ErrorCode.SHUTTING_DOWN, reason);
   }
 }

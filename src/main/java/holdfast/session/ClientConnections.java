@@ -14,7 +14,7 @@ public final class ClientConnections {
   private final Set<ClientConnection> open = ConcurrentHashMap.newKeySet();
   private final AtomicLong lastNumber = new AtomicLong();
   private final FlushQueue flushQueue;
-  private final ResultCounts answers = new ResultCounts();
+  private final ResultCounts responseCounts = new ResultCounts();
 
   ClientConnections(FlushQueue flushQueue) {
     this.flushQueue = flushQueue;
@@ -24,7 +24,7 @@ public final class ClientConnections {
       ClientChannel channel, ClientProtocol protocol, RateLimits.Allowance allowance) {
     ClientConnection connection =
         new ClientConnection(
-            lastNumber.incrementAndGet(), channel, protocol, allowance, flushQueue, answers);
+            lastNumber.incrementAndGet(), channel, protocol, allowance, flushQueue, responseCounts);
     open.add(connection);
     return connection;
   }
@@ -50,7 +50,7 @@ public final class ClientConnections {
   }
 
   /// Returns the counts of all responses by result, including errors that belong to no request.
-  public ResultCounts answers() {
-    return answers;
+  public ResultCounts responseCounts() {
+    return responseCounts;
   }
 }

@@ -17,7 +17,7 @@ final class EventIndex {
   /// The subject of an event: an account, or the members of a room.
   record Party(boolean isRoom, long id) {
     /// Stands for all accounts, as if they were members of one room.
-    static final Party EVERYBODY = room(0);
+    static final Party ALL_ACCOUNTS = room(0);
 
     static Party account(long id) {
       return new Party(false, id);
@@ -51,18 +51,18 @@ final class EventIndex {
 
   /// Adds the next event with the parties it concerns, and drops event `number - eventsMax`.
   void add(long number, List<Party> concerned) {
-    int place = place(number);
-    for (int i = place; i < place + CHAINS_PER_EVENT; i++) {
+    int slot = slot(number);
+    for (int i = slot; i < slot + CHAINS_PER_EVENT; i++) {
       if (parties[i] != null) {
         newest.remove(parties[i], number - eventsMax);
         parties[i] = null;
       }
     }
     for (Party party : concerned) {
-      parties[place] = party;
+      parties[slot] = party;
       Long previous = newest.put(party, number);
-      before[place] = previous == null ? NONE : previous;
-      place++;
+      before[slot] = previous == null ? NONE : previous;
+      slot++;
     }
   }
 
@@ -75,11 +75,11 @@ final class EventIndex {
   /// Returns the number of the event before `number` in `party`'s list. If there is none, the
   /// result is negative or below the number of the oldest stored event.
   long before(long number, Party party) {
-    int place = place(number);
-    return before[party.equals(parties[place]) ? place : place + 1];
+    int slot = slot(number);
+    return before[party.equals(parties[slot]) ? slot : slot + 1];
   }
 
-  private int place(long number) {
+  private int slot(long number) {
     return CHAINS_PER_EVENT * (int) (number % eventsMax);
   }
 
@@ -97,7 +97,7 @@ final class EventIndex {
               ? List.of(Party.account(r.account()))
               : parties(r.conversation());
       case ChatEvent.RoomChanged c -> List.of(Party.room(c.room()), Party.account(c.account()));
-      case ChatEvent.Announced a -> List.of(Party.EVERYBODY);
+      case ChatEvent.Announced a -> List.of(Party.ALL_ACCOUNTS);
       case ChatEvent.TokensRevoked t -> List.of(Party.account(t.account()));
     };
   }

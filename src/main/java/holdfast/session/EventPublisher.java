@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 /// (`CatchUp`), and then goes live. Owned by the replica thread.
 final class EventPublisher {
   /// Placeholder account id for an event that is the same for all receivers.
-  private static final long NOBODY = 0;
+  private static final long ANY_RECEIVER = 0;
 
   /// No typing notifications are sent in rooms with more connections than this.
   private static final int TYPING_ROOM_MAX = 256;
@@ -124,7 +124,7 @@ final class EventPublisher {
 
   private static Set<EventIndex.Party> parties(long account, List<Long> rooms) {
     Set<EventIndex.Party> parties = new HashSet<>();
-    parties.add(EventIndex.Party.EVERYBODY);
+    parties.add(EventIndex.Party.ALL_ACCOUNTS);
     parties.add(EventIndex.Party.account(account));
     rooms.forEach(room -> parties.add(EventIndex.Party.room(room)));
     return parties;
@@ -192,21 +192,21 @@ final class EventPublisher {
         case ChatEvent.MessageSent m -> toParties(event, m.conversation(), m.sender());
         case ChatEvent.MessageEdited e -> {
           recent.revise(e.message(), sent -> sent.withText(e.text(), e.edited()));
-          toParties(event, e.conversation(), NOBODY);
+          toParties(event, e.conversation(), ANY_RECEIVER);
         }
         case ChatEvent.MessagesDeleted d -> {
           if (d.hidden()) {
             toAccount(event, d.account());
           } else {
             d.messages().forEach(id -> recent.revise(id, ChatEvent.MessageSent::asTombstone));
-            toParties(event, d.conversation(), NOBODY);
+            toParties(event, d.conversation(), ANY_RECEIVER);
           }
         }
         case ChatEvent.FilesRemoved e -> {
           recent.revise(e.message(), sent -> sent.withFilesRemoved(e.files()));
-          toParties(event, e.conversation(), NOBODY);
+          toParties(event, e.conversation(), ANY_RECEIVER);
         }
-        case ChatEvent.Reacted r -> toParties(event, r.conversation(), NOBODY);
+        case ChatEvent.Reacted r -> toParties(event, r.conversation(), ANY_RECEIVER);
         case ChatEvent.ReadMoved r -> {
           if (r.conversation().isRoom()) {
             toAccount(event, r.account());
@@ -215,7 +215,7 @@ final class EventPublisher {
           }
         }
         case ChatEvent.RoomChanged c -> onRoomChanged(c);
-        case ChatEvent.Announced a -> toEverybody(a);
+        case ChatEvent.Announced a -> toAllAccounts(a);
         case ChatEvent.TokensRevoked t -> {
           if (t.deleted()) {
             nameCache.markDeleted(t.account());
@@ -308,8 +308,8 @@ final class EventPublisher {
     }
   }
 
-  private void toEverybody(ChatEvent event) {
-    Optional<SharedEvent> shared = encoder.event(event, NOBODY);
+  private void toAllAccounts(ChatEvent event) {
+    Optional<SharedEvent> shared = encoder.event(event, ANY_RECEIVER);
     for (ClientConnection connection : loggedIn) {
       if (connection.isLive()) {
         shared.ifPresent(connection::push);
@@ -332,7 +332,7 @@ final class EventPublisher {
       if (account.id() == actor) {
         push(account, Optional.empty(), () -> encoder.event(event, actor));
       } else {
-        others = push(account, others, () -> encoder.event(event, NOBODY));
+        others = push(account, others, () -> encoder.event(event, ANY_RECEIVER));
       }
     }
   }
@@ -359,7 +359,7 @@ final class EventPublisher {
     long room = changed.room();
     switch (changed.change()) {
       case CREATED, JOINED -> {
-        learnRoom(room);
+        cacheRoom(room);
         Optional.ofNullable(byAccount.get(changed.account()))
             .ifPresent(account -> subscribers.enter(account, room));
         toRoom(changed, room, changed.account());
@@ -372,17 +372,17 @@ final class EventPublisher {
       case ROLE, TOPIC, TITLE, POSTING, PINNED, UNPINNED ->
           toRoom(changed, room, changed.account());
       case PRIVATE, PUBLIC -> {
-        learnRoom(room);
+        cacheRoom(room);
         toRoom(changed, room, changed.account());
       }
       case INVITED -> {
-        learnRoom(room);
+        cacheRoom(room);
         toRoom(changed, room, changed.account());
         toAccount(changed, changed.account());
       }
       case CLOSED -> {
         toAccount(changed, changed.account());
-        nameCache.forgetRoomName(room);
+        nameCache.evictRoomName(room);
       }
     }
   }
@@ -403,9 +403,9 @@ final class EventPublisher {
     return online == null ? List.of() : List.copyOf(online.connections());
   }
 
-  private Optional<Room> learnRoom(long id) {
+  private Optional<Room> cacheRoom(long id) {
     Optional<Room> room = state.room(id);
-    room.filter(r -> !r.closed()).ifPresent(nameCache::learnOpenRoom);
+    room.filter(r -> !r.closed()).ifPresent(nameCache::cacheOpenRoom);
     return room;
   }
 
@@ -414,7 +414,7 @@ final class EventPublisher {
         .cachedAccountName(id)
         .orElseGet(() -> {
           Optional<Account> account = state.account(id);
-          account.ifPresent(nameCache::learn);
+          account.ifPresent(nameCache::cacheAccount);
           return account.map(Account::username).orElse("?" + id);
         });
   }
@@ -422,6 +422,6 @@ final class EventPublisher {
   private String roomName(long id) {
     return nameCache
         .cachedRoomName(id)
-        .orElseGet(() -> learnRoom(id).map(Room::name).orElse("#?" + id));
+        .orElseGet(() -> cacheRoom(id).map(Room::name).orElse("#?" + id));
   }
 }

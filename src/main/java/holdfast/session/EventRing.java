@@ -18,7 +18,7 @@ final class EventRing {
   private static final long NO_REPLY = -1;
 
   /// A message counts as large if it needs more than `1 / LARGE_DIVISOR` of `characters`.
-  private static final int LARGE_PART = 8;
+  private static final int LARGE_DIVISOR = 8;
 
   private final int eventsMax;
   private final char[] characters;
@@ -40,7 +40,7 @@ final class EventRing {
   /// Offset of each message's characters. Offsets only grow; the index in `characters` is the
   /// offset modulo the array's length. The text comes first, then the request id. Neither wraps
   /// around the end of the array.
-  private final long[] begins;
+  private final long[] offsets;
 
   private final int[] textLengths;
   private final int[] requestLengths;
@@ -71,7 +71,7 @@ final class EventRing {
     senders = new long[eventsMax];
     times = new long[eventsMax];
     replies = new long[eventsMax];
-    begins = new long[eventsMax];
+    offsets = new long[eventsMax];
     textLengths = new int[eventsMax];
     requestLengths = new int[eventsMax];
   }
@@ -92,11 +92,11 @@ final class EventRing {
   }
 
   long id(long number) {
-    return ids[place(number)];
+    return ids[slot(number)];
   }
 
   int part(long number) {
-    return parts[place(number)];
+    return parts[slot(number)];
   }
 
   EventCursor.Position position(long number) {
@@ -105,29 +105,29 @@ final class EventRing {
 
   /// Returns the parties that the event concerns.
   List<Party> parties(long number) {
-    int place = place(number);
-    return objects[place] == null
-        ? EventIndex.parties(conversation(place))
-        : EventIndex.parties(objects[place]);
+    int slot = slot(number);
+    return objects[slot] == null
+        ? EventIndex.parties(conversation(slot))
+        : EventIndex.parties(objects[slot]);
   }
 
   ChatEvent at(long number) {
-    int place = place(number);
-    return objects[place] == null ? message(place) : objects[place];
+    int slot = slot(number);
+    return objects[slot] == null ? message(slot) : objects[slot];
   }
 
   void add(ChatEvent event) {
     if (next - first == eventsMax) {
       removeFirst();
     }
-    int place = place(next);
-    ids[place] = event.id();
-    parts[place] = event.part();
+    int slot = slot(next);
+    ids[slot] = event.id();
+    parts[slot] = event.part();
     if (event instanceof ChatEvent.MessageSent message && isPlain(message)) {
-      put(place, message);
+      put(slot, message);
     } else {
-      objects[place] = event;
-      begins[place] = charactersEnd;
+      objects[slot] = event;
+      offsets[slot] = charactersEnd;
     }
     next++;
   }
@@ -140,30 +140,31 @@ final class EventRing {
         && message.notified().isEmpty()
         && message.root().equals(message.replyTo())
         && message.kind() == Message.Kind.PLAIN
-        && message.text().length() + message.requestId().length() <= characters.length / LARGE_PART;
+        && message.text().length() + message.requestId().length()
+            <= characters.length / LARGE_DIVISOR;
   }
 
   /// Replaces event `number` with an updated version of it.
   void replace(long number, ChatEvent event) {
-    objects[place(number)] = event;
+    objects[slot(number)] = event;
   }
 
-  private void put(int place, ChatEvent.MessageSent message) {
+  private void put(int slot, ChatEvent.MessageSent message) {
     String text = message.text();
     String requestId = message.requestId();
     int begin = makeRoom(text.length() + requestId.length());
     text.getChars(0, text.length(), characters, begin);
     requestId.getChars(0, requestId.length(), characters, begin + text.length());
-    objects[place] = null;
-    lows[place] = message.conversation().low();
-    highs[place] = message.conversation().high();
-    seqs[place] = message.seq();
-    senders[place] = message.sender();
-    times[place] = message.time();
-    replies[place] = message.replyTo().orElse(NO_REPLY);
-    begins[place] = charactersEnd;
-    textLengths[place] = text.length();
-    requestLengths[place] = requestId.length();
+    objects[slot] = null;
+    lows[slot] = message.conversation().low();
+    highs[slot] = message.conversation().high();
+    seqs[slot] = message.seq();
+    senders[slot] = message.sender();
+    times[slot] = message.time();
+    replies[slot] = message.replyTo().orElse(NO_REPLY);
+    offsets[slot] = charactersEnd;
+    textLengths[slot] = text.length();
+    requestLengths[slot] = requestId.length();
     charactersEnd += text.length() + requestId.length();
   }
 
@@ -174,7 +175,7 @@ final class EventRing {
       charactersEnd += characters.length - begin;
       begin = 0;
     }
-    while (first < next && begins[place(first)] < charactersEnd + count - characters.length) {
+    while (first < next && offsets[slot(first)] < charactersEnd + count - characters.length) {
       removeFirst();
     }
     return begin;
@@ -182,29 +183,29 @@ final class EventRing {
 
   private void removeFirst() {
     floor = position(first);
-    objects[place(first)] = null;
+    objects[slot(first)] = null;
     first++;
   }
 
-  private ChatEvent.MessageSent message(int place) {
-    int begin = (int) (begins[place] % characters.length);
+  private ChatEvent.MessageSent message(int slot) {
+    int begin = (int) (offsets[slot] % characters.length);
     return new ChatEvent.MessageSent(
-        ids[place],
-        parts[place],
-        conversation(place),
-        seqs[place],
-        senders[place],
-        times[place],
-        new String(characters, begin, textLengths[place]),
-        replies[place] == NO_REPLY ? Optional.empty() : Optional.of(replies[place]),
-        new String(characters, begin + textLengths[place], requestLengths[place]));
+        ids[slot],
+        parts[slot],
+        conversation(slot),
+        seqs[slot],
+        senders[slot],
+        times[slot],
+        new String(characters, begin, textLengths[slot]),
+        replies[slot] == NO_REPLY ? Optional.empty() : Optional.of(replies[slot]),
+        new String(characters, begin + textLengths[slot], requestLengths[slot]));
   }
 
-  private ConversationId conversation(int place) {
-    return new ConversationId(lows[place], highs[place]);
+  private ConversationId conversation(int slot) {
+    return new ConversationId(lows[slot], highs[slot]);
   }
 
-  private int place(long number) {
+  private int slot(long number) {
     return (int) (number % eventsMax);
   }
 }

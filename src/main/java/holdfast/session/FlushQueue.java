@@ -13,7 +13,7 @@ final class FlushQueue {
   private long visibleId;
 
   /// Makes the calling thread the replica thread.
-  void begin() {
+  void bindToCurrentThread() {
     replicaThread = Thread.currentThread();
   }
 
@@ -22,7 +22,7 @@ final class FlushQueue {
   void queued(ClientConnection connection) {
     if (!Thread.currentThread().equals(replicaThread)) {
       connection.flush();
-    } else if (connection.awaitFlush()) {
+    } else if (connection.markForFlush()) {
       waiting.add(connection);
     }
   }

@@ -30,10 +30,10 @@ final class GuestRegistry {
   /// same user reconnecting, because IRC clients cannot keep a token.
   static final long AWAY_NANOS_MAX_IF_WANTED = TimeUnit.SECONDS.toNanos(1);
 
-  private static final long CHECK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// A deletion that is not applied after this time is proposed again.
-  static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// The preferences of this account are the cluster's settings.
   private static final long CLUSTER = 0;
@@ -57,7 +57,7 @@ final class GuestRegistry {
   private final Map<Long, Long> leaving = new HashMap<>();
 
   /// Guests who already existed when this server went solo.
-  private final Set<Long> unreached = new HashSet<>();
+  private final Set<Long> guestsBeforeSolo = new HashSet<>();
 
   private boolean isPrimary;
   private boolean isSolo;
@@ -78,15 +78,15 @@ final class GuestRegistry {
   }
 
   /// Called when a guest has logged in again, possibly on the same connection.
-  void onBack(long guest) {
+  void onReturned(long guest) {
     left.remove(guest);
   }
 
   void onApplied(AppliedEntry entry) {
     if (isPrimary
         && entry.command() instanceof Command.EnterAsGuest enter
-        && entry.applied().outcome() instanceof Outcome.Rejected refused
-        && refused.code() == RejectionCode.USERNAME_TAKEN) {
+        && entry.applied().outcome() instanceof Outcome.Rejected rejected
+        && rejected.code() == RejectionCode.USERNAME_TAKEN) {
       state
           .accountNamed(enter.username())
           .filter(Account::isGuest)
@@ -102,9 +102,9 @@ final class GuestRegistry {
       away.clear();
       wanted.clear();
       leaving.clear();
-      unreached.clear();
+      guestsBeforeSolo.clear();
       if (alone) {
-        unreached.addAll(state.guests());
+        guestsBeforeSolo.addAll(state.guests());
       }
     }
   }
@@ -113,7 +113,7 @@ final class GuestRegistry {
   void onTime(long nowNanos, Predicate<byte[]> propose) {
     // If the command is lost, the primary deletes the guest after the usual timeout.
     left.removeIf(guest -> !isGuest(guest) || propose.test(deletion(guest)));
-    if (isPrimary && (!wanted.isEmpty() || nowNanos - checkedNanos >= CHECK_EVERY_NANOS)) {
+    if (isPrimary && (!wanted.isEmpty() || nowNanos - checkedNanos >= CHECK_INTERVAL_NANOS)) {
       checkedNanos = nowNanos;
       check(nowNanos, propose);
     }
@@ -125,19 +125,19 @@ final class GuestRegistry {
     away.keySet().retainAll(present);
     wanted.retainAll(present);
     leaving.keySet().retainAll(present);
-    leaving.values().removeIf(proposed -> nowNanos - proposed >= REPEAT_NANOS);
+    leaving.values().removeIf(proposed -> nowNanos - proposed >= RETRY_NANOS);
     boolean isAllowed =
         Registration.ofPreference(state.preference(CLUSTER, Registration.PREFERENCE))
             == Registration.GUESTS;
     for (long guest : guests) {
-      if (isAllowed && (presence.isOnline(guest) || unreached.contains(guest))) {
+      if (isAllowed && (presence.isOnline(guest) || guestsBeforeSolo.contains(guest))) {
         away.remove(guest);
         wanted.remove(guest);
       } else if (!leaving.containsKey(guest)) {
         long since = away.computeIfAbsent(guest, _ -> nowNanos);
-        long most = wanted.contains(guest) ? AWAY_NANOS_MAX_IF_WANTED : AWAY_NANOS_MAX;
-        boolean isOver = !isAllowed || nowNanos - since >= most;
-        if (isOver && propose.test(deletion(guest))) {
+        long timeoutNanos = wanted.contains(guest) ? AWAY_NANOS_MAX_IF_WANTED : AWAY_NANOS_MAX;
+        boolean isExpired = !isAllowed || nowNanos - since >= timeoutNanos;
+        if (isExpired && propose.test(deletion(guest))) {
           leaving.put(guest, nowNanos);
         }
       }

@@ -61,7 +61,7 @@ public final class NameCache {
       return cached;
     }
     Optional<Account> account = reads.accountNamed(username);
-    learnForGood(account);
+    cacheUnlessGuest(account);
     return account.map(Account::id);
   }
 
@@ -72,7 +72,7 @@ public final class NameCache {
       return cached;
     }
     Optional<Account> account = reads.account(id);
-    learnForGood(account);
+    cacheUnlessGuest(account);
     return account.map(Account::username).orElse("?" + id);
   }
 
@@ -112,8 +112,8 @@ public final class NameCache {
 
   /// Caches an account that was read from the database, unless it is a guest. A guest may leave
   /// between the read and the cache update, so only the replica thread caches guests.
-  private void learnForGood(Optional<Account> read) {
-    read.filter(account -> !account.isGuest()).ifPresent(this::learn);
+  private void cacheUnlessGuest(Optional<Account> read) {
+    read.filter(account -> !account.isGuest()).ifPresent(this::cacheAccount);
   }
 
   /// Returns true if the account is a guest. The result may be slightly stale.
@@ -137,17 +137,17 @@ public final class NameCache {
     if (before != null && !before.equals(account.username())) {
       accountIds.remove(before, account.id());
     }
-    learn(account);
+    cacheAccount(account);
   }
 
   /// Caches an account as of the last applied command. Replica thread only.
-  public void learn(Account account) {
+  public void cacheAccount(Account account) {
     put(accountIds, account.username(), account.id());
     put(accountNames, account.id(), account.username());
   }
 
   /// Caches an open room as of the last applied command. Replica thread only.
-  public void learnOpenRoom(Room room) {
+  public void cacheOpenRoom(Room room) {
     put(roomNames, room.id(), room.name());
     if (room.isPrivate()) {
       roomIds.remove(room.name());
@@ -157,7 +157,7 @@ public final class NameCache {
   }
 
   /// Evicts the name of a closed room, so that it can be reused. Replica thread only.
-  public void forgetRoomName(long id) {
+  public void evictRoomName(long id) {
     String name = roomNames.get(id);
     if (name != null) {
       roomIds.remove(name, id);

@@ -8,7 +8,7 @@ import java.util.List;
 /// by the connection's serial executor.
 public final class OperatorAuth {
   private List<String> expected = List.of();
-  private boolean proven;
+  private boolean authenticated;
 
   /// Sets the expected proofs for a new nonce, one for each valid secret. They are valid for one
   /// attempt.
@@ -24,15 +24,15 @@ public final class OperatorAuth {
   /// Checks a proof in constant time, and invalidates the nonce.
   public boolean accept(String proof) {
     byte[] given = proof.getBytes(StandardCharsets.UTF_8);
-    boolean isRight =
+    boolean isValid =
         expected.stream()
             .anyMatch(each -> MessageDigest.isEqual(given, each.getBytes(StandardCharsets.UTF_8)));
     expected = List.of();
-    proven |= isRight;
-    return isRight;
+    authenticated |= isValid;
+    return isValid;
   }
 
-  public boolean isProven() {
-    return proven;
+  public boolean isAuthenticated() {
+    return authenticated;
   }
 }

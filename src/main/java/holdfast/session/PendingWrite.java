@@ -17,7 +17,7 @@ public final class PendingWrite {
 
   /// Whether the client chose the request_id. If so, the client can safely retry the write, and a
   /// failure of the write blocks the later writes of its session.
-  public final boolean repeatable;
+  public final boolean retryable;
 
   public final WriteReply reply;
   public final long arrivedNanos;
@@ -36,7 +36,7 @@ public final class PendingWrite {
 
   /// Identifies the last time that this write was forwarded to another server, or 0 if it never
   /// was.
-  public long sending;
+  public long forwardId;
 
   /// How often the write was sent to a primary without being rejected: in total, and under the
   /// current numbering.
@@ -50,26 +50,26 @@ public final class PendingWrite {
   /// For ack=all, the number of voters that have the write on disk, or 0 if that is not known yet.
   public int acked;
 
-  public record Applied(Outcome outcome, boolean repeat) {}
+  public record Applied(Outcome outcome, boolean duplicate) {}
 
   public PendingWrite(
       RequestKey key,
       byte[] body,
       AckLevel ack,
-      boolean repeatable,
+      boolean retryable,
       WriteReply reply,
       long arrivedNanos) {
     this.key = key;
     this.body = body;
     this.ack = ack;
-    this.repeatable = repeatable;
+    this.retryable = retryable;
     this.reply = reply;
     this.arrivedNanos = arrivedNanos;
   }
 
   /// Returns the request_id if the client chose it.
-  public Optional<String> repeatableId() {
-    return repeatable ? Optional.of(key.requestId()) : Optional.empty();
+  public Optional<String> retryableId() {
+    return retryable ? Optional.of(key.requestId()) : Optional.empty();
   }
 
   /// Returns true if some server may have the write in its log. Such a write may still be
@@ -80,7 +80,7 @@ public final class PendingWrite {
 
   /// Returns true if the write was sent more than once, so that its response gives no valid
   /// round-trip time.
-  public boolean wasRepeated() {
+  public boolean wasResent() {
     return sends > 1;
   }
 
@@ -95,7 +95,7 @@ public final class PendingWrite {
   /// Records that the primary rejected one attempt under the current numbering and did not log it.
   /// Earlier attempts still count: another primary, or this one before its disk filled up, may have
   /// logged the write.
-  public void onRefused() {
+  public void onRejected() {
     if (numberedSends > 0) {
       sends--;
       numberedSends--;

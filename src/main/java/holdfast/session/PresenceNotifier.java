@@ -61,11 +61,11 @@ final class PresenceNotifier {
 
   /// @param deliver hands the notifications to the replica thread; may be called on any thread
   PresenceNotifier(
-      Reads reads, NameCache nameCache, Presence presence, Consumer<List<Notification>> tell) {
+      Reads reads, NameCache nameCache, Presence presence, Consumer<List<Notification>> deliver) {
     this.reads = reads;
     this.nameCache = nameCache;
     this.presence = presence;
-    this.deliver = tell;
+    this.deliver = deliver;
   }
 
   void cameOnline(Collection<Long> accounts, long nowNanos) {
@@ -94,7 +94,7 @@ final class PresenceNotifier {
 
   /// Starts a lookup of contacts for the accounts whose change is due. If `hasNoClients`, drops the
   /// changes instead.
-  void onTime(long nowNanos, boolean nobodyHere) {
+  void onTime(long nowNanos, boolean hasNoClients) {
     if ((pending.isEmpty() && changedProfiles.isEmpty()) || lookingUp) {
       return;
     }
@@ -106,14 +106,14 @@ final class PresenceNotifier {
       if (nowNanos - change.dueNanos() >= 0) {
         entries.remove();
         boolean isOnline = presence.isOnline(entry.getKey());
-        if (isOnline != change.wasOnline() && !nobodyHere) {
+        if (isOnline != change.wasOnline() && !hasNoClients) {
           due.put(entry.getKey(), isOnline);
         }
       }
     }
     List<Long> profiles = changedProfiles.stream().limit(BATCH_MAX).toList();
     profiles.forEach(changedProfiles::remove);
-    if (!nobodyHere && !(due.isEmpty() && profiles.isEmpty())) {
+    if (!hasNoClients && !(due.isEmpty() && profiles.isEmpty())) {
       lookingUp = true;
       Thread.ofVirtual().name("presence-notifier").start(() -> lookUp(due, profiles));
     }

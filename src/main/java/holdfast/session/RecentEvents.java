@@ -24,7 +24,7 @@ final class RecentEvents {
   /// Updated lazily, when a client resumes, so that it costs nothing on the write path.
   private final EventIndex eventIndex = new EventIndex(EVENTS_MAX);
 
-  private long nextChained;
+  private long nextIndexed;
 
   private final LastEventIndex newest;
 
@@ -49,7 +49,7 @@ final class RecentEvents {
   /// Returns the events after `position` that concern any of `parties`, oldest first.
   List<ChatEvent> after(EventCursor.Position position, Collection<EventIndex.Party> parties) {
     long from = numberAfter(position.id(), position.part());
-    chain();
+    updateIndex();
     SortedSet<Long> numbers = new TreeSet<>();
     for (EventIndex.Party party : parties) {
       for (long n = eventIndex.newest(party); n >= from; n = eventIndex.before(n, party)) {
@@ -59,13 +59,13 @@ final class RecentEvents {
     return numbers.stream().map(events::at).toList();
   }
 
-  private void chain() {
-    if (nextChained < events.first()) {
+  private void updateIndex() {
+    if (nextIndexed < events.first()) {
       eventIndex.clear();
-      nextChained = events.first();
+      nextIndexed = events.first();
     }
-    for (; nextChained < events.next(); nextChained++) {
-      eventIndex.add(nextChained, events.parties(nextChained));
+    for (; nextIndexed < events.next(); nextIndexed++) {
+      eventIndex.add(nextIndexed, events.parties(nextIndexed));
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /// a connection is logged in. Thread-safe.
 public final class RequestGate {
   private volatile boolean stopping;
-  private volatile boolean hanging;
+  private volatile boolean stalled;
   private final boolean hasDatabase;
 
   /// @param hasDatabase if false, only requests about the server itself are served
@@ -27,20 +27,20 @@ public final class RequestGate {
   }
 
   /// Returns true if the replica thread is stalled, in which case almost no request can be served.
-  public boolean isHanging() {
-    return hanging;
+  public boolean isStalled() {
+    return stalled;
   }
 
-  public void setHanging(boolean now) {
-    hanging = now;
+  public void setStalled(boolean now) {
+    stalled = now;
   }
 
-  public void refuseWhenStopping() throws RequestRejectedException {
+  public void checkAvailable() throws RequestRejectedException {
     if (stopping) {
       throw RequestRejectedException.shuttingDown();
     }
-    if (hanging) {
-      throw diskHangs();
+    if (stalled) {
+      throw diskStalled();
     }
     if (!hasDatabase) {
       throw new RequestRejectedException(
@@ -49,7 +49,7 @@ public final class RequestGate {
     }
   }
 
-  public static RequestRejectedException diskHangs() {
+  public static RequestRejectedException diskStalled() {
     return new RequestRejectedException(
         ErrorCode.SHUTTING_DOWN,
         "request not processed: the disk of this server does not respond; use another server");
@@ -59,7 +59,7 @@ public final class RequestGate {
   public static Login requireLogin(ClientConnection connection) throws RequestRejectedException {
     Optional<Login> login = connection.login();
     if (login.isEmpty()) {
-      throw loginFirst();
+      throw notLoggedIn();
     }
     return login.get();
   }
@@ -74,7 +74,7 @@ public final class RequestGate {
     }
   }
 
-  public static RequestRejectedException loginFirst() {
+  public static RequestRejectedException notLoggedIn() {
     return new RequestRejectedException(ErrorCode.NOT_LOGGED_IN, "not signed in; send LOGIN first");
   }
 }

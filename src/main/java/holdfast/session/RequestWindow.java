@@ -27,7 +27,7 @@ final class RequestWindow {
 
   /// Interval at which a waiting thread checks whether the connection is closing. The requests of a
   /// closed connection may never get a response.
-  private static final long CHECK_MS = 200;
+  private static final long CHECK_INTERVAL_MS = 200;
 
   private final BooleanSupplier isClosed;
   private final ClientChannel.Memory memory;
@@ -56,35 +56,35 @@ final class RequestWindow {
     end(READ_EXTRA);
   }
 
-  private void begin(int count, long more) {
+  private void begin(int count, long addedBytes) {
     synchronized (this) {
       open += count;
-      bytes += more;
+      bytes += addedBytes;
     }
-    memory.add(more);
+    memory.add(addedBytes);
   }
 
   /// Removes the weight `count` from the open requests, and releases its memory.
   void end(int count) {
-    long less;
+    long releasedBytes;
     synchronized (this) {
       // The size of each request is not tracked, so release the average.
-      less = count >= open ? bytes : bytes / open * count;
+      releasedBytes = count >= open ? bytes : bytes / open * count;
       open -= count;
-      bytes -= less;
+      bytes -= releasedBytes;
       notifyAll();
     }
-    memory.add(-less);
+    memory.add(-releasedBytes);
   }
 
   /// Releases the memory of all open requests, which will get no response.
   void discard() {
-    long less;
+    long releasedBytes;
     synchronized (this) {
-      less = bytes;
+      releasedBytes = bytes;
       bytes = 0;
     }
-    memory.add(-less);
+    memory.add(-releasedBytes);
   }
 
   /// Returns true if no request is open.
@@ -93,15 +93,15 @@ final class RequestWindow {
   }
 
   /// Waits until another request fits, or the connection is closing.
-  synchronized void awaitRoom() {
+  synchronized void awaitCapacity() {
     boolean mayWait = true;
-    while (mayWait && !hasRoom()) {
+    while (mayWait && !hasCapacity()) {
       mayWait = awaitChange();
     }
   }
 
   /// Returns true if another request fits.
-  synchronized boolean hasRoom() {
+  synchronized boolean hasCapacity() {
     long max = memory.isAuthenticated() ? BYTES_MAX : ConnectionBudget.SHARE_BYTES;
     return open < REQUESTS_MAX && bytes <= max && memory.allows(bytes);
   }
@@ -122,7 +122,7 @@ final class RequestWindow {
   @SuppressWarnings("WaitNotInLoop") // The callers loop.
   private boolean awaitChange() {
     try {
-      wait(CHECK_MS);
+      wait(CHECK_INTERVAL_MS);
       return !isClosed.getAsBoolean();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

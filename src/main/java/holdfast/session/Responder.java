@@ -27,18 +27,18 @@ public final class Responder {
   }
 
   public void ok(OkPayload payload) {
-    connection.answer(new Response.Ok(payload), encoder);
+    connection.respond(new Response.Ok(payload), encoder);
   }
 
-  public void refuse(RequestRejectedException refusal) {
-    refuse(refusal.response());
+  public void reject(RequestRejectedException rejection) {
+    reject(rejection.response());
   }
 
-  public void refuse(Response.Rejected refusal) {
-    if (refusal.code() == ErrorCode.USERNAME_TAKEN || refusal.code() == ErrorCode.ROOM_EXISTS) {
-      connection.allowance().onNameTold();
+  public void reject(Response.Rejected rejection) {
+    if (rejection.code() == ErrorCode.USERNAME_TAKEN || rejection.code() == ErrorCode.ROOM_EXISTS) {
+      connection.allowance().onNameRevealed();
     }
-    connection.answer(refusal, encoder);
+    connection.respond(rejection, encoder);
   }
 
   /// The handler of one request. It must either send a response or throw.
@@ -47,7 +47,7 @@ public final class Responder {
   }
 
   /// Returns the protocol error for a read that the storage layer rejected.
-  public static RequestRejectedException refusalOf(RejectedReadException e) {
+  public static RequestRejectedException rejectionOf(RejectedReadException e) {
     return e.isBehind()
         ? new RequestRejectedException(ErrorCode.BEHIND, e.getMessage() + "; ask another server")
         : new RequestRejectedException(
@@ -55,19 +55,19 @@ public final class Responder {
   }
 
   /// Runs `action`, and rejects the request if it throws.
-  public void answer(Action action) {
+  public void handle(Action action) {
     try {
       action.run();
     } catch (RequestRejectedException e) {
-      refuse(e);
+      reject(e);
     } catch (RejectedReadException e) {
-      refuse(refusalOf(e));
+      reject(rejectionOf(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      refuse(RequestRejectedException.shuttingDown());
+      reject(RequestRejectedException.shuttingDown());
     } catch (RuntimeException | Error e) {
       log.error("client {}: request failed", connection.number(), e);
-      refuse(
+      reject(
           new RequestRejectedException(ErrorCode.INTERNAL, "internal error; see the server log"));
     }
   }

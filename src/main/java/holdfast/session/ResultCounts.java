@@ -10,28 +10,28 @@ import java.util.concurrent.atomic.LongAdder;
 public final class ResultCounts {
   private static final String OK = "OK";
 
-  private final LongAdder done = new LongAdder();
-  private final Map<ErrorCode, LongAdder> refused = new EnumMap<>(ErrorCode.class);
+  private final LongAdder successes = new LongAdder();
+  private final Map<ErrorCode, LongAdder> errors = new EnumMap<>(ErrorCode.class);
 
   public ResultCounts() {
     for (ErrorCode code : ErrorCode.values()) {
-      refused.put(code, new LongAdder());
+      errors.put(code, new LongAdder());
     }
   }
 
   public void ok() {
-    done.increment();
+    successes.increment();
   }
 
   public void error(ErrorCode code) {
-    refused.get(code).increment();
+    errors.get(code).increment();
   }
 
   /// Returns the count of each result, including those that are zero.
   public Map<String, Long> totals() {
     Map<String, Long> totals = new LinkedHashMap<>();
-    totals.put(OK, done.sum());
-    refused.forEach((code, count) -> totals.put(code.name(), count.sum()));
+    totals.put(OK, successes.sum());
+    errors.forEach((code, count) -> totals.put(code.name(), count.sum()));
     return totals;
   }
 }

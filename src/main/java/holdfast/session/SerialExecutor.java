@@ -65,14 +65,14 @@ final class SerialExecutor {
         }
         step = waiting.removeFirst();
       }
-      long begunNanos = System.nanoTime();
+      long startNanos = System.nanoTime();
       try {
         step.run();
       } catch (RuntimeException | Error e) {
         log.error("task of {} failed", name, e);
         onFailure.run();
       }
-      pace.onWork(System.nanoTime() - begunNanos);
+      pace.onWork(System.nanoTime() - startNanos);
     }
   }
 }

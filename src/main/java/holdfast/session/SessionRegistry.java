@@ -45,7 +45,7 @@ public final class SessionRegistry implements LocalClients {
   private static final int SEEN_MAX = 65_536;
 
   /// Minimum interval between two proposals of last-seen times.
-  private static final long SEEN_EVERY_NANOS = 1_000_000_000L;
+  private static final long SEEN_INTERVAL_NANOS = 1_000_000_000L;
 
   private final ServerId self;
   private final ChatState state;
@@ -107,7 +107,7 @@ public final class SessionRegistry implements LocalClients {
 
   /// Makes the calling thread the replica thread, whose frames wait for the next `flush`.
   public void bindToCurrentThread() {
-    flushQueue.begin();
+    flushQueue.bindToCurrentThread();
   }
 
   public TypingNotifier typingNotifier() {
@@ -134,7 +134,7 @@ public final class SessionRegistry implements LocalClients {
     if (publisher.attach(connection, login)) {
       wentOffline.remove(login.account());
       cameOnline.add(login.account());
-      guests.onBack(login.account());
+      guests.onReturned(login.account());
     }
     ok.run();
     advance(connection);
@@ -216,9 +216,9 @@ public final class SessionRegistry implements LocalClients {
   public void onApplied(AppliedEntry entry) {
     publisher.deliver(entry.applied().events());
     for (ChatEvent event : entry.applied().events()) {
-      if (event instanceof ChatEvent.TokensRevoked voided
+      if (event instanceof ChatEvent.TokensRevoked revoked
           && entry.command() instanceof Command.Write cause) {
-        onTokensVoided(voided, cause);
+        onTokensRevoked(revoked, cause);
       }
     }
     guests.onApplied(entry);
@@ -284,7 +284,7 @@ public final class SessionRegistry implements LocalClients {
     if (isLogged || !sessions.containsKey(login.session())) {
       return CompletableFuture.completedFuture(null);
     }
-    sessionsLoggedNanos -= SEEN_EVERY_NANOS;
+    sessionsLoggedNanos -= SEEN_INTERVAL_NANOS;
     return awaitedSessions.computeIfAbsent(login.session(), _ -> new CompletableFuture<>());
   }
 
@@ -299,20 +299,20 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  private void onTokensVoided(ChatEvent.TokensRevoked voided, Command.Write cause) {
-    for (ClientConnection connection : publisher.connectionsOf(voided.account())) {
-      if (connection.pendingTokenVoids().remove(cause.request().requestId())) {
-        onOwnTokensVoided(connection, voided, cause);
-      } else if (connection.login().orElseThrow().generation() < voided.generation()) {
+  private void onTokensRevoked(ChatEvent.TokensRevoked revoked, Command.Write cause) {
+    for (ClientConnection connection : publisher.connectionsOf(revoked.account())) {
+      if (connection.pendingRevocations().remove(cause.request().requestId())) {
+        onOwnTokensRevoked(connection, revoked, cause);
+      } else if (connection.login().orElseThrow().generation() < revoked.generation()) {
         logOut(connection);
-        connection.pushError(ErrorCode.NOT_LOGGED_IN, reason(voided, cause));
+        connection.pushError(ErrorCode.NOT_LOGGED_IN, reason(revoked, cause));
       }
     }
   }
 
-  private String reason(ChatEvent.TokensRevoked voided, Command.Write cause) {
-    if (voided.deleted()) {
-      return state.account(voided.account()).filter(Account::isFormerGuest).isPresent()
+  private String reason(ChatEvent.TokensRevoked revoked, Command.Write cause) {
+    if (revoked.deleted()) {
+      return state.account(revoked.account()).filter(Account::isFormerGuest).isPresent()
           ? "your visit as a guest has ended; enter again, or sign up"
           : "this account was deleted";
     }
@@ -329,10 +329,10 @@ public final class SessionRegistry implements LocalClients {
 
   /// Handles a revocation on the connection that requested it. After a password change, that
   /// connection stays logged in and gets a new token in the response.
-  private void onOwnTokensVoided(
-      ClientConnection connection, ChatEvent.TokensRevoked voided, Command.Write cause) {
+  private void onOwnTokensRevoked(
+      ClientConnection connection, ChatEvent.TokensRevoked revoked, Command.Write cause) {
     if (cause instanceof Command.SetPassword) {
-      connection.renewLogin(voided.generation(), state.time());
+      connection.renewLogin(revoked.generation(), state.time());
       sessionSeen(connection, connection.login().orElseThrow());
     } else {
       logOut(connection);
@@ -405,15 +405,17 @@ public final class SessionRegistry implements LocalClients {
   /// Pushes presence and profile notifications to clients of this server.
   private void pushPresence(List<PresenceNotifier.Notification> found) {
     for (PresenceNotifier.Notification notification : found) {
-      Set<ClientConnection> told =
+      Set<ClientConnection> receivers =
           publisher.watchersOf(notification.account(), notification.username());
-      notification.contacts().forEach(contact -> told.addAll(publisher.connectionsOf(contact)));
+      notification
+          .contacts()
+          .forEach(contact -> receivers.addAll(publisher.connectionsOf(contact)));
       if (notification.event().event() instanceof ServerEvent.Profile) {
-        told.addAll(publisher.connectionsOf(notification.account()));
-        told.addAll(publisher.inRoomsOf(notification.account()));
-        told.removeIf(one -> state.isBlocked(one.accountOrZero(), notification.account()));
+        receivers.addAll(publisher.connectionsOf(notification.account()));
+        receivers.addAll(publisher.inRoomsOf(notification.account()));
+        receivers.removeIf(one -> state.isBlocked(one.accountOrZero(), notification.account()));
       }
-      told.forEach(connection -> connection.offer(notification.event()));
+      receivers.forEach(connection -> connection.offer(notification.event()));
     }
     notifier.onDelivered();
   }
@@ -445,7 +447,7 @@ public final class SessionRegistry implements LocalClients {
   public void onTime(long nowNanos, Predicate<byte[]> propose) {
     notifier.onTime(nowNanos, publisher.isEmpty());
     guests.onTime(nowNanos, propose);
-    if (!seen.isEmpty() && nowNanos - seenLoggedNanos >= SEEN_EVERY_NANOS) {
+    if (!seen.isEmpty() && nowNanos - seenLoggedNanos >= SEEN_INTERVAL_NANOS) {
       for (List<Long> part : parts(seen)) {
         // The primary sets the time. If there is no primary, the next tick tries again.
         if (!propose.test(CommandCodec.body(new Command.Seen(0, part)))) {
@@ -454,7 +456,7 @@ public final class SessionRegistry implements LocalClients {
       }
       seenLoggedNanos = nowNanos;
     }
-    if (nowNanos - sessionsLoggedNanos >= SEEN_EVERY_NANOS) {
+    if (nowNanos - sessionsLoggedNanos >= SEEN_INTERVAL_NANOS) {
       logSessions(propose);
       endExpiredLogins();
       sessionsLoggedNanos = nowNanos;

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 final class TypingLimit {
   /// Minimum interval between two notifications for the same conversation. A quarter of it applies
   /// when the conversation changes.
-  private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final int CONVERSATIONS_PER_INTERVAL = 4;
 
@@ -19,7 +19,9 @@ final class TypingLimit {
   public boolean take(ConversationId conversation, long nowNanos) {
     if (last.isPresent()) {
       long wait =
-          last.get().equals(conversation) ? EVERY_NANOS : EVERY_NANOS / CONVERSATIONS_PER_INTERVAL;
+          last.get().equals(conversation)
+              ? INTERVAL_NANOS
+              : INTERVAL_NANOS / CONVERSATIONS_PER_INTERVAL;
       if (nowNanos - lastNanos < wait) {
         return false;
       }

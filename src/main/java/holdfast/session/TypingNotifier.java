@@ -17,7 +17,7 @@ public final class TypingNotifier {
   private final EventPublisher publisher;
   private final Peers peers;
   private final Collection<ServerId> linked;
-  private long secondBegan = System.nanoTime();
+  private long secondStartNanos = System.nanoTime();
   private int framesInSecond;
 
   /// @param linked a live view of the servers with an open link
@@ -38,8 +38,8 @@ public final class TypingNotifier {
   }
 
   private void sendToPeers(long account, ConversationId conversation, long now) {
-    if (now - secondBegan >= TimeUnit.SECONDS.toNanos(1)) {
-      secondBegan = now;
+    if (now - secondStartNanos >= TimeUnit.SECONDS.toNanos(1)) {
+      secondStartNanos = now;
       framesInSecond = 0;
     }
     if (framesInSecond >= FRAMES_PER_SECOND_MAX) {

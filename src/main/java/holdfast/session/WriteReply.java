@@ -11,7 +11,7 @@ public interface WriteReply {
   /// that of the first attempt.
   ///
   /// @param acked for ack=all, the number of voters that have the write on disk
-  void applied(Outcome outcome, boolean repeat, OptionalInt acked);
+  void applied(Outcome outcome, boolean duplicate, OptionalInt acked);
 
   /// Called for ack=all when the write is applied but its OK still waits for other servers. The
   /// write's events must wait too, because the OK comes first on this connection. May be called
@@ -27,5 +27,5 @@ public interface WriteReply {
   }
 
   /// Called when the write is rejected, or when its outcome is unknown (TIMEOUT).
-  void failed(RequestRejectedException refusal);
+  void failed(RequestRejectedException rejection);
 }

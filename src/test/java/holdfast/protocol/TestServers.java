@@ -157,7 +157,7 @@ public final class TestServers implements AutoCloseable {
             InstantSource.system(),
             ChatLimits.defaults(),
             HASH_KIB,
-            PushSender.Settings.USUAL,
+            PushSender.Settings.DEFAULT,
             scrub,
             SMALL_FILES);
     return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings), sets);
@@ -170,7 +170,7 @@ public final class TestServers implements AutoCloseable {
 
   private static Server.Surroundings with(InstantSource clock, ChatLimits limits) {
     return new Server.Surroundings(
-        clock, limits, HASH_KIB, PushSender.Settings.USUAL, Scrubber.Settings.USUAL, SMALL_FILES);
+        clock, limits, HASH_KIB, PushSender.Settings.DEFAULT, Scrubber.Settings.USUAL, SMALL_FILES);
   }
 
   private static TestServers start(

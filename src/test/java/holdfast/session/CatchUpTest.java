@@ -40,7 +40,7 @@ final class CatchUpTest {
   private final Reads reads = mock(Reads.class);
   private final NameCache nameCache = mock(NameCache.class);
   private final ClientChannel channel = mock(ClientChannel.class);
-  private final CatchUp.Done done = mock(CatchUp.Done.class);
+  private final CatchUp.Listener done = mock(CatchUp.Listener.class);
   private final ClientConnection connection = connectionOn(channel);
   private final CatchUp catchUp = new CatchUp(reads, nameCache, done);
 

@@ -108,9 +108,9 @@ final class ClientConnectionTest {
   @Test
   void anAnswerThatIsNotSentStillCounts() {
     Responder responder = connection(plain).beginRequest(9, _ -> new byte[0]);
-    assertFalse(responder.connection().isAnswered());
+    assertFalse(responder.connection().hasNoOpenRequests());
     responder.ok(new OkPayload.Empty());
-    assertTrue(responder.connection().isAnswered());
+    assertTrue(responder.connection().hasNoOpenRequests());
     assertEquals(List.of(), sent);
     assertEquals(1, answers.totals().get("OK"));
   }

@@ -182,7 +182,7 @@ final class GuestRegistryTest {
     registry.setPrimary(false, false);
     long anna = guest("anna", HERE);
     registry.onLeft(anna);
-    registry.onBack(anna);
+    registry.onReturned(anna);
     pass(1);
     assertTrue(isHere(anna));
     registry.onLeft(anna);

@@ -107,7 +107,7 @@ final class RecentEventsTest {
               : isOf(r.conversation(), parties);
       case ChatEvent.RoomChanged c ->
           parties.contains(Party.room(c.room())) || parties.contains(Party.account(c.account()));
-      case ChatEvent.Announced a -> parties.contains(Party.EVERYBODY);
+      case ChatEvent.Announced a -> parties.contains(Party.ALL_ACCOUNTS);
       case ChatEvent.TokensRevoked t -> parties.contains(Party.account(t.account()));
     };
   }

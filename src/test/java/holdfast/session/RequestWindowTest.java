@@ -20,7 +20,7 @@ final class RequestWindowTest {
 
   private int fill(int lineBytes) {
     int open = 0;
-    while (window.hasRoom()) {
+    while (window.hasCapacity()) {
       assertTrue(open < OPEN_MAX, "the window never closes");
       window.beginRequest(lineBytes);
       open++;
@@ -33,7 +33,7 @@ final class RequestWindowTest {
     int open = fill(1_000);
     assertTrue(open < 30, "open " + open);
     reservation.markAuthenticated(1);
-    assertTrue(window.hasRoom());
+    assertTrue(window.hasCapacity());
     assertEquals(1_024, open + fill(1_000));
   }
 
@@ -41,7 +41,7 @@ final class RequestWindowTest {
   void aReaderWaitsUntilARequestIsAnsweredOrTheConnectionCloses() throws InterruptedException {
     for (Runnable end : List.<Runnable>of(() -> window.end(1), () -> isClosed.set(true))) {
       fill(1_000);
-      Thread reader = Thread.startVirtualThread(window::awaitRoom);
+      Thread reader = Thread.startVirtualThread(window::awaitCapacity);
       await().until(() -> reader.getState() == Thread.State.TIMED_WAITING);
       end.run();
       reader.join();
@@ -52,7 +52,7 @@ final class RequestWindowTest {
   void readsThatWaitCountWithTheirThreads() {
     reservation.markAuthenticated(1);
     int open = 0;
-    while (window.hasRoom()) {
+    while (window.hasCapacity()) {
       assertTrue(open < OPEN_MAX, "the window never closes");
       window.beginRequest(100);
       window.beginRead();
@@ -67,7 +67,7 @@ final class RequestWindowTest {
     int open = fill(100_000);
     assertTrue(open < 30, "open " + open);
     window.end(1);
-    assertTrue(window.hasRoom());
+    assertTrue(window.hasCapacity());
     window.end(open - 1);
     reservation.releaseUnused();
     assertTrue(budget.used() < 10_000, "used " + budget.used());

@@ -79,7 +79,7 @@ public final class FileDownloads {
       throws IOException, InterruptedException {
     boolean hasGuestSlot = false;
     try {
-      if (links.isOfGuest(claims)) {
+      if (links.belongsToGuest(claims)) {
         hasGuestSlot = guestSlots.tryAcquire(claims.account());
         if (!hasGuestSlot) {
           unavailable(exchange);
@@ -114,7 +114,7 @@ public final class FileDownloads {
       throws IOException, RequestRejectedException, InterruptedException {
     MediaType type = files.typeOf(account, granted.file());
     // Release 1.0 called a file a picture whatever its size, and browsers ignore an image's type.
-    if (!type.isPicture() && exchange.header("Accept").orElse("").startsWith("image/")) {
+    if (!type.isImage() && exchange.header("Accept").orElse("").startsWith("image/")) {
       exchange.respondText(406, "this file is not a picture, or is too large to display");
       return;
     }
@@ -158,7 +158,7 @@ public final class FileDownloads {
         .with("Content-Type", type.name())
         .with(
             "Content-Disposition",
-            (type.isPicture() ? "inline" : "attachment") + "; filename*=UTF-8''" + name)
+            (type.isImage() ? "inline" : "attachment") + "; filename*=UTF-8''" + name)
         .with("Content-Security-Policy", "default-src 'none'; sandbox")
         // Browsers revalidate their copy, so that it ends with the session, too.
         .with("Cache-Control", "private, no-cache")

@@ -138,7 +138,7 @@ public final class PendingWrites {
     }
     Optional<RequestRejectedException> refusal = refusal(session, write);
     if (refusal.isPresent()) {
-      failEarly(session, write.repeatableId(), write.reply, refusal.get());
+      failEarly(session, write.retryableId(), write.reply, refusal.get());
       return;
     }
     // Send it only if all earlier writes of the session were sent: writes are held in order.
@@ -225,7 +225,7 @@ public final class PendingWrites {
   }
 
   private boolean blocked(WriteSession session, PendingWrite write) {
-    if (!write.repeatable || session.blockedBy.isEmpty()) {
+    if (!write.retryable || session.blockedBy.isEmpty()) {
       return false;
     }
     if (session.blockedBy.get().equals(write.key.requestId())) {
@@ -260,7 +260,7 @@ public final class PendingWrites {
       return false;
     }
     long now = nanoTime.getAsLong();
-    write.sending = isForward ? forwards.onSent(write.body.length, now) : 0;
+    write.forwardId = isForward ? forwards.onSent(write.body.length, now) : 0;
     if (!write.mayBeLogged()) {
       queueTimes.observe(Unit.nanosToSeconds(now - write.arrivedNanos));
     }
@@ -336,7 +336,7 @@ public final class PendingWrites {
       known |= write.number == expected;
       if (write.number == number) {
         onAnswered(write);
-        write.onRefused();
+        write.onRejected();
       }
     }
     if (!known) {
@@ -362,7 +362,7 @@ public final class PendingWrites {
   /// Otherwise the client gets the error, unless an earlier attempt may still be committed.
   void onRefused(WriteSession session, PendingWrite write, ErrorCode code) {
     onAnswered(write);
-    write.onRefused();
+    write.onRejected();
     if (code != ErrorCode.NO_PRIMARY && !write.mayBeLogged() && session.pending.contains(write)) {
       fail(
           session,
@@ -397,15 +397,15 @@ public final class PendingWrites {
     if (write.applied.isPresent() && session.pending.contains(write)) {
       finish(session, write);
       write.reply.applied(
-          write.applied.get().outcome(), write.applied.get().repeat(), OptionalInt.of(acked));
+          write.applied.get().outcome(), write.applied.get().duplicate(), OptionalInt.of(acked));
     }
   }
 
   /// The primary has handled the last sending of the write.
   private void onAnswered(PendingWrite write) {
-    if (write.sending > 0) {
-      forwards.onAnswered(write.sending, nanoTime.getAsLong());
-      write.sending = 0;
+    if (write.forwardId > 0) {
+      forwards.onAnswered(write.forwardId, nanoTime.getAsLong());
+      write.forwardId = 0;
     }
   }
 
@@ -429,7 +429,7 @@ public final class PendingWrites {
     }
     for (Waiting waiter : List.copyOf(waiters)) {
       PendingWrite write = waiter.write();
-      if (write.sending > 0 && !write.wasRepeated()) {
+      if (write.forwardId > 0 && !write.wasResent()) {
         forwards.onRoundTrip(nanoTime.getAsLong() - write.sentNanos);
       }
       onAnswered(write);
@@ -501,7 +501,7 @@ public final class PendingWrites {
   private void fail(WriteSession session, PendingWrite write, RequestRejectedException refusal) {
     List<PendingWrite> pending = List.copyOf(session.pending);
     finish(session, write);
-    if (refusal.code().retry() && write.repeatable) {
+    if (refusal.code().retry() && write.retryable) {
       session.blockedBy = Optional.of(write.key.requestId());
       failLaterWrites(session, pending.subList(pending.indexOf(write) + 1, pending.size()));
     }
@@ -513,7 +513,7 @@ public final class PendingWrites {
   /// earlier ones.
   private void failLaterWrites(WriteSession session, List<PendingWrite> behind) {
     for (PendingWrite later : behind) {
-      if (!later.repeatable) {
+      if (!later.retryable) {
         continue;
       }
       finish(session, later);
@@ -585,7 +585,7 @@ public final class PendingWrites {
   private static RequestRejectedException noPrimary(PendingWrite write) {
     return new RequestRejectedException(
         ErrorCode.NO_PRIMARY,
-        write.repeatable
+        write.retryable
             ? "not done this time: no primary reachable. An earlier attempt that got TIMEOUT"
                 + " may still be committed; repeat it with the same request_id"
             : "not done: no primary reachable; repeat the request");

@@ -44,15 +44,15 @@ import org.slf4j.LoggerFactory;
 /// the calling virtual thread.
 public final class AdminHandler {
   /// Time allowed for the target of a transfer to catch up.
-  private static final Duration CATCH_UP_MAX = Duration.ofSeconds(5);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
   /// Time allowed for the target of a transfer to be elected once it has caught up.
-  private static final Duration ELECTED_MAX = Duration.ofSeconds(3);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
   /// Time allowed for this server to apply the log up to the index to be checked.
-  private static final Duration APPLIED_MAX = Duration.ofSeconds(2);
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final Duration POLL = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final int NONCE_BYTES = 32;
 
   private static final Logger log = LoggerFactory.getLogger(AdminHandler.class);
@@ -87,7 +87,7 @@ public final class AdminHandler {
       PasswordHasher hasher,
       Supplier<List<OperatorKey>> keys,
       Optional<CertificateOrders> certificates,
-      boolean isShared) {
+      boolean hasSecret) {
     this.certificates = certificates;
     this.self = node.self();
     this.keys = keys;
@@ -97,7 +97,7 @@ public final class AdminHandler {
     this.consistency = node.consistency();
     this.views = node.views();
     this.limits = clients.limits();
-    this.members = new MemberRequests(node::changeMembers, isShared);
+    this.members = new MemberRequests(node::changeMembers, hasSecret);
     this.backups = new BackupRequests(store, views, operatorThread);
     this.differences = new DifferenceRequests(node, store, operatorThread);
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);
@@ -114,24 +114,24 @@ public final class AdminHandler {
             clients.presence());
   }
 
-  public OkPayload answer(ClientConnection connection, ClientRequest.Operator request)
+  public OkPayload handle(ClientConnection connection, ClientRequest.Operator request)
       throws RequestRejectedException, InterruptedException {
     if (request instanceof ClientRequest.Admin admin) {
       return authenticate(connection, admin);
     }
-    if (connection.operatorAuth().isProven()) {
-      return AuditLog.logged(
+    if (connection.operatorAuth().isAuthenticated()) {
+      return AuditLog.runAndLog(
           connection,
           "operator",
           request,
-          () -> handle(connection, UserRequests.OPERATOR, request));
+          () -> dispatch(connection, UserRequests.OPERATOR, request));
     }
     Login login = requireAdministrator(connection, request);
-    return AuditLog.logged(
+    return AuditLog.runAndLog(
         connection,
         "administrator " + login.username(),
         request,
-        () -> handle(connection, login.account(), request));
+        () -> dispatch(connection, login.account(), request));
   }
 
   /// Returns the login if it belongs to an administrator who may make this request now, and throws
@@ -156,12 +156,12 @@ public final class AdminHandler {
   }
 
   /// @param by the administrator's account, or `UserRequests.OPERATOR`
-  private OkPayload handle(ClientConnection connection, long by, ClientRequest.Operator request)
+  private OkPayload dispatch(ClientConnection connection, long by, ClientRequest.Operator request)
       throws RequestRejectedException, InterruptedException {
     return switch (request) {
       case ClientRequest.Admin admin -> authenticate(connection, admin);
       case UserAdmin.Change change -> users.change(connection, by, change);
-      case ImportAdmin imported -> imports.answer(connection, imported);
+      case ImportAdmin imported -> imports.handle(connection, imported);
       case UserAdmin.ExportAccount export -> users.export(export);
       case UserAdmin.AccountSessions sessions -> users.sessions(by, sessions);
       case UserAdmin.AllInviteCodes codes -> users.inviteCodes(by, codes);
@@ -181,7 +181,7 @@ public final class AdminHandler {
       case ServerAdmin.ReadSlice slice -> differences.slice(slice);
       case ServerAdmin.AcceptDatabase accept -> differences.accept(accept.serverId());
       case ServerAdmin.FoundCluster _ ->
-          members.found(() -> replicaExecutor.change(ReplicaDriver::foundCluster));
+          members.bootstrap(() -> replicaExecutor.change(ReplicaDriver::foundCluster));
       case ServerAdmin.AcceptLoss _ -> acceptLoss();
       case ServerAdmin.OrderCertificate _ -> orderCertificate();
       case ServerAdmin.Survive _ -> survivor.survive();
@@ -207,7 +207,7 @@ public final class AdminHandler {
     if (removes && !request.loseFiles()) {
       files.checkRemoval(request.change().subject());
     }
-    return members.answer(request.change());
+    return members.handle(request.change());
   }
 
   private OkPayload authenticate(ClientConnection connection, ClientRequest.Admin request)
@@ -228,7 +228,7 @@ public final class AdminHandler {
               ? "invalid proof: wrong secret, wrong server, or expired nonce"
               : "request a nonce first: ADMIN without `proof`");
     }
-    connection.trustOperator();
+    connection.markOperator();
     log.info("client {}: authenticated as operator", connection.number());
     return new OkPayload.Empty();
   }
@@ -236,9 +236,9 @@ public final class AdminHandler {
   // ---- a corrupt log
 
   private OkPayload acceptLoss() throws RequestRejectedException, InterruptedException {
-    Condition isInDoubt =
+    Condition mayHaveLostEntries =
         () -> replicaExecutor.call((driver, _) -> driver.core().mayHaveLostEntries());
-    if (!isInDoubt.holds()) {
+    if (!mayHaveLostEntries.holds()) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
           "nothing to accept: server %s is not missing any log entries".formatted(self));
@@ -251,7 +251,7 @@ public final class AdminHandler {
               .formatted(primary.get(), self));
     }
     replicaExecutor.run((driver, _) -> driver.acceptLoss());
-    if (!await(() -> !isInDoubt.holds(), APPLIED_MAX)) {
+    if (!await(() -> !mayHaveLostEntries.holds(), APPLY_TIMEOUT)) {
       throw new RequestRejectedException(
           ErrorCode.TIMEOUT, "timed out; the request may still take effect: check `status`");
     }
@@ -268,7 +268,7 @@ public final class AdminHandler {
     checkTarget(target);
     awaitInSync(target);
     replicaExecutor.run((driver, _) -> driver.transferPrimary(Optional.of(target)));
-    if (!await(() -> isPrimary(target), ELECTED_MAX)) {
+    if (!await(() -> isPrimary(target), ELECTION_TIMEOUT)) {
       throw new RequestRejectedException(
           ErrorCode.TIMEOUT,
           "timed out: server %s is not primary yet; %s"
@@ -316,7 +316,8 @@ public final class AdminHandler {
   /// transfer.
   private void awaitInSync(ServerId target) throws RequestRejectedException, InterruptedException {
     if (!await(
-        () -> replicaExecutor.call((driver, _) -> driver.core().isInSync(target)), CATCH_UP_MAX)) {
+        () -> replicaExecutor.call((driver, _) -> driver.core().isInSync(target)),
+        CATCH_UP_TIMEOUT)) {
       throw new RequestRejectedException(
           ErrorCode.BEHIND,
           "cannot transfer: server %s is not in sync with the primary; `status` shows the reason and its progress"
@@ -328,14 +329,14 @@ public final class AdminHandler {
     boolean holds() throws RequestRejectedException, InterruptedException;
   }
 
-  private static boolean await(Condition condition, Duration within)
+  private static boolean await(Condition condition, Duration timeout)
       throws RequestRejectedException, InterruptedException {
-    long deadline = System.nanoTime() + within.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (!condition.holds()) {
       if (System.nanoTime() - deadline >= 0) {
         return false;
       }
-      TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+      TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
     }
     return true;
   }
@@ -348,7 +349,7 @@ public final class AdminHandler {
         request.logIndex().isPresent()
             ? request.logIndex().get()
             : replicaExecutor.call((driver, _) -> driver.appliedIndex());
-    consistency.awaitIndex(logIndex, APPLIED_MAX);
+    consistency.awaitIndex(logIndex, APPLY_TIMEOUT);
     long digestIndex = logIndex - logIndex % Applier.DIGEST_EVERY;
     Optional<String> digest =
         replicaExecutor
@@ -390,8 +391,8 @@ public final class AdminHandler {
   }
 
   /// Stops the operator thread, which reads the store, and waits for it to exit.
-  public void close(Duration atMost) {
-    if (operatorThread.close(atMost)) {
+  public void close(Duration timeout) {
+    if (operatorThread.close(timeout)) {
       backups.end();
     }
   }

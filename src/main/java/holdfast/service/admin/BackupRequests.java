@@ -59,7 +59,7 @@ final class BackupRequests {
       if (after.isEmpty()) {
         begin(connection);
       }
-      if (!isOf(connection)) {
+      if (!isOwnedBy(connection)) {
         throw new RequestRejectedException(
             ErrorCode.BAD_REQUEST,
             "no backup to continue; send BACKUP_DATABASE without `after` first");
@@ -69,7 +69,7 @@ final class BackupRequests {
           readAhead.filter(ahead -> ahead.from().equals(reached)).orElseGet(() -> read(reached));
       readAhead = Optional.empty();
       if (!part.last()) {
-        thread.later(() -> readAhead(connection, part.to()));
+        thread.post(() -> readAhead(connection, part.to()));
       }
       return new OkPayload.BackupPart(part);
     });
@@ -81,7 +81,7 @@ final class BackupRequests {
 
   private void readAhead(ClientConnection connection, String reached) {
     try {
-      if (isOf(connection)) {
+      if (isOwnedBy(connection)) {
         readAhead = Optional.of(read(reached));
       }
     } catch (DiskFailedException | DiskFullException e) {
@@ -89,12 +89,12 @@ final class BackupRequests {
     }
   }
 
-  private boolean isOf(ClientConnection connection) {
+  private boolean isOwnedBy(ClientConnection connection) {
     return current.map(backup -> backup.connection() == connection).orElse(false);
   }
 
   private void begin(ClientConnection connection) throws RequestRejectedException {
-    if (!isOf(connection) && current.map(b -> !b.connection().isClosed()).orElse(false)) {
+    if (!isOwnedBy(connection) && current.map(b -> !b.connection().isClosed()).orElse(false)) {
       throw new RequestRejectedException(
           ErrorCode.BUSY, "busy: another backup is being fetched from this server");
     }
@@ -108,8 +108,8 @@ final class BackupRequests {
     if (!requesters.remove(connection)) {
       return;
     }
-    thread.later(() -> {
-      if (isOf(connection)) {
+    thread.post(() -> {
+      if (isOwnedBy(connection)) {
         end();
       }
     });

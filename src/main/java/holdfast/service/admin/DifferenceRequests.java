@@ -20,7 +20,7 @@ import java.util.List;
 /// thread.
 final class DifferenceRequests {
   /// Time allowed for this server to apply the log up to the requested index.
-  private static final Duration APPLIED_MAX = Duration.ofSeconds(2);
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(2);
 
   private final Node node;
   private final SqliteStore store;
@@ -38,7 +38,7 @@ final class DifferenceRequests {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST, "`table` must be one of " + String.join(", ", SnapshotTables.ALL));
     }
-    node.consistency().awaitIndex(request.logIndex(), APPLIED_MAX);
+    node.consistency().awaitIndex(request.logIndex(), APPLY_TIMEOUT);
     return operatorThread.run(() -> read(request));
   }
 
@@ -70,7 +70,7 @@ final class DifferenceRequests {
     }
     if (chosen.equals(node.self())) {
       return operatorThread.run(() -> {
-        clearDamage();
+        clearCorruption();
         return new OkPayload.DatabaseAccepted(false);
       });
     }
@@ -78,7 +78,7 @@ final class DifferenceRequests {
         node.executor().call((driver, _) -> driver.yieldDatabaseTo(chosen)));
   }
 
-  private void clearDamage() throws RequestRejectedException {
+  private void clearCorruption() throws RequestRejectedException {
     try {
       store.trust().clearDamage();
     } catch (IOException e) {

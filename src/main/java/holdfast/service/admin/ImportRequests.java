@@ -80,7 +80,7 @@ final class ImportRequests {
     this.files = files;
   }
 
-  OkPayload answer(ClientConnection connection, ImportAdmin request)
+  OkPayload handle(ClientConnection connection, ImportAdmin request)
       throws RequestRejectedException, InterruptedException {
     return switch (request) {
       case ImportAdmin.ImportStatus status -> status(status);
@@ -362,9 +362,9 @@ final class ImportRequests {
   private static void await(List<WriteFuture> pending)
       throws RequestRejectedException, InterruptedException {
     for (WriteFuture future : pending) {
-      if (future.await().outcome() instanceof Outcome.Rejected refused
-          && refused.code() != RejectionCode.LIMIT) {
-        throw RequestRejectedException.of(refused);
+      if (future.await().outcome() instanceof Outcome.Rejected rejected
+          && rejected.code() != RejectionCode.LIMIT) {
+        throw RequestRejectedException.of(rejected);
       }
     }
   }

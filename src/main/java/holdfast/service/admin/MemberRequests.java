@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 /// waits for the result. Thread-safe; blocks the calling (virtual) thread.
 final class MemberRequests {
   /// How long to wait for a result. None may arrive if a server stops meanwhile.
-  static final Duration ANSWER_MAX = Duration.ofSeconds(12);
+  static final Duration RESULT_TIMEOUT = Duration.ofSeconds(12);
 
   private final Function<MemberChange, CompletableFuture<ChangeResult>> requestChange;
   private final boolean hasSecret;
@@ -31,13 +31,13 @@ final class MemberRequests {
   /// @param hasSecret whether there is a cluster secret; without one, all servers must be on
   ///   loopback
   MemberRequests(
-      Function<MemberChange, CompletableFuture<ChangeResult>> asking, boolean hasSecret) {
-    this.requestChange = asking;
+      Function<MemberChange, CompletableFuture<ChangeResult>> requestChange, boolean hasSecret) {
+    this.requestChange = requestChange;
     this.hasSecret = hasSecret;
   }
 
   /// Returns OK when the change is committed.
-  OkPayload answer(MemberChange change) throws RequestRejectedException, InterruptedException {
+  OkPayload handle(MemberChange change) throws RequestRejectedException, InterruptedException {
     switch (change) {
       case MemberChange.Add(Member member) -> checkAddress(member);
       case MemberChange.Replace(_, Member successor) -> checkAddress(successor);
@@ -50,7 +50,7 @@ final class MemberRequests {
   }
 
   /// Returns OK when this server has bootstrapped a cluster.
-  OkPayload found(Supplier<CompletableFuture<ChangeResult>> order)
+  OkPayload bootstrap(Supplier<CompletableFuture<ChangeResult>> order)
       throws RequestRejectedException, InterruptedException {
     awaitDone(order.get());
     return new OkPayload.Empty();
@@ -64,17 +64,17 @@ final class MemberRequests {
       throws RequestRejectedException, InterruptedException {
     switch (await(result)) {
       case ChangeResult.Done _ -> {}
-      case ChangeResult.Refused(String sentence) ->
-          throw new RequestRejectedException(ErrorCode.BAD_REQUEST, sentence);
-      case ChangeResult.Unknown(String sentence) ->
-          throw new RequestRejectedException(ErrorCode.TIMEOUT, sentence);
+      case ChangeResult.Refused(String reason) ->
+          throw new RequestRejectedException(ErrorCode.BAD_REQUEST, reason);
+      case ChangeResult.Unknown(String reason) ->
+          throw new RequestRejectedException(ErrorCode.TIMEOUT, reason);
     }
   }
 
   private static ChangeResult await(CompletableFuture<ChangeResult> result)
       throws InterruptedException {
     try {
-      return result.get(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      return result.get(RESULT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       return new ChangeResult.Unknown(
           "timed out; the change may still take effect: check `status` before retrying");

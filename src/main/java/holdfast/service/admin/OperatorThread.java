@@ -36,8 +36,8 @@ final class OperatorThread {
     try {
       return thread.submit(work).get();
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof RequestRejectedException refused) {
-        throw refused;
+      if (e.getCause() instanceof RequestRejectedException rejected) {
+        throw rejected;
       }
       throw failed(e.getCause());
     } finally {
@@ -67,17 +67,17 @@ final class OperatorThread {
   }
 
   /// Queues `work` without waiting for it.
-  void later(Runnable work) {
+  void post(Runnable work) {
     if (!thread.isShutdown()) {
       thread.execute(work);
     }
   }
 
   /// Stops the thread and waits for it. Returns true if it has exited.
-  boolean close(Duration atMost) {
+  boolean close(Duration timeout) {
     thread.shutdownNow();
     try {
-      return thread.awaitTermination(atMost.toMillis(), TimeUnit.MILLISECONDS);
+      return thread.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

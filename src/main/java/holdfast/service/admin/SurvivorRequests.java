@@ -62,10 +62,10 @@ final class SurvivorRequests {
       ReplicaExecutor.await(done, Duration.ZERO);
     }
     long position = request.after().orElse(0L);
-    record Found(PeerFrame.Rescue counts, List<UnreplayableWrite> writes) {}
-    Found found =
+    record Page(PeerFrame.Rescue counts, List<UnreplayableWrite> writes) {}
+    Page found =
         replicaExecutor.call((driver, _) ->
-            new Found(
+            new Page(
                 driver.rescue().counts(),
                 driver.rescue().unreplayable(position, PAGE_COMMANDS + 1)));
     List<OkPayload.UnreplayableCommand> page = new ArrayList<>();

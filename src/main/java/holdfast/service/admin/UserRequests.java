@@ -87,7 +87,7 @@ final class UserRequests {
   /// Logs the change and waits until it is applied here.
   OkPayload change(ClientConnection connection, long by, UserAdmin.Change request)
       throws RequestRejectedException, InterruptedException {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     Optional<String> requestId = request.header().requestId();
     RequestKey key =
         new RequestKey(
@@ -105,10 +105,10 @@ final class UserRequests {
             AckLevel.MAJORITY,
             requestId.isPresent(),
             pending,
-            begun));
+            startNanos));
     Outcome outcome = pending.await().outcome();
-    if (outcome instanceof Outcome.Rejected refused) {
-      throw RequestRejectedException.of(refused);
+    if (outcome instanceof Outcome.Rejected rejected) {
+      throw RequestRejectedException.of(rejected);
     }
     return new OkPayload.Written(consistency.indexOf(outcome.id()), OptionalInt.empty());
   }

@@ -53,13 +53,13 @@ final class FileKeeper implements Workers.Work {
   private static final Logger log = LoggerFactory.getLogger(FileKeeper.class);
 
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long FAILURE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long FAILURE_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /// Maximum back-off before asking again for files that no server had.
   private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
   /// Files must be missing for this long before STATUS warns.
-  private static final long LACKING_QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long MISSING_WARNING_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// Number of full comparisons per retention period of unsent files, which makes one per hour. A
   /// lease lasts for one such interval.
@@ -119,7 +119,7 @@ final class FileKeeper implements Workers.Work {
   // The remaining fields are owned by the keeper's thread.
 
   /// Files of messages that this server is missing, newest first. The quota bounds their number.
-  private final NavigableSet<Lacking> lacking =
+  private final NavigableSet<Lacking> missing =
       new TreeSet<>(
           Comparator.comparingLong(Lacking::message).reversed().thenComparing(l -> l.file().id()));
 
@@ -132,7 +132,7 @@ final class FileKeeper implements Workers.Work {
   private final Map<StoredFile, Fetch> fetches = new HashMap<>();
 
   /// Quarantined files: they are on disk, but do not match their rows in the database.
-  private final Set<StoredFile> putAside = new HashSet<>();
+  private final Set<StoredFile> quarantined = new HashSet<>();
 
   private final Deque<StoredFile> toScrub = new ArrayDeque<>();
 
@@ -188,7 +188,7 @@ final class FileKeeper implements Workers.Work {
 
   /// Schedules `file` to be fetched before the files that no client is waiting for. The caller must
   /// wake the keeper's thread.
-  void hurry(StoredFile file, Optional<ServerId> offeredBy) {
+  void prioritize(StoredFile file, Optional<ServerId> offeredBy) {
     if (urgent.size() < URGENT_MAX) {
       urgent.merge(file, offeredBy, (before, now) -> now.or(() -> before));
     }
@@ -234,29 +234,29 @@ final class FileKeeper implements Workers.Work {
 
   /// Returns true if `bytes` can be added without using the space reserved for the log and a
   /// snapshot.
-  boolean hasRoom(long bytes) {
-    return bytes <= room();
+  boolean hasSpace(long bytes) {
+    return bytes <= freeBytes();
   }
 
   /// Returns the bytes that may be added to the disk. The result is negative if the reserve is in
   /// use.
-  long room() {
+  long freeBytes() {
     return settings.dataDirectory().toFile().getUsableSpace() - reserveBytes();
   }
 
   /// Returns true if a quorum of the voters has space for `bytes`, according to their last reports.
-  boolean hasRoomAtQuorum(long bytes) {
+  boolean hasSpaceOnQuorum(long bytes) {
     ClusterView view = views.current();
     long needed = reserveBytes() + bytes;
-    Set<String> tight =
+    Set<String> lowOnSpace =
         view.servers().stream()
             .filter(server ->
                 server.vitals().filter(v -> v.diskUsed() > 0 && v.diskFree() < needed).isPresent())
             .map(ServerStatus::serverId)
             .collect(Collectors.toSet());
     return view.membership().voters().stream()
-            .filter(
-                id -> id.equals(settings.self()) ? hasRoom(bytes) : !tight.contains(id.toString()))
+            .filter(id ->
+                id.equals(settings.self()) ? hasSpace(bytes) : !lowOnSpace.contains(id.toString()))
             .count()
         >= view.membership().quorum();
   }
@@ -282,7 +282,7 @@ final class FileKeeper implements Workers.Work {
         poll();
       }
       boolean compared = compareNext();
-      boolean worked = fetchUrgent() || compared || fetchLacking() || scrubNext();
+      boolean worked = fetchUrgent() || compared || fetchMissing() || scrubNext();
       return worked ? 0 : Math.max(0, pollDue - System.nanoTime());
     } catch (IOException | RuntimeException e) {
       if (Thread.currentThread().isInterrupted()) {
@@ -292,7 +292,7 @@ final class FileKeeper implements Workers.Work {
           .next(System.nanoTime())
           .ifPresent(more -> log.warn("cannot maintain {}{}", directory.folder(), more, e));
       close();
-      return FAILURE_PAUSE_NANOS;
+      return FAILURE_BACKOFF_NANOS;
     }
   }
 
@@ -321,11 +321,11 @@ final class FileKeeper implements Workers.Work {
     }
     publishReport();
     publishCoverage();
-    warnings = presentWarnings();
+    warnings = currentWarnings();
   }
 
   private long leaseNanos() {
-    return settings.unsentKept().toNanos() / SWEEPS;
+    return settings.unsentRetention().toNanos() / SWEEPS;
   }
 
   private void retryUnavailable() {
@@ -335,8 +335,8 @@ final class FileKeeper implements Workers.Work {
     if (hasNewPeer || unavailable.isEmpty()) {
       retryNanos = POLL_NANOS;
     }
-    if (hasNewPeer || (lacking.isEmpty() && isDue(retryDue))) {
-      lacking.addAll(unavailable);
+    if (hasNewPeer || (missing.isEmpty() && isDue(retryDue))) {
+      missing.addAll(unavailable);
       unavailable.clear();
       retryDue = System.nanoTime() + retryNanos;
       retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
@@ -345,7 +345,7 @@ final class FileKeeper implements Workers.Work {
 
   private void publishReport() {
     if (dirty.isEmpty()) {
-      report = new PeerFrame.FileReport(followedId, lacking.size() + unavailable.size());
+      report = new PeerFrame.FileReport(followedId, missing.size() + unavailable.size());
     }
   }
 
@@ -356,41 +356,41 @@ final class FileKeeper implements Workers.Work {
       views.files().onFileSeen();
       return;
     }
-    lost.retainAll(allLacking().map(Lacking::file).collect(Collectors.toSet()));
+    lost.retainAll(allMissing().map(Lacking::file).collect(Collectors.toSet()));
     views
         .files()
         .onHeld(
-            allLacking()
+            allMissing()
                 .filter(one -> !lost.contains(one.file()))
                 .mapToLong(one -> EntryId.indexOf(one.message()) - 1)
                 .reduce(EntryId.indexOf(followedId), Math::min));
   }
 
-  private Stream<Lacking> allLacking() {
-    return Stream.concat(lacking.stream(), unavailable.stream());
+  private Stream<Lacking> allMissing() {
+    return Stream.concat(missing.stream(), unavailable.stream());
   }
 
-  private List<Condition> presentWarnings() {
+  private List<Condition> currentWarnings() {
     ServerId self = settings.self();
     List<Condition> found = new ArrayList<>();
-    List<Lacking> all = allLacking().filter(one -> !lost.contains(one.file())).toList();
+    List<Lacking> all = allMissing().filter(one -> !lost.contains(one.file())).toList();
     if (views.current().isPrimary() && !lost.isEmpty()) {
       Path example = directory.path(Collections.min(lost, Comparator.comparing(StoredFile::id)));
       found.add(new Condition.FilesLost(self, lost.size(), example));
     }
-    boolean hasRoom = hasRoom(StoredFile.BYTES_MAX);
+    boolean hasSpace = hasSpace(StoredFile.BYTES_MAX);
     if (all.isEmpty()) {
       completeNanos = System.nanoTime();
-    } else if (isDue(completeNanos + LACKING_QUIET_NANOS)) {
+    } else if (isDue(completeNanos + MISSING_WARNING_DELAY_NANOS)) {
       long bytes = all.stream().mapToLong(one -> one.file().size()).sum();
       boolean isFetching =
-          hasRoom && unavailable.stream().allMatch(one -> lost.contains(one.file()));
+          hasSpace && unavailable.stream().allMatch(one -> lost.contains(one.file()));
       found.add(new Condition.FilesMissing(self, all.size(), bytes, isFetching));
     }
-    if (!putAside.isEmpty()) {
-      found.add(new Condition.FilesQuarantined(self, putAside.size()));
+    if (!quarantined.isEmpty()) {
+      found.add(new Condition.FilesQuarantined(self, quarantined.size()));
     }
-    if (!hasRoom && !sentBytes.isEmpty()) {
+    if (!hasSpace && !sentBytes.isEmpty()) {
       found.add(new Condition.NoSpaceForFiles(self));
     }
     if (views.current().isPrimary() && settings.isNearlyFull(sentBytes())) {
@@ -425,18 +425,18 @@ final class FileKeeper implements Workers.Work {
       if (row == null) {
         unsent.putIfAbsent(file, System.nanoTime());
       } else if (!row.live().equals(Optional.of(file))) {
-        deleteOrPutAside(file, row);
+        deleteOrQuarantine(file, row);
       }
     }
     unsent.keySet().removeIf(file -> sent.containsKey(file.id()));
-    lacking.removeIf(one -> one.file().id().startsWith(shard));
+    missing.removeIf(one -> one.file().id().startsWith(shard));
     unavailable.removeIf(one -> one.file().id().startsWith(shard));
     long bytes = 0;
     for (SentFile row : sent.values()) {
       if (row.live().isPresent()) {
         bytes += StoredFile.charge(row.live().get().size());
         if (!directory.has(row.live().get())) {
-          lacking.add(new Lacking(row.message(), row.live().get()));
+          missing.add(new Lacking(row.message(), row.live().get()));
         }
       }
     }
@@ -449,21 +449,21 @@ final class FileKeeper implements Workers.Work {
   /// be the only copy. The file is therefore deleted only if its message was deleted, or if the
   /// file that the row describes is present and intact. Otherwise it is quarantined: it keeps its
   /// name and is never served, and it becomes valid again if the row is repaired.
-  private void deleteOrPutAside(StoredFile file, SentFile row) throws IOException {
+  private void deleteOrQuarantine(StoredFile file, SentFile row) throws IOException {
     boolean isObsolete =
         row.live().isPresent()
             ? directory.isIntact(row.live().get())
             : reads.files(rows -> rows.isDeleted(row));
     if (isObsolete) {
       directory.delete(file);
-      putAside.remove(file);
+      quarantined.remove(file);
     } else {
-      putAside(file);
+      quarantine(file);
     }
   }
 
-  private void putAside(StoredFile file) {
-    if (putAside.add(file)) {
+  private void quarantine(StoredFile file) {
+    if (quarantined.add(file)) {
       log.warn(
           "{} does not match its rows in the database, which may be corrupt: the file is kept, but not served",
           directory.path(file));
@@ -504,7 +504,7 @@ final class FileKeeper implements Workers.Work {
         continue;
       }
       if (named.contains(file)) {
-        putAside(file);
+        quarantine(file);
       } else {
         deleteUnlessLeased(file);
       }
@@ -515,7 +515,10 @@ final class FileKeeper implements Workers.Work {
   /// clock, so a wrong wall clock cannot delete a file that is being sent.
   private boolean isExpired(StoredFile file) {
     return isDue(unsent.getOrDefault(file, System.nanoTime()) + leaseNanos())
-        && directory.written(file).plus(settings.unsentKept()).isBefore(settings.clock().instant());
+        && directory
+            .written(file)
+            .plus(settings.unsentRetention())
+            .isBefore(settings.clock().instant());
   }
 
   private void deleteUnlessLeased(StoredFile file) throws IOException {
@@ -536,8 +539,8 @@ final class FileKeeper implements Workers.Work {
     }
     StoredFile file = toScrub.remove();
     hash(file);
-    long pause = TimeUnit.SECONDS.toNanos(file.size()) / SCRUB_BYTES_PER_SECOND;
-    scrubDue = Math.max(scrubDue, System.nanoTime() - POLL_NANOS) + pause;
+    long delayNanos = TimeUnit.SECONDS.toNanos(file.size()) / SCRUB_BYTES_PER_SECOND;
+    scrubDue = Math.max(scrubDue, System.nanoTime() - POLL_NANOS) + delayNanos;
     return true;
   }
 
@@ -566,13 +569,13 @@ final class FileKeeper implements Workers.Work {
     return file.size() - (fetches.containsKey(file) ? fetches.get(file).draft.length() : 0);
   }
 
-  private boolean fetchLacking() throws IOException, InterruptedException {
-    if (lacking.isEmpty()) {
+  private boolean fetchMissing() throws IOException, InterruptedException {
+    if (missing.isEmpty()) {
       return false;
     }
-    Lacking next = lacking.getFirst();
+    Lacking next = missing.getFirst();
     if (!fetchPiece(next.file(), Optional.empty())) {
-      lacking.remove(next);
+      missing.remove(next);
       if (!directory.has(next.file())) {
         unavailable.add(next);
       }
@@ -586,7 +589,7 @@ final class FileKeeper implements Workers.Work {
   private boolean fetchPiece(StoredFile file, Optional<ServerId> offeredBy)
       throws IOException, InterruptedException {
     if (!fetches.containsKey(file)) {
-      if (directory.has(file) || !hasRoom(file.size())) {
+      if (directory.has(file) || !hasSpace(file.size())) {
         return false;
       }
       if (peers.linked().isEmpty()) {
@@ -600,14 +603,14 @@ final class FileKeeper implements Workers.Work {
     }
     Fetch ended = fetches.remove(file);
     ended.draft.discard();
-    markIfLost(file, ended.without);
+    markIfLost(file, ended.withoutCopy);
     return false;
   }
 
   /// @param withoutCopy the members that have just reported that they have no intact copy
-  private void markIfLost(StoredFile file, Set<ServerId> without) {
+  private void markIfLost(StoredFile file, Set<ServerId> withoutCopy) {
     // A file that has only been offered belongs to no message yet, so it cannot be lost.
-    if (without.containsAll(peers.others()) && !urgent.containsKey(file)) {
+    if (withoutCopy.containsAll(peers.others()) && !urgent.containsKey(file)) {
       lost.add(file);
     }
   }
@@ -617,7 +620,7 @@ final class FileKeeper implements Workers.Work {
     Set<StoredFile> unwanted = new HashSet<>(fetches.keySet());
     unwanted.removeAll(urgent.keySet());
     if (!unwanted.isEmpty()) {
-      lacking.forEach(one -> unwanted.remove(one.file()));
+      missing.forEach(one -> unwanted.remove(one.file()));
       unwanted.forEach(file -> fetches.remove(file).draft.discard());
     }
   }
@@ -628,7 +631,7 @@ final class FileKeeper implements Workers.Work {
     private final Deque<ServerId> sources = new ArrayDeque<>(peers.linked());
 
     /// The sources that have no intact copy.
-    private final Set<ServerId> without = new HashSet<>();
+    private final Set<ServerId> withoutCopy = new HashSet<>();
 
     private FileDirectory.Draft draft = directory.draft();
     private int pieceBytes = PIECE_BYTES_MIN;
@@ -644,16 +647,16 @@ final class FileKeeper implements Workers.Work {
       if (sources.isEmpty()) {
         return false;
       }
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       Optional<byte[]> piece = peers.piece(sources.element(), file, draft.length(), pieceBytes);
       if (piece.isEmpty()) {
         return nextSource();
       }
       if (piece.get().length == 0) {
-        without.add(sources.element());
+        withoutCopy.add(sources.element());
         return nextSource();
       }
-      adaptPieceSize(System.nanoTime() - begun);
+      adaptPieceSize(System.nanoTime() - startNanos);
       draft.append(piece.get());
       if (draft.length() < file.size()) {
         return true;

@@ -25,7 +25,7 @@ final class FilePeers {
   private static final long HELD_VALID_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /// Interval at which an offer is resent.
-  private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -40,12 +40,12 @@ final class FilePeers {
 
   /// A file that this server has and offers to the others.
   private static final class Offer {
-    final long begunNanos = System.nanoTime();
+    final long startNanos = System.nanoTime();
 
-    /// The servers that have confirmed a durable copy since `begunNanos`.
+    /// The servers that have confirmed a durable copy since `startNanos`.
     final Set<ServerId> holders = new HashSet<>();
 
-    long sentNanos = begunNanos - REPEAT_NANOS;
+    long sentNanos = startNanos - RESEND_NANOS;
   }
 
   FilePeers(ServerId self, ClusterViews views, FileService.Links links) {
@@ -81,9 +81,9 @@ final class FilePeers {
         links.sendNow(peer, new PeerFrame.FileOffer(file));
       }
       long leftNanos = deadlineNanos - System.nanoTime();
-      await(() -> copies(file).isMajority(), Math.min(leftNanos, REPEAT_NANOS));
+      await(() -> copies(file).isMajority(), Math.min(leftNanos, RESEND_NANOS));
       FileService.Copies copies = copies(file);
-      if (copies.isMajority() || leftNanos <= REPEAT_NANOS) {
+      if (copies.isMajority() || leftNanos <= RESEND_NANOS) {
         return copies;
       }
     }
@@ -92,10 +92,10 @@ final class FilePeers {
   /// Returns the servers to which `file` must be offered now.
   private synchronized List<ServerId> dueOffers(StoredFile file) {
     long now = System.nanoTime();
-    offers.values().removeIf(offer -> now - offer.begunNanos > HELD_VALID_NANOS);
+    offers.values().removeIf(offer -> now - offer.startNanos > HELD_VALID_NANOS);
     Offer offer = offers.computeIfAbsent(file, _ -> new Offer());
     offer.holders.add(self);
-    if (now - offer.sentNanos < REPEAT_NANOS) {
+    if (now - offer.sentNanos < RESEND_NANOS) {
       return List.of();
     }
     offer.sentNanos = now;

@@ -59,8 +59,8 @@ public final class FileService {
   /// How long the removal of a member waits for the other servers to fetch the newest files.
   private static final Duration REMOVAL_WAIT = Duration.ofSeconds(3);
 
-  private static final Duration POLL = Duration.ofMillis(100);
-  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   /// Number of threads in each I/O-bound pool.
   private static final int DISK_THREADS = 4;
@@ -114,7 +114,7 @@ public final class FileService {
       ServerId self,
       Path dataDirectory,
       long limitBytes,
-      Duration unsentKept,
+      Duration unsentRetention,
       InstantSource clock) {
     boolean isNearlyFull(long bytes) {
       return limitBytes > 0 && bytes >= nearlyFullBytes();
@@ -173,7 +173,7 @@ public final class FileService {
   }
 
   public void close() {
-    worker.ifPresent(running -> running.close(CLOSE_MAX));
+    worker.ifPresent(running -> running.close(CLOSE_TIMEOUT));
   }
 
   /// Returns the warnings for STATUS. Does not block.
@@ -203,7 +203,7 @@ public final class FileService {
 
   /// Returns the free disk space, minus the reserve for the log and a snapshot.
   public long bytesOnDisk() throws RequestRejectedException, InterruptedException {
-    return Math.max(0, readers.call(OPERATOR, keeper::room));
+    return Math.max(0, readers.call(OPERATOR, keeper::freeBytes));
   }
 
   private Receipt upload(long account, ClientRequest.Upload request, boolean isImported)
@@ -279,7 +279,7 @@ public final class FileService {
         StoredFile small = writers.call(owner, () -> uploaded(account, file.preview().get()));
         preview = Optional.of(small);
         displayed = writers.call(owner, () -> detectType(small));
-        if (!type.isPicture() || !displayed.isPicture()) {
+        if (!type.isImage() || !displayed.isImage()) {
           throw new RequestRejectedException(
               ErrorCode.BAD_REQUEST,
               "a file with a `preview` and the preview must both be images of at most %d megapixels"
@@ -339,8 +339,8 @@ public final class FileService {
       if (System.nanoTime() - deadline >= 0) {
         return false;
       }
-      hurry(file, Optional.empty());
-      Thread.sleep(POLL);
+      prioritize(file, Optional.empty());
+      Thread.sleep(POLL_INTERVAL);
     }
     return true;
   }
@@ -355,8 +355,8 @@ public final class FileService {
     return Long.toString(account);
   }
 
-  private void hurry(StoredFile file, Optional<ServerId> offeredBy) {
-    keeper.hurry(file, offeredBy);
+  private void prioritize(StoredFile file, Optional<ServerId> offeredBy) {
+    keeper.prioritize(file, offeredBy);
     worker.ifPresent(Workers.Worker::wake);
   }
 
@@ -366,8 +366,8 @@ public final class FileService {
         ErrorCode.INTERNAL, "the file cannot be stored; see the server log");
   }
 
-  private static long deadline(Duration within) {
-    return System.nanoTime() + within.toNanos();
+  private static long deadline(Duration timeout) {
+    return System.nanoTime() + timeout.toNanos();
   }
 
   // ---- operators
@@ -419,7 +419,7 @@ public final class FileService {
             "server %s may have the last copy of a file: %s. Run the command again when `status` shows no missing files, or accept the loss with --lose-files"
                 .formatted(leaving, String.join(", ", gaps)));
       }
-      TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+      TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
     }
   }
 
@@ -444,10 +444,10 @@ public final class FileService {
     if (report.isEmpty()) {
       return Optional.of("server %s does not respond".formatted(server));
     }
-    long lacking = report.get().lacking();
-    if (lacking > 0) {
+    long missing = report.get().lacking();
+    if (missing > 0) {
       return Optional.of(
-          "server %s is missing %d file%s".formatted(server, lacking, lacking == 1 ? "" : "s"));
+          "server %s is missing %d file%s".formatted(server, missing, missing == 1 ? "" : "s"));
     }
     return Optional.of("server %s has not caught up".formatted(server))
         .filter(_ -> report.get().asOf() < asOf);
@@ -458,20 +458,20 @@ public final class FileService {
   /// Handles a frame on the replica thread. Disk I/O is handed to a pool.
   public void onFrame(ServerId from, PeerFrame.FileFrame frame) {
     switch (frame) {
-      case PeerFrame.FileOffer(StoredFile file) -> answer(from, () -> onOffer(from, file));
+      case PeerFrame.FileOffer(StoredFile file) -> serve(from, () -> onOffer(from, file));
       case PeerFrame.FileHeld(StoredFile file) -> peers.onHeld(from, file);
       case PeerFrame.FileAsk(StoredFile file, long at, int length) ->
-          answer(
+          serve(
               from,
               () ->
                   peers.send(from, new PeerFrame.FilePiece(file, at, readPiece(file, at, length))));
       case PeerFrame.FilePiece piece -> peers.onPiece(from, piece);
-      case PeerFrame.FileQuery _ -> answer(from, () -> peers.send(from, keeper.report()));
+      case PeerFrame.FileQuery _ -> serve(from, () -> peers.send(from, keeper.report()));
       case PeerFrame.FileReport report -> peers.onReport(from, report);
     }
   }
 
-  private void answer(ServerId from, Runnable work) {
+  private void serve(ServerId from, Runnable work) {
     if (worker.isPresent()) {
       copiers.post(from.toString(), work);
     }
@@ -482,7 +482,7 @@ public final class FileService {
       if (keeper.lease(file)) {
         peers.send(from, new PeerFrame.FileHeld(file));
       } else {
-        hurry(file, Optional.of(from));
+        prioritize(file, Optional.of(from));
       }
     } catch (IOException e) {
       log.warn("cannot sync {}: {}", directory.path(file), FileOwner.describe(e));

@@ -50,7 +50,7 @@ public record MediaType(String name, long pixels) {
     return Map.entry(name, Pattern.compile(regex, Pattern.DOTALL));
   }
 
-  public boolean isPicture() {
+  public boolean isImage() {
     return pixels > 0;
   }
 
@@ -69,10 +69,10 @@ public record MediaType(String name, long pixels) {
             .orElse(OTHER.name);
     try {
       return switch (name) {
-        case "image/png" -> picture(name, pngPixels(ByteBuffer.wrap(head)));
-        case "image/webp" -> picture(name, webpPixels(littleEndian(head)));
-        case "image/gif" -> picture(name, gifPixels(in));
-        case "image/jpeg" -> picture(name, jpegPixels(in));
+        case "image/png" -> image(name, pngPixels(ByteBuffer.wrap(head)));
+        case "image/webp" -> image(name, webpPixels(littleEndian(head)));
+        case "image/gif" -> image(name, gifPixels(in));
+        case "image/jpeg" -> image(name, jpegPixels(in));
         default -> new MediaType(name, 0);
       };
     } catch (EOFException e) {
@@ -80,7 +80,7 @@ public record MediaType(String name, long pixels) {
     }
   }
 
-  private static MediaType picture(String name, long pixels) {
+  private static MediaType image(String name, long pixels) {
     return pixels > 0 && pixels <= PIXELS_MAX ? new MediaType(name, pixels) : OTHER;
   }
 

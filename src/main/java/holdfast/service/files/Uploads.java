@@ -160,7 +160,7 @@ final class Uploads {
       throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "guests cannot send files; sign up first");
     }
-    refuseIf(
+    rejectIf(
         size > StoredFile.BYTES_MAX_1_0 && !views.mayLog(Command.VERSION_1_1),
         "files larger than %d MiB can be sent once all servers run Holdfast 1.1"
             .formatted(StoredFile.BYTES_MAX_1_0 >> 20));
@@ -242,21 +242,21 @@ final class Uploads {
     });
     // Older unsent files remain while their lease is renewed or a member is outside the voter list.
     // They count against the account's share, but not against its daily limit.
-    Instant recent = settings.clock().instant().minus(settings.unsentKept());
+    Instant recent = settings.clock().instant().minus(settings.unsentRetention());
     Pending older = new Pending();
     unsent.forEach(
         file -> (directory.written(file).isAfter(recent) ? own : older).add(file.size()));
     long share = Math.min(settings.limitBytes() / ACCOUNT_SHARE, freeBytes(account));
-    refuseIf(
+    rejectIf(
         usage.stored() + older.bytes + own.bytes + bytes > share,
         "your files would exceed your share of the space, which is %d MiB now; delete some of your messages with files"
             .formatted(share >> 20));
-    refuseIf(
+    rejectIf(
         account.uninvited()
             && own.files >= CROWDED_UNSENT_MAX
             && uploads.size() + keeper.unsent().size() >= UNINVITED_PENDING_MAX,
         "too many files are waiting to be sent; send yours first");
-    refuseIf(
+    rejectIf(
         usage.recent() + own.bytes + bytes > ACCOUNT_DAY_BYTES_MAX
             || own.files >= ACCOUNT_UNSENT_MAX,
         "you have reached the limit for uploads in one day; try again tomorrow");
@@ -264,16 +264,16 @@ final class Uploads {
 
   /// Throws unless `bytes` more fit within the limit and on the disks.
   private void checkSpace(Account account, long bytes) throws RequestRejectedException {
-    refuseIf(settings.limitBytes() == 0, "files are turned off here");
-    refuseIf(
-        !keeper.hasRoomAtQuorum(bytes),
+    rejectIf(settings.limitBytes() == 0, "files are turned off here");
+    rejectIf(
+        !keeper.hasSpaceOnQuorum(bytes),
         "the servers have no disk space for more files; ask an administrator");
-    refuseIf(
+    rejectIf(
         bytes > freeBytes(account),
         account.uninvited()
             ? "the space for files is nearly full, and the rest is kept for invited accounts; ask an administrator"
             : "the space for files is full; ask an administrator");
-    if (!keeper.hasRoom(bytes)) {
+    if (!keeper.hasSpace(bytes)) {
       throw new RequestRejectedException(
           ErrorCode.DISK_FULL, "this server has no disk space for files; upload to another server");
     }
@@ -288,10 +288,9 @@ final class Uploads {
         - uploads.values().stream().mapToLong(upload -> upload.arrivedBytes).sum();
   }
 
-  private static void refuseIf(boolean isExceeded, String sentence)
-      throws RequestRejectedException {
+  private static void rejectIf(boolean isExceeded, String message) throws RequestRejectedException {
     if (isExceeded) {
-      throw new RequestRejectedException(ErrorCode.LIMIT, sentence);
+      throw new RequestRejectedException(ErrorCode.LIMIT, message);
     }
   }
 }

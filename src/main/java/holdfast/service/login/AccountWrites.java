@@ -68,7 +68,7 @@ public final class AccountWrites {
           deleteGuest(responder, logout, login);
       case ClientRequest.Logout logout when logout.all() -> {
         writeHandler.submit(responder, logout, login, key -> new Command.LogoutAll(UNSTAMPED, key));
-        WriteHandler.awaitAnswered(responder.connection().lastWrite());
+        WriteHandler.awaitResponse(responder.connection().lastWrite());
       }
       case ClientRequest.Logout logout when logout.end() -> endOwnSession(responder, logout, login);
       case ClientRequest.Logout _ -> logout(responder);
@@ -103,7 +103,7 @@ public final class AccountWrites {
   /// up the code.
   private void useInviteCode(Responder responder, ClientRequest.UseInviteCode use, Login login)
       throws RequestRejectedException, InterruptedException {
-    if (!writeHandler.answerRepeat(responder, use, login)) {
+    if (!writeHandler.respondIfDuplicate(responder, use, login)) {
       writeHandler.submit(
           responder,
           use,
@@ -128,7 +128,7 @@ public final class AccountWrites {
     if (set.username().isPresent() && set.header().requestId().isPresent()) {
       requireEitherPassword(owner, attempt, passwords.attempt(set.password(), origin));
     }
-    if (!writeHandler.answerRepeat(responder, set, owner)) {
+    if (!writeHandler.respondIfDuplicate(responder, set, owner)) {
       writeHandler.submit(
           responder,
           set,
@@ -139,7 +139,7 @@ public final class AccountWrites {
                 UNSTAMPED, key, passwords.hash(set.password(), origin), account.passwordDigest());
           });
     }
-    WriteHandler.awaitAnswered(responder.connection().lastWrite());
+    WriteHandler.awaitResponse(responder.connection().lastWrite());
   }
 
   /// Requires the old or the new password to match. An unauthenticated client may learn whether its
@@ -170,9 +170,9 @@ public final class AccountWrites {
                     .filter(a -> !a.isDeleted() && !a.isGuest() && !a.isSso()),
             Optional::isEmpty);
     if (found.isEmpty()) {
-      passwords.compareWithNobody(set.old(), username, origin);
+      passwords.verifyForUnknownName(set.old(), username, origin);
       if (set.header().requestId().isPresent()) {
-        passwords.compareWithNobody(set.password(), username, origin);
+        passwords.verifyForUnknownName(set.password(), username, origin);
       }
       throw LoginHandler.badCredentials();
     }
@@ -188,7 +188,7 @@ public final class AccountWrites {
         delete,
         login,
         key -> new Command.DeleteAccount(UNSTAMPED, key, owner.check(login).passwordDigest()));
-    WriteHandler.awaitAnswered(responder.connection().lastWrite());
+    WriteHandler.awaitResponse(responder.connection().lastWrite());
   }
 
   private boolean isGuest(Login login) {
@@ -203,7 +203,7 @@ public final class AccountWrites {
         logout,
         login,
         key -> new Command.DeleteAccount(UNSTAMPED, key, Digest.of(Digest.bytesOf(""))));
-    WriteHandler.awaitAnswered(responder.connection().lastWrite());
+    WriteHandler.awaitResponse(responder.connection().lastWrite());
   }
 
   /// Waits until the login session is in the replicated state. LOGIN does not wait for that.
@@ -226,7 +226,7 @@ public final class AccountWrites {
         logout,
         login,
         key -> new Command.EndSession(UNSTAMPED, key, login.session(), login.session()));
-    WriteHandler.awaitAnswered(responder.connection().lastWrite());
+    WriteHandler.awaitResponse(responder.connection().lastWrite());
   }
 
   /// Logs out one connection, which changes no replicated state.
@@ -245,8 +245,8 @@ public final class AccountWrites {
   private void register(Responder responder, ClientRequest.Register register, Login login)
       throws RequestRejectedException, InterruptedException {
     String origin = responder.connection().origin();
-    long begun = System.nanoTime();
-    gate.refuseWhenStopping();
+    long startNanos = System.nanoTime();
+    gate.checkAvailable();
     RequestKey key = writeHandler.key(register, 0, Optional.of(register.username()));
     boolean isOwnName = login.username().equals(register.username()) && isGuest(login);
     // A name that exists here is taken, unless this request is a duplicate.
@@ -255,7 +255,7 @@ public final class AccountWrites {
           replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().remembered(key));
       if (remembered.orElse(null)
           instanceof ChatMachine.EarlierRequest.Duplicate(Outcome.Done done)) {
-        answerRepeatedRegister(responder, register, done);
+        respondToDuplicateRegister(responder, register, done);
         return;
       }
       Optional<RequestRejectedException> forgotten =
@@ -281,12 +281,12 @@ public final class AccountWrites {
                 register.inviteCode().map(InviteCode::digest),
                 isOwnName ? login.account() : 0,
                 register.general()),
-            begun);
-    if (result.repeat() && result.outcome() instanceof Outcome.Done done) {
-      answerRepeatedRegister(responder, register, done);
+            startNanos);
+    if (result.duplicate() && result.outcome() instanceof Outcome.Done done) {
+      respondToDuplicateRegister(responder, register, done);
     } else {
-      writeHandler.replyOutcome(
-          responder, register, 0, result.outcome(), result.repeat(), result.acked());
+      writeHandler.respondWithOutcome(
+          responder, register, 0, result.outcome(), result.duplicate(), result.acked());
     }
   }
 
@@ -297,12 +297,12 @@ public final class AccountWrites {
         .flatMap(code -> reads.inviteCode(InviteCode.digest(code)))
         .filter(code ->
             code.isOfficial()
-                || reads.account(code.by()).filter(maker -> !maker.uninvited()).isPresent())
+                || reads.account(code.by()).filter(creator -> !creator.uninvited()).isPresent())
         .isPresent();
   }
 
   /// Responds to a duplicate REGISTER with OK if the password matches.
-  private void answerRepeatedRegister(
+  private void respondToDuplicateRegister(
       Responder responder, ClientRequest.Register register, Outcome.Done done)
       throws RequestRejectedException, InterruptedException {
     Optional<Account> row = reads.accountNamed(register.username()).filter(a -> !a.isGuest());
@@ -310,7 +310,7 @@ public final class AccountWrites {
         || !passwords.matches(register.password(), row.get(), responder.connection().origin())) {
       throw taken(register.username());
     }
-    writeHandler.replyOutcome(responder, register, 0, done, true, OptionalInt.empty());
+    writeHandler.respondWithOutcome(responder, register, 0, done, true, OptionalInt.empty());
   }
 
   private static RequestRejectedException taken(String username) {

@@ -26,30 +26,30 @@ final class HashingThread implements AutoCloseable {
 
   /// How long a task may wait in its queue before it fails with BUSY. This is shorter than the
   /// request timeout.
-  private static final long WAIT_MAX_MS = 4_000;
+  private static final long QUEUE_TIMEOUT_MS = 4_000;
 
   /// Time allowed for computing one hash.
-  private static final long HASH_MAX_MS = 4_000;
+  private static final long HASH_TIMEOUT_MS = 4_000;
 
-  private final long waitMaxMs;
+  private final long queueTimeoutMs;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition filled = lock.newCondition();
+  private final Condition notEmpty = lock.newCondition();
 
   // Guarded by `lock`.
   private final FairQueue<FutureTask<?>> checks = new FairQueue<>(QUEUE_MAX);
-  private final FairQueue<FutureTask<?>> news = new FairQueue<>(QUEUE_MAX);
+  private final FairQueue<FutureTask<?>> newPasswords = new FairQueue<>(QUEUE_MAX);
   private int turns;
 
   private final Thread thread =
       Thread.ofPlatform().name("password-hasher").daemon().start(this::work);
 
   HashingThread() {
-    this(WAIT_MAX_MS);
+    this(QUEUE_TIMEOUT_MS);
   }
 
-  HashingThread(long waitMaxMs) {
-    this.waitMaxMs = waitMaxMs;
+  HashingThread(long queueTimeoutMs) {
+    this.queueTimeoutMs = queueTimeoutMs;
   }
 
   /// Runs a task that verifies a password. Blocks the calling virtual thread.
@@ -63,7 +63,7 @@ final class HashingThread implements AutoCloseable {
   /// Runs a task that hashes a new password. Blocks the calling virtual thread.
   <T> T create(String origin, Callable<T> work)
       throws RequestRejectedException, InterruptedException {
-    return run(news, origin, work);
+    return run(newPasswords, origin, work);
   }
 
   private <T> T run(FairQueue<FutureTask<?>> queue, String origin, Callable<T> work)
@@ -71,8 +71,8 @@ final class HashingThread implements AutoCloseable {
     FutureTask<T> task = new FutureTask<>(work);
     lock.lock();
     try {
-      queue.add(origin, task).ifPresent(refused -> refused.cancel(false));
-      filled.signal();
+      queue.add(origin, task).ifPresent(rejected -> rejected.cancel(false));
+      notEmpty.signal();
     } finally {
       lock.unlock();
     }
@@ -82,7 +82,7 @@ final class HashingThread implements AutoCloseable {
       throw new RequestRejectedException(
           ErrorCode.RATE_LIMITED,
           "too many password requests at once from this address; retry after retry_after_ms",
-          WAIT_MAX_MS);
+          QUEUE_TIMEOUT_MS);
     } catch (TimeoutException e) {
       throw new RequestRejectedException(
           ErrorCode.BUSY, "too many logins at once on this server; try again in a few seconds");
@@ -98,12 +98,12 @@ final class HashingThread implements AutoCloseable {
   private <T> T result(FairQueue<FutureTask<?>> queue, String origin, FutureTask<T> task)
       throws InterruptedException, ExecutionException, TimeoutException {
     try {
-      return task.get(waitMaxMs, TimeUnit.MILLISECONDS);
+      return task.get(queueTimeoutMs, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       if (remove(queue, origin, task)) {
         throw e;
       }
-      return task.get(HASH_MAX_MS, TimeUnit.MILLISECONDS);
+      return task.get(HASH_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -121,7 +121,7 @@ final class HashingThread implements AutoCloseable {
   int waiting() {
     lock.lock();
     try {
-      return checks.size() + news.size();
+      return checks.size() + newPasswords.size();
     } finally {
       lock.unlock();
     }
@@ -140,12 +140,12 @@ final class HashingThread implements AutoCloseable {
   private FutureTask<?> take() throws InterruptedException {
     lock.lockInterruptibly();
     try {
-      while (checks.isEmpty() && news.isEmpty()) {
-        filled.await();
+      while (checks.isEmpty() && newPasswords.isEmpty()) {
+        notEmpty.await();
       }
       boolean newFirst = ++turns % NEW_EVERY == 0;
-      Optional<FutureTask<?>> next = (newFirst ? news : checks).poll();
-      return next.or((newFirst ? checks : news)::poll).orElseThrow();
+      Optional<FutureTask<?>> next = (newFirst ? newPasswords : checks).poll();
+      return next.or((newFirst ? checks : newPasswords)::poll).orElseThrow();
     } finally {
       lock.unlock();
     }

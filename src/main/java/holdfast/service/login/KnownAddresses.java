@@ -151,10 +151,10 @@ public final class KnownAddresses {
       Files.writeString(file, text(added), StandardOpenOption.APPEND);
       return;
     }
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
-    OwnerOnly.createFile(draft);
-    Files.writeString(draft, text(all));
-    Files.move(draft, file, StandardCopyOption.REPLACE_EXISTING);
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    OwnerOnly.createFile(temporary);
+    Files.writeString(temporary, text(all));
+    Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
   /// Formats pairs as lines. The newline comes first, so that a torn line does not corrupt the next

@@ -42,7 +42,7 @@ public final class LoginHandler {
   private static final int CONCURRENT_MAX = 16;
 
   /// How long a login waits for a slot before it fails with BUSY.
-  private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(4);
+  private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(4);
 
   /// `last_seen` is set up to this long after a connection closes. With this margin, an
   /// announcement may be shown twice, but is never missed.
@@ -125,14 +125,14 @@ public final class LoginHandler {
   /// @param login the login whose session continues, or `Login.NONE` to start a new session
   /// @param isDuplicate whether the request duplicates an earlier password change. No password was
   ///   checked in that case, so the new token expires together with the login's current one.
-  public String token(long account, long generation, Login login, boolean isRepeat)
+  public String token(long account, long generation, Login login, boolean isDuplicate)
       throws RequestRejectedException {
     return tokens.issue(
         tokenKey(),
         new LoginTokens.Claims(
             account,
             generation,
-            isRepeat ? login.begin() : views.time(),
+            isDuplicate ? login.begin() : views.time(),
             login.session() == 0 ? tokens.newSession() : login.session()));
   }
 
@@ -145,7 +145,7 @@ public final class LoginHandler {
   public void login(Responder responder, ClientRequest.Login request)
       throws RequestRejectedException, InterruptedException {
     try {
-      loginOrRefuse(responder, request);
+      loginOrReject(responder, request);
       results.ok();
     } catch (RequestRejectedException e) {
       results.error(e.code());
@@ -153,10 +153,10 @@ public final class LoginHandler {
     }
   }
 
-  private void loginOrRefuse(Responder responder, ClientRequest.Login given)
+  private void loginOrReject(Responder responder, ClientRequest.Login given)
       throws RequestRejectedException, InterruptedException {
     if (reads.clusterId().isEmpty()) {
-      throw notFounded();
+      throw notBootstrapped();
     }
     ClientRequest.Login request = resolveAppPassword(given);
     Optional<EventCursor.Position> cursor =
@@ -191,7 +191,7 @@ public final class LoginHandler {
   }
 
   private <T> T inSlot(Part<T> part) throws RequestRejectedException, InterruptedException {
-    if (!slots.tryAcquire(SLOT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+    if (!slots.tryAcquire(SLOT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new RequestRejectedException(
           ErrorCode.BUSY,
           "too many logins at once; try again in a few seconds, or use another server");
@@ -215,13 +215,13 @@ public final class LoginHandler {
     reads.awaitAnnounced();
     long now = reads.appliedId();
     Unread unread = reads.unread(account.id());
-    Optional<EventCursor.Position> resumed = cursor.filter(this::isOfThisHistory);
+    Optional<EventCursor.Position> resumed = cursor.filter(this::isInCurrentTimeline);
     EventCursor.Position from =
         resumed.orElseGet(() -> new EventCursor.Position(now, MissedEvents.WHOLE_COMMAND));
     // Using a token does not extend its lifetime.
     String token =
         request.token().isPresent()
-            ? tokens.renewed(tokenKey(), request.token().get())
+            ? tokens.reSign(tokenKey(), request.token().get())
             : token(account.id(), account.generation(), renewed(responder, account), false);
     LoginTokens.Claims claims = tokens.verify(tokenKey(), token).orElseThrow();
     Login login =
@@ -299,19 +299,19 @@ public final class LoginHandler {
         .toList();
   }
 
-  private boolean isOfThisHistory(EventCursor.Position cursor) {
+  private boolean isInCurrentTimeline(EventCursor.Position cursor) {
     return !reads.timelines().isLost(cursor.id()) && !reads.timelines().isAhead(cursor.id());
   }
 
   private byte[] tokenKey() throws RequestRejectedException {
     Optional<byte[]> key = views.tokenKey();
     if (key.isEmpty()) {
-      throw notFounded();
+      throw notBootstrapped();
     }
     return key.get();
   }
 
-  static RequestRejectedException notFounded() {
+  static RequestRejectedException notBootstrapped() {
     return new RequestRejectedException(
         ErrorCode.BEHIND,
         "this server has not joined its cluster yet; try again, or use another server");
@@ -337,13 +337,13 @@ public final class LoginHandler {
     }
     // Skip guests, because their names can be reused by other users.
     if (!account.get().isGuest()) {
-      throttle.know(account.get().username(), origin);
+      throttle.addKnownAddress(account.get().username(), origin);
     }
-    refuseUnlessUsable(account.get());
+    checkUsable(account.get());
     return account.get();
   }
 
-  private void refuseUnlessUsable(Account account) throws RequestRejectedException {
+  private void checkUsable(Account account) throws RequestRejectedException {
     if (account.isDisabled()) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.DISABLED);
     }
@@ -368,11 +368,11 @@ public final class LoginHandler {
     }
     String password = request.password().orElse("");
     if (known.isEmpty()) {
-      passwords.compareWithNobody(password, request.username().orElseThrow(), origin);
+      passwords.verifyForUnknownName(password, request.username().orElseThrow(), origin);
       return Optional.empty();
     }
-    boolean fits = passwords.matches(password, known.get(), origin);
-    return fits ? known : Optional.empty();
+    boolean matches = passwords.matches(password, known.get(), origin);
+    return matches ? known : Optional.empty();
   }
 
   private Optional<Account> accountNamed(ClientRequest.Login request) {

@@ -27,7 +27,7 @@ final class LoginThrottle {
   private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /// How long an attempt waits for the results of other attempts before it fails with BUSY.
-  private static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(4);
+  private static final long WAIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   /// Maximum number of counters. Each counter stands for a password comparison within the window,
   /// and a server performs far fewer. If the limit is reached anyway, new sources are rejected:
@@ -35,11 +35,11 @@ final class LoginThrottle {
   private static final int SOURCES_MAX = 65_536;
 
   /// Minimum interval between two log lines about rejected logins.
-  private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
   private static final Logger log = LoggerFactory.getLogger(LoginThrottle.class);
 
-  private final LogThrottle refusedLog = new LogThrottle(LOG_PAUSE);
+  private final LogThrottle rejectionLog = new LogThrottle(LOG_INTERVAL);
   private final KnownAddresses known;
   private final LongSupplier nanoTime;
   private final ReentrantLock lock = new ReentrantLock();
@@ -97,14 +97,14 @@ final class LoginThrottle {
     private int pending;
 
     void fail(long now) {
-      forgetOld(now);
+      resetIfExpired(now);
       if (failures == 0) {
         firstNanos = now;
       }
       failures++;
     }
 
-    void forgetOld(long now) {
+    void resetIfExpired(long now) {
       if (now - firstNanos > WINDOW_NANOS) {
         failures = 0;
       }
@@ -195,7 +195,7 @@ final class LoginThrottle {
 
   private Attempt begin(List<Source> sources)
       throws RequestRejectedException, InterruptedException {
-    long left = WAIT_MAX_NANOS;
+    long left = WAIT_TIMEOUT_NANOS;
     lock.lockInterruptibly();
     try {
       while (!mayBegin(sources, nanoTime.getAsLong())) {
@@ -213,7 +213,7 @@ final class LoginThrottle {
   }
 
   /// Records that the account has logged in from this address.
-  void know(String username, String origin) {
+  void addKnownAddress(String username, String origin) {
     known.add(username, origin);
   }
 
@@ -226,9 +226,9 @@ final class LoginThrottle {
         makeRoom(now);
         continue;
       }
-      count.forgetOld(now);
+      count.resetIfExpired(now);
       if (count.failures >= source.kind().failuresMax) {
-        throw refused(source, count.failures, WINDOW_NANOS - (now - count.firstNanos));
+        throw rejection(source, count.failures, WINDOW_NANOS - (now - count.firstNanos));
       }
       isFree &= count.failures + count.pending < source.kind().failuresMax;
     }
@@ -239,7 +239,7 @@ final class LoginThrottle {
     if (counts.size() < SOURCES_MAX) {
       return;
     }
-    counts.values().forEach(count -> count.forgetOld(now));
+    counts.values().forEach(count -> count.resetIfExpired(now));
     counts.values().removeIf(Count::isUnused);
     if (counts.size() >= SOURCES_MAX) {
       throw new RequestRejectedException(
@@ -249,8 +249,8 @@ final class LoginThrottle {
     }
   }
 
-  private RequestRejectedException refused(Source source, int failures, long leftNanos) {
-    refusedLog
+  private RequestRejectedException rejection(Source source, int failures, long leftNanos) {
+    rejectionLog
         .next(nanoTime.getAsLong())
         .ifPresent(more ->
             log.warn(

@@ -28,7 +28,7 @@ public final class LoginTickets {
   private static final long VALID_MS = TimeUnit.SECONDS.toMillis(60);
 
   /// Grace period after `VALID_MS` in which a client that got no response may retry its LOGIN.
-  private static final long REPEAT_MS = TimeUnit.SECONDS.toMillis(60);
+  private static final long RETRY_GRACE_MS = TimeUnit.SECONDS.toMillis(60);
 
   private final LoginTokens tokens;
   private final LoginThrottle throttle;
@@ -57,11 +57,11 @@ public final class LoginTickets {
   /// @param session the id of the login session that the ticket starts
   /// @param requester the id of the login session that requested the ticket
   public record Ticket(
-      long account, long generation, long begin, long until, long session, long asker) {
+      long account, long generation, long begin, long until, long session, long requester) {
     /// Returns the command that uses this ticket for a session of the program `client`.
     Command.Write use(RequestKey key, String client) {
       return new Command.UseTicket(
-          WriteHandler.UNSTAMPED, key, generation, session, asker, until, client);
+          WriteHandler.UNSTAMPED, key, generation, session, requester, until, client);
     }
 
     private static Ticket of(byte[] fields) {
@@ -141,10 +141,10 @@ public final class LoginTickets {
     return tokens
         .open(tokenKey(), ticket.substring(PREFIX.length()), FIELDS_BYTES)
         .map(Ticket::of)
-        .filter(found -> views.time() < found.until() + REPEAT_MS);
+        .filter(found -> views.time() < found.until() + RETRY_GRACE_MS);
   }
 
   private byte[] tokenKey() throws RequestRejectedException {
-    return views.tokenKey().orElseThrow(LoginHandler::notFounded);
+    return views.tokenKey().orElseThrow(LoginHandler::notBootstrapped);
   }
 }

@@ -28,13 +28,13 @@ import java.util.Optional;
 public final class LoginWrites {
   /// How long to wait for a name that a disconnected guest still holds. The primary releases it
   /// within about a second.
-  private static final Duration NAME_WAIT_MAX = Duration.ofSeconds(4);
+  private static final Duration NAME_TIMEOUT = Duration.ofSeconds(4);
 
   /// How long to wait for the name's current holder to go offline. A guest who reconnects
   /// immediately may still be listed as online.
-  private static final Duration LEAVING_MAX = Duration.ofMillis(300);
+  private static final Duration DISCONNECT_TIMEOUT = Duration.ofMillis(300);
 
-  private static final Duration POLL = Duration.ofMillis(25);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
   private final LoginHandler loginHandler;
   private final WriteHandler writeHandler;
@@ -55,7 +55,7 @@ public final class LoginWrites {
 
   public void login(Responder responder, ClientRequest.Login request)
       throws RequestRejectedException, InterruptedException {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     ClientConnection connection = responder.connection();
     String token;
     try {
@@ -67,7 +67,7 @@ public final class LoginWrites {
                   .redeem(
                       request.ticket().orElseThrow(),
                       connection.origin(),
-                      valid -> use(connection, request, valid, begun));
+                      valid -> use(connection, request, valid, startNanos));
     } catch (RequestRejectedException e) {
       loginHandler.results().error(e.code());
       throw e;
@@ -90,20 +90,20 @@ public final class LoginWrites {
     String username = request.username().orElseThrow();
     loginHandler.registrations().checkGuests();
     diskBudget.checkGuest();
-    long deadline = System.nanoTime() + NAME_WAIT_MAX.toNanos();
+    long deadline = System.nanoTime() + NAME_TIMEOUT.toNanos();
     while (true) {
       Optional<Account> holder = reads.accountNamed(username);
-      boolean isWaiting = holder.isPresent() && isSoonAway(holder.get());
+      boolean isWaiting = holder.isPresent() && awaitOfflineGuest(holder.get());
       if (holder.isPresent() && !isWaiting) {
         throw new RequestRejectedException(
             ErrorCode.USERNAME_TAKEN, username + " is taken; choose another name");
       }
       limits.onGuest(connection.origin());
       switch (submit(connection, request, username)) {
-        case Outcome.Rejected refused
-            when isWaiting && refused.code() == RejectionCode.USERNAME_TAKEN ->
-            awaitEnd(holder.orElseThrow(), deadline, refused);
-        case Outcome.Rejected refused -> throw RequestRejectedException.of(refused);
+        case Outcome.Rejected rejected
+            when isWaiting && rejected.code() == RejectionCode.USERNAME_TAKEN ->
+            awaitDeletion(holder.orElseThrow(), deadline, rejected);
+        case Outcome.Rejected rejected -> throw RequestRejectedException.of(rejected);
         case Outcome done -> {
           return done.id();
         }
@@ -111,27 +111,27 @@ public final class LoginWrites {
     }
   }
 
-  private boolean isSoonAway(Account account) throws InterruptedException {
-    long deadline = System.nanoTime() + LEAVING_MAX.toNanos();
-    while (account.isGuest() && !isAway(account) && System.nanoTime() - deadline < 0) {
-      Thread.sleep(POLL);
+  private boolean awaitOfflineGuest(Account account) throws InterruptedException {
+    long deadline = System.nanoTime() + DISCONNECT_TIMEOUT.toNanos();
+    while (account.isGuest() && !isOfflineGuest(account) && System.nanoTime() - deadline < 0) {
+      Thread.sleep(POLL_INTERVAL);
     }
-    return isAway(account);
+    return isOfflineGuest(account);
   }
 
-  private boolean isAway(Account account) {
+  private boolean isOfflineGuest(Account account) {
     return account.isGuest() && !presence.isOnline(account.id());
   }
 
   /// Waits until the guest who holds the name is deleted. The rejected command has prompted the
   /// primary to do that.
-  private void awaitEnd(Account holder, long deadline, Outcome.Rejected refused)
+  private void awaitDeletion(Account holder, long deadline, Outcome.Rejected rejected)
       throws RequestRejectedException, InterruptedException {
-    while (reads.account(holder.id()).filter(this::isAway).isPresent()) {
+    while (reads.account(holder.id()).filter(this::isOfflineGuest).isPresent()) {
       if (System.nanoTime() - deadline >= 0) {
-        throw RequestRejectedException.of(refused);
+        throw RequestRejectedException.of(rejected);
       }
-      Thread.sleep(POLL);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
@@ -156,16 +156,16 @@ public final class LoginWrites {
       ClientConnection connection,
       ClientRequest.Login request,
       LoginTickets.Ticket ticket,
-      long begun)
+      long startNanos)
       throws RequestRejectedException, InterruptedException {
     RequestKey key = writeHandler.key(request, ticket.account(), Optional.empty());
     Command.Write command = ticket.use(key, connection.client());
-    if (writeHandler.submitAndWait(connection, request.header(), key, command, begun).outcome()
-        instanceof Outcome.Rejected refused) {
+    if (writeHandler.submitAndWait(connection, request.header(), key, command, startNanos).outcome()
+        instanceof Outcome.Rejected rejected) {
       // NOT_LOGGED_IN means that the account was deleted. That code is meant for signed-in clients.
-      throw refused.code() == RejectionCode.NOT_LOGGED_IN
+      throw rejected.code() == RejectionCode.NOT_LOGGED_IN
           ? LoginHandler.badCredentials()
-          : RequestRejectedException.of(refused);
+          : RequestRejectedException.of(rejected);
     }
   }
 }

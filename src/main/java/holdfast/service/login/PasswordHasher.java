@@ -71,16 +71,16 @@ public final class PasswordHasher implements AutoCloseable {
       throws RequestRejectedException, InterruptedException {
     byte[] salt = new byte[SALT_BYTES];
     random.nextBytes(salt);
-    String normal = normal(password);
+    String normalized = normalize(password);
     return thread.create(
-        origin, () -> format(salt, argon2(normal, salt, memoryKib, PASSES, LANES)));
+        origin, () -> format(salt, argon2(normalized, salt, memoryKib, PASSES, LANES)));
   }
 
   /// Returns true if `password` matches the hash `stored`. Blocks the calling virtual thread.
   boolean verify(String password, String stored, String origin)
       throws RequestRejectedException, InterruptedException {
-    String normal = normal(password);
-    return thread.check(origin, () -> matches(normal, stored));
+    String normalized = normalize(password);
+    return thread.check(origin, () -> matches(normalized, stored));
   }
 
   /// Verifies `password` against a hash that no password matches, so that the response time does
@@ -92,7 +92,7 @@ public final class PasswordHasher implements AutoCloseable {
 
   /// Normalizes a password, because keyboards may encode the same visible text differently (RFC
   /// 8265, OpaqueString).
-  private static String normal(String password) {
+  private static String normalize(String password) {
     return Normalizer.normalize(SPACES.matcher(password).replaceAll(" "), Form.NFC);
   }
 

@@ -61,7 +61,7 @@ public final class PasswordVerifier {
 
   /// Simulates a password check for a name that does not exist. It takes as long as a real check
   /// and counts as a failure, so that a rejection does not reveal which names exist.
-  public void compareWithNobody(String password, String username, String origin)
+  public void verifyForUnknownName(String password, String username, String origin)
       throws RequestRejectedException, InterruptedException {
     // Throttled under another key, so that a later sign-up with this name does not find it locked.
     try (LoginThrottle.Attempt attempt = throttle.begin("?" + username, origin)) {
@@ -107,8 +107,8 @@ public final class PasswordVerifier {
   public final class Attempt {
     private final String password;
     private final String origin;
-    private Optional<String> refusedBy = Optional.empty();
-    private Optional<String> acceptedBy = Optional.empty();
+    private Optional<String> rejectedHash = Optional.empty();
+    private Optional<String> acceptedHash = Optional.empty();
 
     private Attempt(String password, String origin) {
       this.origin = origin;
@@ -128,12 +128,12 @@ public final class PasswordVerifier {
       Optional<String> hash = account.map(Account::passwordHash);
       // Reuse the earlier result if the stored hash has not changed.
       if (hash.isPresent()
-          && (hash.equals(acceptedBy)
-              || (!hash.equals(refusedBy) && matches(password, account.get(), origin)))) {
-        acceptedBy = hash;
+          && (hash.equals(acceptedHash)
+              || (!hash.equals(rejectedHash) && matches(password, account.get(), origin)))) {
+        acceptedHash = hash;
         return account.get();
       }
-      refusedBy = Optional.of(hash.orElse(""));
+      rejectedHash = Optional.of(hash.orElse(""));
       throw LoginHandler.badCredentials();
     }
   }

@@ -39,10 +39,10 @@ public final class RegistrationGate {
   public void checkRegistration(Optional<String> inviteCode, String origin)
       throws RequestRejectedException, InterruptedException {
     // This server may not yet have applied the change that allows the registration.
-    Optional<RequestRejectedException> refusal =
-        consistency.confirmed(() -> refusal(inviteCode), Optional::isPresent);
-    if (refusal.isPresent()) {
-      throw refusal.get();
+    Optional<RequestRejectedException> rejection =
+        consistency.confirmed(() -> rejection(inviteCode), Optional::isPresent);
+    if (rejection.isPresent()) {
+      throw rejection.get();
     }
     if (inviteCode.isPresent()) {
       checkCode(inviteCode.get(), origin);
@@ -61,7 +61,7 @@ public final class RegistrationGate {
     }
   }
 
-  private Optional<RequestRejectedException> refusal(Optional<String> inviteCode) {
+  private Optional<RequestRejectedException> rejection(Optional<String> inviteCode) {
     return switch (registration()) {
       case GUESTS, OPEN -> Optional.empty();
       case INVITE ->

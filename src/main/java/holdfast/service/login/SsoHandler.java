@@ -61,7 +61,7 @@ public final class SsoHandler {
   }
 
   /// Runs a request and returns its response.
-  public OkPayload answer(ClientConnection connection, ClientRequest.SingleSignOn request)
+  public OkPayload handle(ClientConnection connection, ClientRequest.SingleSignOn request)
       throws RequestRejectedException, InterruptedException {
     return switch (request) {
       case ClientRequest.SsoUrl url -> new OkPayload.SsoUrl(provider().authorizationUrl(url));
@@ -218,8 +218,8 @@ public final class SsoHandler {
             .submitAndWait(
                 connection, RequestHeader.PLAIN, command.request(), command, System.nanoTime())
             .outcome();
-    if (outcome instanceof Outcome.Rejected refused) {
-      throw RequestRejectedException.of(refused);
+    if (outcome instanceof Outcome.Rejected rejected) {
+      throw RequestRejectedException.of(rejected);
     }
   }
 }

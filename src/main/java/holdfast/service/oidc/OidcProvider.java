@@ -43,20 +43,20 @@ public final class OidcProvider implements Workers.Work {
   private static final Duration METADATA_LIFETIME = Duration.ofMinutes(5);
 
   /// Interval between polls while the provider is failing.
-  private static final Duration RETRY_PAUSE = Duration.ofSeconds(30);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
 
   /// Maximum number of codes that this server redeems at the same time. Further ones wait up to
   /// `SLOT_TIMEOUT`.
   private static final int CONCURRENT_MAX = 32;
 
-  private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(2);
+  private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration SECRET_READ_TIMEOUT = Duration.ofSeconds(5);
 
   /// The `max_age` of a reauthentication. Not 0, which some providers ignore.
   private static final Duration AUTHENTICATION_AGE_MAX = Duration.ofSeconds(1);
 
-  private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
   /// Matches an access token that is valid in an HTTP header (RFC 6749, appendix A.12).
   private static final Pattern ACCESS_TOKEN = Pattern.compile("[ -~]+");
@@ -70,8 +70,8 @@ public final class OidcProvider implements Workers.Work {
   private final Semaphore slots = new Semaphore(CONCURRENT_MAX, true);
   private final WorkerPool secretReader =
       new WorkerPool("oidc-secret", 1, CONCURRENT_MAX, SECRET_READ_TIMEOUT);
-  private final LogThrottle failureLog = new LogThrottle(LOG_PAUSE);
-  private final LogThrottle refusalLog = new LogThrottle(LOG_PAUSE);
+  private final LogThrottle failureLog = new LogThrottle(LOG_INTERVAL);
+  private final LogThrottle rejectionLog = new LogThrottle(LOG_INTERVAL);
 
   /// The last failure, until a poll or a sign-in succeeds.
   private volatile Optional<String> warning = Optional.empty();
@@ -129,7 +129,7 @@ public final class OidcProvider implements Workers.Work {
   ///   `oidc.allow` excludes the user, PROVIDER_FAILED, or BUSY
   public Person redeem(ClientRequest.SsoToken request)
       throws RequestRejectedException, InterruptedException {
-    if (!slots.tryAcquire(SLOT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+    if (!slots.tryAcquire(SLOT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new RequestRejectedException(
           ErrorCode.BUSY, "too many sign-ins at once; try again in a moment");
     }
@@ -143,7 +143,7 @@ public final class OidcProvider implements Workers.Work {
     } catch (ProviderException e) {
       throw onFailure(e);
     } catch (InvalidTokenException e) {
-      logRefusal("invalid ID token: " + e.getMessage());
+      logRejection("invalid ID token: " + e.getMessage());
       throw new RequestRejectedException(
           ErrorCode.BAD_CREDENTIALS, "the provider's ID token is invalid: " + e.getMessage());
     } finally {
@@ -231,7 +231,7 @@ public final class OidcProvider implements Workers.Work {
     }
     claims.putAll(idClaims);
     if (!isAllowed) {
-      logRefusal(
+      logRejection(
           "oidc.allow does not admit subject %s, who has the claims %s"
               .formatted(claims.get("sub"), claims.keySet()));
       throw new RequestRejectedException(
@@ -241,8 +241,8 @@ public final class OidcProvider implements Workers.Work {
     return Person.of(config.issuer(), claims);
   }
 
-  private void logRefusal(String reason) {
-    refusalLog
+  private void logRejection(String reason) {
+    rejectionLog
         .next(System.nanoTime())
         .ifPresent(more -> log.warn("single sign-on rejected: {}{}", reason, more));
   }
@@ -264,12 +264,12 @@ public final class OidcProvider implements Workers.Work {
   public long step() throws InterruptedException {
     try {
       clientAuthorization();
-      discovery.metadata(RETRY_PAUSE);
+      discovery.metadata(RETRY_INTERVAL);
       warning = Optional.empty();
       return METADATA_LIFETIME.toNanos();
     } catch (ProviderException e) {
       warn(e);
-      return RETRY_PAUSE.toNanos();
+      return RETRY_INTERVAL.toNanos();
     }
   }
 

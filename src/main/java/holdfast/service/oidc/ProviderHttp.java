@@ -26,13 +26,13 @@ final class ProviderHttp implements AutoCloseable {
   private static final int RESPONSE_BYTES_MAX = 64 << 10;
 
   /// Timeout of a request, from connecting to the last byte of the response.
-  private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
   private final HttpClient client =
       EnvironmentProxy.SYSTEM
           .newClient()
           .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(REQUEST_MAX)
+          .connectTimeout(REQUEST_TIMEOUT)
           .build();
 
   /// A complete response. Its body may contain tokens.
@@ -75,11 +75,12 @@ final class ProviderHttp implements AutoCloseable {
       throw new ProviderException(invalidProxy.getMessage());
     }
     try {
-      HttpResponse<String> response = pending.get(REQUEST_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      HttpResponse<String> response =
+          pending.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       return new Response(request.uri(), response.statusCode(), response.body());
     } catch (TimeoutException e) {
       throw new ProviderException(
-          "%s did not respond within %d s".formatted(request.uri(), REQUEST_MAX.toSeconds()));
+          "%s did not respond within %d s".formatted(request.uri(), REQUEST_TIMEOUT.toSeconds()));
     } catch (ExecutionException e) {
       throw new ProviderException(request.uri() + ": " + describe(e.getCause()));
     } finally {

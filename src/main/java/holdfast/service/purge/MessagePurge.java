@@ -23,12 +23,12 @@ public final class MessagePurge implements Workers.Work {
 
   /// Number of messages per command. It is small because other writes wait for the command, and a
   /// slow disk takes several milliseconds per message.
-  static final int SLICE = 20;
+  static final int BATCH_MESSAGES = 20;
 
   /// Number of closed rooms and deleted accounts per read.
-  private static final int ENDED = 100;
+  private static final int ENDED_PER_READ = 100;
 
-  private static final long SLICE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long BATCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /// Number of checks per retention period. For a period of one day, that is one every ten minutes.
   private static final int CHECKS = 144;
@@ -39,29 +39,30 @@ public final class MessagePurge implements Workers.Work {
 
   private final Reads reads;
   private final ClusterViews views;
-  private final long unreadMs;
+  private final long retentionMs;
   private final Consumer<Command> propose;
   private final Deque<ConversationId> conversations = new ArrayDeque<>();
 
   /// The last closed room or deleted account whose conversations have been queued.
   private Ended last = Ended.NONE;
 
-  private List<Long> slice = List.of();
+  private List<Long> batch = List.of();
   private int proposals;
 
   /// @param retentionMs how long a message is kept after it has become unreadable
   /// @param propose proposes an internal command
-  public MessagePurge(Reads reads, ClusterViews views, long unreadMs, Consumer<Command> propose) {
+  public MessagePurge(
+      Reads reads, ClusterViews views, long retentionMs, Consumer<Command> propose) {
     this.reads = reads;
     this.views = views;
-    this.unreadMs = unreadMs;
+    this.retentionMs = retentionMs;
     this.propose = propose;
   }
 
   @Override
   public long step() {
     try {
-      return views.current().isPrimary() && purge() ? SLICE_PAUSE_NANOS : checkNanos();
+      return views.current().isPrimary() && purge() ? BATCH_INTERVAL_NANOS : checkNanos();
     } catch (RuntimeException e) {
       if (Thread.currentThread().isInterrupted()) {
         return OVER;
@@ -72,7 +73,7 @@ public final class MessagePurge implements Workers.Work {
   }
 
   private long checkNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(unreadMs) / CHECKS;
+    return TimeUnit.MILLISECONDS.toNanos(retentionMs) / CHECKS;
   }
 
   /// Proposes the next batch, or looks for more conversations. Returns false if there is nothing to
@@ -82,7 +83,7 @@ public final class MessagePurge implements Workers.Work {
       return false;
     }
     while (!conversations.isEmpty()) {
-      List<Long> next = reads.oldest(conversations.element(), SLICE);
+      List<Long> next = reads.oldest(conversations.element(), BATCH_MESSAGES);
       if (!next.isEmpty()) {
         return propose(next);
       }
@@ -92,18 +93,18 @@ public final class MessagePurge implements Workers.Work {
   }
 
   private boolean propose(List<Long> next) {
-    proposals = next.equals(slice) ? proposals + 1 : 1;
-    slice = next;
+    proposals = next.equals(batch) ? proposals + 1 : 1;
+    batch = next;
     if (proposals > PROPOSALS_MAX) {
       proposals = 0;
       return false;
     }
-    propose.accept(new Command.Purge(0, conversations.element(), slice));
+    propose.accept(new Command.Purge(0, conversations.element(), batch));
     return true;
   }
 
   private boolean findMore() {
-    List<Ended> found = reads.ended(last, views.time() - unreadMs, ENDED);
+    List<Ended> found = reads.ended(last, views.time() - retentionMs, ENDED_PER_READ);
     found.forEach(ended -> conversations.addAll(ended.conversations()));
     if (!found.isEmpty()) {
       last = found.getLast();

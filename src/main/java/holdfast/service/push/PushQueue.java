@@ -34,7 +34,7 @@ final class PushQueue {
   /// more duplicates.
   static final int BACKLOGS_MAX = 32;
 
-  private final long unreadMs;
+  private final long unreadDelayMs;
   private final PushProgress inherited;
   private final Map<Long, Long> inheritedFrom = new HashMap<>();
 
@@ -61,9 +61,9 @@ final class PushQueue {
 
   /// @param inherited the progress of earlier primaries
   /// @param unreadDelay how long a message must stay unread before a connected receiver is notified
-  PushQueue(PushProgress inherited, Duration unread) {
+  PushQueue(PushProgress inherited, Duration unreadDelay) {
     this.inherited = inherited;
-    this.unreadMs = unread.toMillis();
+    this.unreadDelayMs = unreadDelay.toMillis();
     this.cursor = inherited.upTo();
     for (PushBacklog backlog : inherited.backlogs()) {
       inheritedFrom.put(backlog.account(), backlog.from());
@@ -130,7 +130,7 @@ final class PushQueue {
     List<Notification> due =
         waiting.get(account).stream()
             .filter(one -> one.notBefore() <= now)
-            .filter(one -> !isOnline || now - one.receiver().time() >= unreadMs)
+            .filter(one -> !isOnline || now - one.receiver().time() >= unreadDelayMs)
             .toList();
     if (due.isEmpty()) {
       return Optional.empty();

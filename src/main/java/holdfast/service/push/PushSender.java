@@ -48,14 +48,14 @@ import org.slf4j.LoggerFactory;
 /// the backups, and the next primary continues from there. That primary may resend the last
 /// second's notifications; the service worker shows a duplicate silently.
 public final class PushSender implements Workers.Work {
-  private static final Duration POLL = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /// How far back a new primary starts if it knows of no earlier progress, as after a restart of
   /// all servers.
   private static final Duration LOOK_BACK = Duration.ofMinutes(2);
 
   /// The back-off after each failed attempt, unless the push service sends `Retry-After`.
-  private static final List<Duration> RETRY_PAUSES =
+  private static final List<Duration> RETRY_DELAYS =
       List.of(Duration.ofSeconds(5), Duration.ofSeconds(30), Duration.ofMinutes(3));
 
   private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(10);
@@ -63,7 +63,7 @@ public final class PushSender implements Workers.Work {
   /// How long STATUS warns after a push service could not be reached.
   private static final Duration WARNING_LIFETIME = Duration.ofHours(1);
 
-  private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
   private static final int TEXT_CHARACTERS_MAX = 160;
 
   /// The HTTP statuses that mean that a subscription no longer exists.
@@ -75,7 +75,7 @@ public final class PushSender implements Workers.Work {
 
   private static final Logger log = LoggerFactory.getLogger(PushSender.class);
 
-  private final Duration unread;
+  private final Duration unreadDelay;
   private final Duration tokenLifetime;
   private final WebPush webPush;
   private final Reads reads;
@@ -83,7 +83,7 @@ public final class PushSender implements Workers.Work {
   private final Presence presence;
   private final ClusterViews views;
   private final Consumer<Command> propose;
-  private final LogThrottle failures = new LogThrottle(LOG_PAUSE);
+  private final LogThrottle failures = new LogThrottle(LOG_INTERVAL);
   private final ExecutorService deliveries = Executors.newVirtualThreadPerTaskExecutor();
 
   /// Results of deliveries, waiting for this worker's thread to apply them to the queue.
@@ -103,15 +103,15 @@ public final class PushSender implements Workers.Work {
   ///
   /// @param isService tests whether requests may be sent to an endpoint
   /// @param unreadDelay how long a message must stay unread before a connected receiver is notified
-  public record Settings(Predicate<URI> isService, Duration unread) {
-    public static final Settings USUAL =
+  public record Settings(Predicate<URI> isService, Duration unreadDelay) {
+    public static final Settings DEFAULT =
         new Settings(WebPush::isKnownService, Duration.ofSeconds(20));
   }
 
   /// @param unreadDelay see `Settings`
   public PushSender(
-      Node node, Clients clients, WebPush webPush, Duration unread, Duration tokenLifetime) {
-    this.unread = unread;
+      Node node, Clients clients, WebPush webPush, Duration unreadDelay, Duration tokenLifetime) {
+    this.unreadDelay = unreadDelay;
     this.tokenLifetime = tokenLifetime;
     this.webPush = webPush;
     this.reads = node.reads();
@@ -147,13 +147,13 @@ public final class PushSender implements Workers.Work {
     } catch (RuntimeException e) {
       onFailure(e);
     }
-    return POLL.toNanos();
+    return POLL_INTERVAL.toNanos();
   }
 
   private void send() {
     long applied = reads.appliedId();
     if (queue.isEmpty()) {
-      queue = Optional.of(new PushQueue(inherited(applied), unread));
+      queue = Optional.of(new PushQueue(inherited(applied), unreadDelay));
     }
     PushQueue own = queue.get();
     while (own.cursor() < applied) {
@@ -293,7 +293,7 @@ public final class PushSender implements Workers.Work {
       } catch (IOException e) {
         hasFailed = true;
         logFailure(device, e.getMessage());
-        if (notification.failures() == RETRY_PAUSES.size()) {
+        if (notification.failures() == RETRY_DELAYS.size()) {
           // For some services, users can choose the first label of the host. Mask it, so that they
           // cannot inject text into an operator's warning.
           String service = host(device).replaceFirst("^[^.]+(?=\\.(push|notify)\\.)", "*");
@@ -321,11 +321,11 @@ public final class PushSender implements Workers.Work {
 
   private Optional<Notification> retry(
       Notification failed, Set<Long> served, Optional<Duration> retryAfter) {
-    if (failed.failures() >= RETRY_PAUSES.size()) {
+    if (failed.failures() >= RETRY_DELAYS.size()) {
       return Optional.empty();
     }
-    Duration pause = retryAfter.orElse(RETRY_PAUSES.get(failed.failures()));
-    long notBefore = views.time() + Math.min(pause.toMillis(), RETRY_AFTER_MAX.toMillis());
+    Duration delay = retryAfter.orElse(RETRY_DELAYS.get(failed.failures()));
+    long notBefore = views.time() + Math.min(delay.toMillis(), RETRY_AFTER_MAX.toMillis());
     return Optional.of(
         new Notification(failed.receiver(), failed.failures() + 1, notBefore, served));
   }

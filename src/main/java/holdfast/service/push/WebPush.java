@@ -72,7 +72,7 @@ public final class WebPush implements AutoCloseable {
 
   private static final String NO_CONTACT = "mailto:holdfast@example.org";
 
-  private static final Duration REQUEST_MAX = Duration.ofSeconds(15);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
   /// RFC 8292 allows 24 hours. Half of that tolerates a wrong clock in both directions.
   private static final Duration TOKEN_LIFETIME = Duration.ofHours(12);
@@ -96,7 +96,7 @@ public final class WebPush implements AutoCloseable {
   /// Encodes to 32 base64 characters, the maximum length of a `Topic`.
   private static final int TOPIC_BYTES = 24;
 
-  private final Supplier<Optional<byte[]>> foundingKey;
+  private final Supplier<Optional<byte[]>> bootstrapKey;
   private final Predicate<URI> isService;
   private final String contact;
   private final SecureRandom random = new SecureRandom();
@@ -114,8 +114,8 @@ public final class WebPush implements AutoCloseable {
   /// @param isService tests whether requests may be sent to an endpoint
   /// @param url the URL of the web client, which identifies the sender to push services
   public WebPush(
-      Supplier<Optional<byte[]>> foundingKey, Predicate<URI> isService, Optional<String> url) {
-    this.foundingKey = foundingKey;
+      Supplier<Optional<byte[]>> bootstrapKey, Predicate<URI> isService, Optional<String> url) {
+    this.bootstrapKey = bootstrapKey;
     this.isService = isService;
     this.contact = url.filter(PUBLIC_URL.asMatchPredicate()).orElse(NO_CONTACT);
   }
@@ -134,7 +134,7 @@ public final class WebPush implements AutoCloseable {
   private synchronized KeyPair key() {
     if (key.isEmpty()) {
       byte[] seed =
-          hkdf(new byte[SALT_BYTES], foundingKey.get().orElseThrow(), "VAPID", KEY_SEED_BYTES);
+          hkdf(new byte[SALT_BYTES], bootstrapKey.get().orElseThrow(), "VAPID", KEY_SEED_BYTES);
       key = Optional.of(ClusterAuthority.keyPair(seed));
     }
     return key.get();
@@ -199,7 +199,7 @@ public final class WebPush implements AutoCloseable {
       throw new IOException(invalidProxy.getMessage(), invalidProxy);
     }
     try {
-      HttpResponse<Void> response = exchange.get(REQUEST_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      HttpResponse<Void> response = exchange.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       return new Response(
           response.statusCode(),
           response
@@ -210,7 +210,7 @@ public final class WebPush implements AutoCloseable {
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (TimeoutException e) {
-      throw new IOException("no response within " + REQUEST_MAX.toSeconds() + " s", e);
+      throw new IOException("no response within " + REQUEST_TIMEOUT.toSeconds() + " s", e);
     } finally {
       exchange.cancel(true);
     }
@@ -233,7 +233,7 @@ public final class WebPush implements AutoCloseable {
     return EnvironmentProxy.SYSTEM
         .newClient()
         .followRedirects(HttpClient.Redirect.NEVER)
-        .connectTimeout(REQUEST_MAX)
+        .connectTimeout(REQUEST_TIMEOUT)
         .build();
   }
 

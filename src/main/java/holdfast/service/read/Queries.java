@@ -98,7 +98,7 @@ public final class Queries {
 
   // ---- messages
 
-  OkPayload answer(ClientRequest.MessageRead read, Login login) throws RequestRejectedException {
+  OkPayload handle(ClientRequest.MessageRead read, Login login) throws RequestRejectedException {
     return switch (read) {
       case ClientRequest.Conversations conversations -> conversations(conversations, login);
       case ClientRequest.History history -> history(history, login);
@@ -222,7 +222,7 @@ public final class Queries {
                 reads.history(login.account(), conversation, before, after, request.limit()),
                 Optional.empty());
     names.requireParty(conversation, request.conversation(), login);
-    OkPayload.History shown = fitted(page.messages(), after.isPresent(), 0, login);
+    OkPayload.History shown = trimToFrame(page.messages(), after.isPresent(), 0, login);
     return new OkPayload.History(shown.messages(), shown.more(), page.next());
   }
 
@@ -231,7 +231,7 @@ public final class Queries {
   /// replies to.
   private OkPayload unreached(ClientRequest.Unreached request, Login login)
       throws RequestRejectedException {
-    ConversationId conversation = names.placeOfMessage(request.conversation(), login);
+    ConversationId conversation = names.conversationOfMessage(request.conversation(), login);
     Message message = names.messageAt(conversation, request.seq());
     names.requireParty(conversation, request.conversation(), login);
     if (message.sender() != login.account()) {
@@ -283,7 +283,7 @@ public final class Queries {
     ThreadPage thread = found.orElseThrow(() -> NameResolver.noSuchMessage(request.seq()));
     Optional<OkPayload.HistoryMessage> root = thread.root().map(one -> historyMessage(one, login));
     OkPayload.History page =
-        fitted(
+        trimToFrame(
             thread.replies(),
             request.after().isPresent(),
             root.map(budget::bytesOf).orElse(0L),
@@ -322,7 +322,7 @@ public final class Queries {
 
   /// Trims a page of messages in ascending order, so that it fits into a frame that already holds
   /// `usedBytes`.
-  private OkPayload.History fitted(
+  private OkPayload.History trimToFrame(
       Page<ShownMessage> page, boolean forward, long usedBytes, Login login) {
     List<OkPayload.HistoryMessage> messages = new ArrayList<>();
     long bytes = usedBytes;
@@ -348,12 +348,14 @@ public final class Queries {
     if (query.from().isPresent()) {
       long _ = names.account(query.from().get());
     }
-    Optional<String> place =
+    Optional<String> conversationName =
         query.in().isPresent()
             ? Optional.of(names.conversationName(query.in().get(), login))
             : request.conversation();
     Optional<ConversationId> conversation =
-        place.isEmpty() ? Optional.empty() : Optional.of(names.place(place.get(), login));
+        conversationName.isEmpty()
+            ? Optional.empty()
+            : Optional.of(names.conversationOfParty(conversationName.get(), login));
     OptionalLong next =
         OptionalLong.of(
             request.before().isPresent()
@@ -362,7 +364,7 @@ public final class Queries {
     // Fetch one extra match to find out whether there is another page.
     int wanted = request.limit() + 1;
     List<ShownMessage> matches = new ArrayList<>();
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     long characters = 0;
     do {
       SearchPage step =
@@ -376,9 +378,9 @@ public final class Queries {
     } while (matches.size() < wanted
         && characters <= budget.pageBytes()
         && next.isPresent()
-        && System.nanoTime() - begun < SEARCH_NANOS_MAX);
+        && System.nanoTime() - startNanos < SEARCH_NANOS_MAX);
     if (conversation.isPresent()) {
-      names.requireParty(conversation.get(), place.get(), login);
+      names.requireParty(conversation.get(), conversationName.get(), login);
     }
     List<OkPayload.FoundMessage> found = new ArrayList<>();
     long bytes = 0;
@@ -539,7 +541,7 @@ public final class Queries {
 
   // ---- rooms
 
-  OkPayload answer(ClientRequest.RoomRead read, Login login) throws RequestRejectedException {
+  OkPayload handle(ClientRequest.RoomRead read, Login login) throws RequestRejectedException {
     return switch (read) {
       case ClientRequest.Rooms rooms -> rooms(rooms, login);
       case ClientRequest.Members members -> members(members, login);
@@ -662,7 +664,7 @@ public final class Queries {
 
   // ---- accounts
 
-  OkPayload answer(ClientRequest.AccountRead read, Login login) {
+  OkPayload handle(ClientRequest.AccountRead read, Login login) {
     return switch (read) {
       case ClientRequest.Users users -> users(users, login);
       case ClientRequest.Profiles profiles -> profiles(profiles, login);
@@ -761,7 +763,7 @@ public final class Queries {
   // ---- missed events
 
   /// Queues the missed events. Returns the OK that follows them.
-  OkPayload answer(ClientConnection connection, ClientRequest.Sync sync, Login login) {
+  OkPayload handle(ClientConnection connection, ClientRequest.Sync sync, Login login) {
     Optional<EventCursor.Position> cursor =
         EventCursor.positionIn(reads.clusterId(), sync.cursor());
     if (cursor.isEmpty()) {

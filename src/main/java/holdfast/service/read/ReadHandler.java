@@ -32,10 +32,10 @@ import org.slf4j.LoggerFactory;
 /// index before sending a rejection that may be due to replication lag. Thread-safe.
 public final class ReadHandler {
   /// How long a linearizable read waits for a primary.
-  private static final Duration CONFIRM = Duration.ofSeconds(3);
+  private static final Duration READ_INDEX_TIMEOUT = Duration.ofSeconds(3);
 
   /// How long a read waits for earlier writes on its connection.
-  private static final long WRITES_BEFORE_MAX_MS = 250;
+  private static final long EARLIER_WRITES_TIMEOUT_MS = 250;
 
   private static final Logger log = LoggerFactory.getLogger(ReadHandler.class);
 
@@ -46,12 +46,12 @@ public final class ReadHandler {
   private final Queries queries;
   private final WebPush webPush;
   private final LongPredicate isGuest;
-  private final Turns turns = new Turns();
+  private final ReadSlots slots = new ReadSlots();
 
   /// Limits the number of concurrent reads, each of which may hold a page in memory. Waiting reads
   /// are served round-robin by account. All guests from one address count as one account, because
   /// guest accounts are free to create. Thread-safe.
-  static final class Turns {
+  static final class ReadSlots {
     static final int RUNNING_MAX = 16;
 
     /// Maximum number of waiting reads. A full queue rejects a read of the account with the most.
@@ -63,18 +63,18 @@ public final class ReadHandler {
 
     /// Requests a slot. The future completes with true when the read may run, after which the
     /// caller must call `release`. It completes with false if the read is rejected.
-    synchronized CompletableFuture<Boolean> await(String reader) {
-      CompletableFuture<Boolean> turn = new CompletableFuture<>();
+    synchronized CompletableFuture<Boolean> acquire(String reader) {
+      CompletableFuture<Boolean> granted = new CompletableFuture<>();
       if (running < RUNNING_MAX) {
         running++;
-        turn.complete(true);
+        granted.complete(true);
       } else {
-        waiting.add(reader, turn).ifPresent(refused -> refused.complete(false));
+        waiting.add(reader, granted).ifPresent(rejected -> rejected.complete(false));
       }
-      return turn;
+      return granted;
     }
 
-    synchronized void end() {
+    synchronized void release() {
       waiting.poll().ifPresentOrElse(next -> next.complete(true), () -> running--);
     }
   }
@@ -94,15 +94,15 @@ public final class ReadHandler {
   /// Serves a read on its own virtual thread, so that a slow read does not delay later requests.
   public void read(Responder responder, ClientRequest.Read request) {
     ClientConnection connection = responder.connection();
-    responder.answer(() -> {
+    responder.handle(() -> {
       Login login = RequestGate.requireLogin(connection);
-      gate.refuseWhenStopping();
+      gate.checkAvailable();
       CompletableFuture<Void> writesBefore = connection.lastWrite();
       connection.beginRead();
       Thread.ofVirtual()
           .name("client-" + connection.number() + "-read")
           .start(() -> {
-            responder.answer(() -> answerWhenReady(responder, request, login, writesBefore));
+            responder.handle(() -> readWhenReady(responder, request, login, writesBefore));
             connection.endRead();
           });
     });
@@ -110,16 +110,16 @@ public final class ReadHandler {
 
   /// Handles EXISTS, which needs no login. Blocks the calling virtual thread.
   public void exists(Responder responder, ClientRequest.Exists request) {
-    responder.answer(() -> {
+    responder.handle(() -> {
       limits.onExists(responder.connection().allowance());
-      gate.refuseWhenStopping();
+      gate.checkAvailable();
       awaitState(request.header());
       responder.ok(
           consistency.confirmed(() -> queries.exists(request), existence -> !existence.exists()));
     });
   }
 
-  private void answerWhenReady(
+  private void readWhenReady(
       Responder responder,
       ClientRequest.Read request,
       Login login,
@@ -140,7 +140,7 @@ public final class ReadHandler {
   /// The read goes ahead if the cluster is slow.
   private static void awaitWrites(CompletableFuture<Void> writes) throws InterruptedException {
     try {
-      writes.get(WRITES_BEFORE_MAX_MS, TimeUnit.MILLISECONDS);
+      writes.get(EARLIER_WRITES_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       log.trace("read stopped waiting for earlier writes", e);
     }
@@ -156,10 +156,10 @@ public final class ReadHandler {
             : Long.toString(login.account());
     switch (request) {
       case ClientRequest.AccountRead read ->
-          responder.ok(inTurn(reader, () -> queries.answer(read, login)));
+          responder.ok(inSlot(reader, () -> queries.handle(read, login)));
       case ClientRequest.Push _ ->
           responder.ok(
-              inTurn(
+              inSlot(
                   reader,
                   () -> new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login))));
       case ClientRequest.Ticket ticket -> {
@@ -170,29 +170,29 @@ public final class ReadHandler {
         consistency.confirmed(() -> owner.check(login));
         responder.ok(new OkPayload.Ticket(loginHandler.tickets().issue(login)));
       }
-      case ClientRequest.QrCode code -> responder.ok(inTurn(reader, () -> QrCodes.of(code.text())));
+      case ClientRequest.QrCode code -> responder.ok(inSlot(reader, () -> QrCodes.of(code.text())));
       case ClientRequest.MessageRead read ->
           responder.ok(
-              consistency.confirmed(() -> inTurn(reader, () -> queries.answer(read, login))));
+              consistency.confirmed(() -> inSlot(reader, () -> queries.handle(read, login))));
       case ClientRequest.RoomRead read ->
           responder.ok(
-              consistency.confirmed(() -> inTurn(reader, () -> queries.answer(read, login))));
+              consistency.confirmed(() -> inSlot(reader, () -> queries.handle(read, login))));
       case ClientRequest.Sync sync ->
-          responder.ok(inTurn(reader, () -> queries.answer(responder.connection(), sync, login)));
+          responder.ok(inSlot(reader, () -> queries.handle(responder.connection(), sync, login)));
     }
   }
 
   /// Runs a query once `reader` has a slot. The query must not wait for anything except the read
   /// pool or the QR encoder.
-  private <T> T inTurn(String reader, ReadConsistency.Query<T> query)
+  private <T> T inSlot(String reader, ReadConsistency.Query<T> query)
       throws RequestRejectedException, InterruptedException {
-    if (!turns.await(reader).join()) {
+    if (!slots.acquire(reader).join()) {
       throw new RequestRejectedException(ErrorCode.BUSY, "too many reads are waiting; try again");
     }
     try {
       return query.answer();
     } finally {
-      turns.end();
+      slots.release();
     }
   }
 
@@ -203,7 +203,7 @@ public final class ReadHandler {
       consistency.awaitMinIndex(header.minIndex().get());
     }
     if (header.read() == ReadLevel.LINEARIZABLE) {
-      consistency.confirm(CONFIRM);
+      consistency.confirm(READ_INDEX_TIMEOUT);
     }
   }
 }

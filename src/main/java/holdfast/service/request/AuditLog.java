@@ -44,27 +44,27 @@ public final class AuditLog {
   /// Runs the request of an operator or administrator, and logs it.
   ///
   /// @param actor describes the requester in the log line
-  public static OkPayload logged(
-      ClientConnection connection, String who, ClientRequest.Operator request, Work work)
+  public static OkPayload runAndLog(
+      ClientConnection connection, String actor, ClientRequest.Operator request, Work work)
       throws RequestRejectedException, InterruptedException {
     Optional<String> what = description(request);
     try {
       OkPayload reply = work.run();
       if (what.isPresent()) {
-        lineEnd(connection, who, request)
+        lineSuffix(connection, actor, request)
             .ifPresent(end ->
-                log.info("{} from {}: {}: done{}", who, connection.remote(), what.get(), end));
+                log.info("{} from {}: {}: done{}", actor, connection.remote(), what.get(), end));
       }
       return reply;
     } catch (RequestRejectedException e) {
       Optional<String> end =
           e.code() == ErrorCode.FORBIDDEN
               ? FORBIDDEN.next(connection.origin(), System.nanoTime())
-              : lineEnd(connection, who, request);
-      if (!isRepeated(request, e.code()) && end.isPresent()) {
+              : lineSuffix(connection, actor, request);
+      if (!isRetried(request, e.code()) && end.isPresent()) {
         log.info(
             "{} from {}: {}: {}, {}{}",
-            who,
+            actor,
             connection.remote(),
             what.orElseGet(() -> RequestTypes.of(request)),
             e.code(),
@@ -77,15 +77,15 @@ public final class AuditLog {
 
   /// Returns the suffix of the request's log line, or empty if the line is throttled. Without
   /// throttling, an administrator could rotate old log files away by flooding the log with reads.
-  private static Optional<String> lineEnd(
-      ClientConnection connection, String who, ClientRequest.Operator request) {
-    return request instanceof UserAdmin.Change || connection.operatorAuth().isProven()
+  private static Optional<String> lineSuffix(
+      ClientConnection connection, String actor, ClientRequest.Operator request) {
+    return request instanceof UserAdmin.Change || connection.operatorAuth().isAuthenticated()
         ? Optional.of("")
-        : READS.next(who, System.nanoTime());
+        : READS.next(actor, System.nanoTime());
   }
 
   /// Returns true if the request had no effect and the operator's command retries it automatically.
-  static boolean isRepeated(ClientRequest.Operator request, ErrorCode code) {
+  static boolean isRetried(ClientRequest.Operator request, ErrorCode code) {
     return request instanceof UserAdmin.Change && code.retry() && code != ErrorCode.TIMEOUT;
   }
 
@@ -179,22 +179,22 @@ public final class AuditLog {
   public static void onApplied(
       ClientConnection connection, String username, ClientRequest.Write write, Outcome outcome) {
     String result =
-        outcome instanceof Outcome.Rejected refused ? "rejected, " + refused.message() : "done";
-    String who = "%s from %s".formatted(username, connection.remote());
+        outcome instanceof Outcome.Rejected rejected ? "rejected, " + rejected.message() : "done";
+    String actor = "%s from %s".formatted(username, connection.remote());
     switch (write) {
       case ClientRequest.Ban ban ->
-          moderated(
-              username, "%s: ban %s from %s".formatted(who, ban.username(), ban.room()), result);
+          logModeration(
+              username, "%s: ban %s from %s".formatted(actor, ban.username(), ban.room()), result);
       case ClientRequest.Unban unban ->
-          moderated(
+          logModeration(
               username,
-              "%s: lift the ban of %s from %s".formatted(who, unban.username(), unban.room()),
+              "%s: lift the ban of %s from %s".formatted(actor, unban.username(), unban.room()),
               result);
       case ClientRequest.Write _ -> {}
     }
   }
 
-  private static void moderated(String username, String what, String result) {
+  private static void logModeration(String username, String what, String result) {
     MODERATORS
         .next(username, System.nanoTime())
         .ifPresent(end -> log.info("{}: {}{}", what, result, end));

@@ -38,7 +38,8 @@ public final class NameResolver {
   }
 
   /// Resolves a conversation and checks that this login takes part in it.
-  public ConversationId place(String name, Login login) throws RequestRejectedException {
+  public ConversationId conversationOfParty(String name, Login login)
+      throws RequestRejectedException {
     ConversationId conversation = conversation(name, login);
     requireParty(conversation, name, login);
     return conversation;
@@ -57,7 +58,8 @@ public final class NameResolver {
   /// Resolves the conversation in which the caller will look up a message. Rejects non-members of a
   /// private room at this point, so that they cannot learn which messages exist. For a public room,
   /// a missing message is reported before a missing membership.
-  public ConversationId placeOfMessage(String name, Login login) throws RequestRejectedException {
+  public ConversationId conversationOfMessage(String name, Login login)
+      throws RequestRejectedException {
     ConversationId conversation = conversation(name, login);
     if (conversation.isRoom()
         && reads.room(conversation.roomId()).map(Room::isPrivate).orElse(false)) {

@@ -133,7 +133,7 @@ public final class FileLinks {
   }
 
   /// Returns true if the link belongs to a guest.
-  public boolean isOfGuest(Claims claims) {
+  public boolean belongsToGuest(Claims claims) {
     return reads.account(claims.account()).filter(Account::isGuest).isPresent();
   }
 

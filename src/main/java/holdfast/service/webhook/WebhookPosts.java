@@ -45,7 +45,7 @@ import java.util.regex.Pattern;
 /// attempt.
 public final class WebhookPosts {
   /// A post with the same text counts as a retry only within this time.
-  private static final long REPEAT_MS_MAX = 60_000;
+  private static final long RETRY_WINDOW_MS = 60_000;
 
   /// Number of the room's newest messages that are searched for an earlier attempt.
   private static final int RECENT_MESSAGES = 100;
@@ -54,15 +54,15 @@ public final class WebhookPosts {
   private static final int ATTEMPTS_MAX = 4_096;
 
   /// How long a post waits for a primary.
-  private static final Duration CONFIRM = Duration.ofSeconds(3);
+  private static final Duration READ_INDEX_TIMEOUT = Duration.ofSeconds(3);
 
   /// How long this server resubmits a post whose outcome is unknown. It does not leave that to the
   /// sender, whose retry may go to another server that does not know of this attempt.
-  private static final Duration SUBMIT_MAX = Duration.ofSeconds(10);
+  private static final Duration SUBMIT_TIMEOUT = Duration.ofSeconds(10);
 
   /// Matches a generated request id: the id of the server that handled the post, a random name of
   /// that process, and a counter.
-  private static final Pattern MADE_ID = Pattern.compile("(\\d{1,4})(~[\\w-]++)\\.\\d++");
+  private static final Pattern GENERATED_ID = Pattern.compile("(\\d{1,4})(~[\\w-]++)\\.\\d++");
 
   private final int server;
   private final Reads reads;
@@ -85,9 +85,9 @@ public final class WebhookPosts {
   /// @param content the digest of the webhook and the text
   /// @param waiting the sender's connection, while the attempt is in flight
   private record Attempt(
-      Digest content, long time, Optional<ClientConnection> waiting, boolean isAnswered) {
-    boolean mayBeRepeated() {
-      return waiting.map(ClientConnection::isClosed).orElse(!isAnswered);
+      Digest content, long time, Optional<ClientConnection> waiting, boolean hasResponse) {
+    boolean mayBeRetried() {
+      return waiting.map(ClientConnection::isClosed).orElse(!hasResponse);
     }
   }
 
@@ -110,7 +110,7 @@ public final class WebhookPosts {
       throws RequestRejectedException, InterruptedException {
     // After this, the local database has every webhook, and every post that a failed server
     // committed.
-    consistency.confirm(CONFIRM);
+    consistency.confirm(READ_INDEX_TIMEOUT);
     Webhook webhook =
         reads
             .webhook(Webhook.digest(secret))
@@ -127,20 +127,20 @@ public final class WebhookPosts {
       return submit(connection, webhook, post, HexFormat.of().formatHex(id.toBytes()), content);
     }
     String requestId = begin(connection, content, orphans(webhook, content));
-    boolean isAnswered = false;
+    boolean hasResponse = false;
     try {
       OkPayload written = submit(connection, webhook, post, requestId, content);
-      isAnswered = !connection.isClosed();
+      hasResponse = !connection.isClosed();
       return written;
     } finally {
-      end(requestId, connection, isAnswered);
+      end(requestId, connection, hasResponse);
     }
   }
 
   /// Returns the request ids of recent messages with this content whose server has since restarted,
   /// failed or lost its link.
   private List<String> orphans(Webhook webhook, Digest content) {
-    long since = time.getAsLong() - REPEAT_MS_MAX;
+    long since = time.getAsLong() - RETRY_WINDOW_MS;
     if (webhook.used() < since) {
       return List.of();
     }
@@ -159,14 +159,14 @@ public final class WebhookPosts {
   }
 
   private boolean isOrphan(Message message) {
-    Matcher id = MADE_ID.matcher(message.request().requestId());
+    Matcher id = GENERATED_ID.matcher(message.request().requestId());
     if (!id.matches()) {
       return false;
     }
-    int taker = Integer.parseInt(id.group(1));
-    return taker == server
+    int handlingServer = Integer.parseInt(id.group(1));
+    return handlingServer == server
         ? !id.group(2).equals(process)
-        : !presence.isLinkedSince(taker, message.time());
+        : !presence.isLinkedSince(handlingServer, message.time());
   }
 
   /// Records an attempt and returns its request id, which is that of an earlier attempt if this is
@@ -176,13 +176,13 @@ public final class WebhookPosts {
     long now = time.getAsLong();
     while (!attempts.isEmpty()
         && (attempts.size() >= ATTEMPTS_MAX
-            || now - attempts.firstEntry().getValue().time() > REPEAT_MS_MAX)) {
+            || now - attempts.firstEntry().getValue().time() > RETRY_WINDOW_MS)) {
       attempts.pollFirstEntry();
     }
     String requestId =
         attempts.entrySet().stream()
             .filter(
-                one -> one.getValue().content().equals(content) && one.getValue().mayBeRepeated())
+                one -> one.getValue().content().equals(content) && one.getValue().mayBeRetried())
             .map(Map.Entry::getKey)
             .findFirst()
             .or(() -> orphans.stream().filter(id -> !attempts.containsKey(id)).findFirst())
@@ -192,12 +192,13 @@ public final class WebhookPosts {
   }
 
   /// Records the end of an attempt, unless a retry on another connection has taken its place.
-  private synchronized void end(String requestId, ClientConnection connection, boolean isAnswered) {
+  private synchronized void end(
+      String requestId, ClientConnection connection, boolean hasResponse) {
     attempts.computeIfPresent(
         requestId,
         (_, attempt) ->
             attempt.waiting().equals(Optional.of(connection))
-                ? new Attempt(attempt.content(), attempt.time(), Optional.empty(), isAnswered)
+                ? new Attempt(attempt.content(), attempt.time(), Optional.empty(), hasResponse)
                 : attempt);
   }
 
@@ -216,15 +217,15 @@ public final class WebhookPosts {
             webhook.secret(),
             post.text(),
             audiences.ofPost(post.text(), post.all()));
-    long deadline = System.nanoTime() + SUBMIT_MAX.toNanos();
+    long deadline = System.nanoTime() + SUBMIT_TIMEOUT.toNanos();
     while (true) {
       WriteFuture pending = new WriteFuture();
       writeHandler.submitCommand(
           connection, RequestHeader.PLAIN, key, command, pending, System.nanoTime());
       try {
         Outcome outcome = pending.await().outcome();
-        if (outcome instanceof Outcome.Rejected refused) {
-          throw RequestRejectedException.of(refused);
+        if (outcome instanceof Outcome.Rejected rejected) {
+          throw RequestRejectedException.of(rejected);
         }
         return new OkPayload.Written(consistency.indexOf(outcome.id()), OptionalInt.empty());
       } catch (RequestRejectedException e) {

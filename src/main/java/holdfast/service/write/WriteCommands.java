@@ -30,10 +30,10 @@ import java.util.TreeSet;
 /// may block on the read pool.
 public final class WriteCommands {
   /// Variation selector for the coloured form of the previous character.
-  private static final int PICTURE = 0xFE0F;
+  private static final int EMOJI_SELECTOR = 0xFE0F;
 
   /// Variation selector for the black and white form.
-  private static final int TEXT = 0xFE0E;
+  private static final int TEXT_SELECTOR = 0xFE0E;
 
   /// Combining character that draws a key around the previous one.
   private static final int KEYCAP = 0x20E3;
@@ -59,8 +59,8 @@ public final class WriteCommands {
   public Command.Write command(ClientRequest.PlainWrite write, Login login, RequestKey key)
       throws RequestRejectedException, InterruptedException {
     return switch (write) {
-      case ClientRequest.MessageWrite message -> aboutMessage(message, login, key);
-      case ClientRequest.RoomWrite room -> aboutRoom(room, login, key);
+      case ClientRequest.MessageWrite message -> messageCommand(message, login, key);
+      case ClientRequest.RoomWrite room -> roomCommand(room, login, key);
       case ClientRequest.EndSession end ->
           new Command.EndSession(UNSTAMPED, key, end.session(), login.session());
       case ClientRequest.SetPreference set ->
@@ -79,12 +79,13 @@ public final class WriteCommands {
     };
   }
 
-  private Command.Write aboutMessage(ClientRequest.MessageWrite write, Login login, RequestKey key)
+  private Command.Write messageCommand(
+      ClientRequest.MessageWrite write, Login login, RequestKey key)
       throws RequestRejectedException, InterruptedException {
     return switch (write) {
       case ClientRequest.Send send -> send(send, login, key);
       case ClientRequest.Edit edit -> {
-        ConversationId conversation = names.placeOfMessage(edit.conversation(), login);
+        ConversationId conversation = names.conversationOfMessage(edit.conversation(), login);
         yield new Command.Edit(
             UNSTAMPED,
             key,
@@ -94,27 +95,27 @@ public final class WriteCommands {
       }
       case ClientRequest.Delete delete -> delete(delete, login, key);
       case ClientRequest.React react -> {
-        ConversationId conversation = names.placeOfMessage(react.conversation(), login);
+        ConversationId conversation = names.conversationOfMessage(react.conversation(), login);
         yield new Command.React(
             UNSTAMPED,
             key,
             conversation,
             names.messageAt(conversation, react.seq()).id(),
-            normalForm(react.emoji()),
+            normalizeEmoji(react.emoji()),
             react.remove());
       }
       case ClientRequest.Save save -> {
-        ConversationId conversation = names.placeOfMessage(save.conversation(), login);
+        ConversationId conversation = names.conversationOfMessage(save.conversation(), login);
         long message = names.messageAt(conversation, save.seq()).id();
         yield new Command.Save(UNSTAMPED, key, conversation, message, save.remove());
       }
       case ClientRequest.MarkRead mark -> markRead(mark, login, key);
       case ClientRequest.MarkSeen mark -> {
-        ConversationId conversation = names.placeOfMessage(mark.conversation(), login);
+        ConversationId conversation = names.conversationOfMessage(mark.conversation(), login);
         yield new Command.MarkSeen(UNSTAMPED, key, conversation, ids(conversation, mark.seqs()));
       }
       case ClientRequest.MuteThread mute -> {
-        ConversationId conversation = names.placeOfMessage(mute.conversation(), login);
+        ConversationId conversation = names.conversationOfMessage(mute.conversation(), login);
         Message message = names.messageAt(conversation, mute.seq());
         long root = reads.threadRoot(message).orElse(message).id();
         yield new Command.MuteThread(UNSTAMPED, key, conversation, root, mute.remove());
@@ -124,7 +125,7 @@ public final class WriteCommands {
 
   private Command.Write delete(ClientRequest.Delete delete, Login login, RequestKey key)
       throws RequestRejectedException {
-    ConversationId conversation = names.placeOfMessage(delete.conversation(), login);
+    ConversationId conversation = names.conversationOfMessage(delete.conversation(), login);
     return new Command.Delete(
         UNSTAMPED,
         key,
@@ -151,7 +152,7 @@ public final class WriteCommands {
     if (send.replyTo().isEmpty()) {
       conversation = names.conversation(send.to(), login);
     } else {
-      conversation = names.placeOfMessage(send.to(), login);
+      conversation = names.conversationOfMessage(send.to(), login);
       parent = Optional.of(names.messageAt(conversation, send.replyTo().get()));
     }
     List<Attachment> attachments =
@@ -181,7 +182,7 @@ public final class WriteCommands {
     return new Command.MarkRead(UNSTAMPED, key, conversation, message);
   }
 
-  private Command.Write aboutRoom(ClientRequest.RoomWrite write, Login login, RequestKey key)
+  private Command.Write roomCommand(ClientRequest.RoomWrite write, Login login, RequestKey key)
       throws RequestRejectedException {
     return switch (write) {
       case ClientRequest.CreateRoom create ->
@@ -265,7 +266,7 @@ public final class WriteCommands {
 
   private Command.Write pin(String room, long seq, boolean remove, Login login, RequestKey key)
       throws RequestRejectedException {
-    ConversationId conversation = names.placeOfMessage(room, login);
+    ConversationId conversation = names.conversationOfMessage(room, login);
     return new Command.Pin(
         UNSTAMPED, key, conversation.roomId(), names.messageAt(conversation, seq).id(), remove);
   }
@@ -273,22 +274,24 @@ public final class WriteCommands {
   /// Normalizes an emoji to the form that emoji keyboards send ("fully-qualified" in Unicode's
   /// emoji-test.txt). That makes ❤ and ❤️, which differ in an invisible character, the same
   /// reaction.
-  static String normalForm(String emoji) {
-    int[] signs = emoji.codePoints().filter(sign -> sign != PICTURE).toArray();
-    StringBuilder usual = new StringBuilder();
-    for (int i = 0; i < signs.length; i++) {
-      int next = i + 1 < signs.length ? signs[i + 1] : 0;
-      usual.appendCodePoint(signs[i]);
+  static String normalizeEmoji(String emoji) {
+    int[] codePoints =
+        emoji.codePoints().filter(codePoint -> codePoint != EMOJI_SELECTOR).toArray();
+    StringBuilder normalized = new StringBuilder();
+    for (int i = 0; i < codePoints.length; i++) {
+      int next = i + 1 < codePoints.length ? codePoints[i + 1] : 0;
+      normalized.appendCodePoint(codePoints[i]);
       boolean isTextByDefault =
-          signs[i] >= ASCII_END
-              && Character.isEmoji(signs[i])
-              && !Character.isEmojiPresentation(signs[i]);
-      if (next == KEYCAP || (isTextByDefault && next != TEXT && !Character.isEmojiModifier(next))) {
-        usual.appendCodePoint(PICTURE);
+          codePoints[i] >= ASCII_END
+              && Character.isEmoji(codePoints[i])
+              && !Character.isEmojiPresentation(codePoints[i]);
+      if (next == KEYCAP
+          || (isTextByDefault && next != TEXT_SELECTOR && !Character.isEmojiModifier(next))) {
+        normalized.appendCodePoint(EMOJI_SELECTOR);
       }
     }
-    return usual.codePointCount(0, usual.length()) > EMOJI_CHARACTERS_MAX
+    return normalized.codePointCount(0, normalized.length()) > EMOJI_CHARACTERS_MAX
         ? emoji
-        : usual.toString();
+        : normalized.toString();
   }
 }

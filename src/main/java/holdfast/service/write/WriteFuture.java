@@ -11,11 +11,11 @@ import java.util.concurrent.ExecutionException;
 public final class WriteFuture implements WriteReply {
   private final CompletableFuture<Result> result = new CompletableFuture<>();
 
-  public record Result(Outcome outcome, boolean repeat, OptionalInt acked) {}
+  public record Result(Outcome outcome, boolean duplicate, OptionalInt acked) {}
 
   @Override
-  public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
-    result.complete(new Result(outcome, repeat, acked));
+  public void applied(Outcome outcome, boolean duplicate, OptionalInt acked) {
+    result.complete(new Result(outcome, duplicate, acked));
   }
 
   @Override
@@ -29,8 +29,8 @@ public final class WriteFuture implements WriteReply {
   }
 
   @Override
-  public void failed(RequestRejectedException refusal) {
-    result.completeExceptionally(refusal);
+  public void failed(RequestRejectedException rejection) {
+    result.completeExceptionally(rejection);
   }
 
   /// Waits for the outcome. This returns within `requestTimeout`, after which `PendingWrites` fails
@@ -39,8 +39,8 @@ public final class WriteFuture implements WriteReply {
     try {
       return result.get();
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof RequestRejectedException refused) {
-        throw refused;
+      if (e.getCause() instanceof RequestRejectedException rejected) {
+        throw rejected;
       }
       throw new IllegalStateException("write failed unexpectedly", e.getCause());
     }

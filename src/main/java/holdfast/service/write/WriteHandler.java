@@ -44,7 +44,7 @@ public final class WriteHandler {
   private static final int NEW_ID_BYTES = 16;
 
   /// An upper bound on the response time of any write.
-  private static final Duration ANSWERED_MAX = Duration.ofMinutes(2);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
 
   private static final Logger log = LoggerFactory.getLogger(WriteHandler.class);
 
@@ -62,7 +62,7 @@ public final class WriteHandler {
 
   /// Issues the new token with which a login continues after a password change.
   public interface TokenIssuer {
-    String issue(long account, long generation, Login login, boolean isRepeat)
+    String issue(long account, long generation, Login login, boolean isDuplicate)
         throws RequestRejectedException;
   }
 
@@ -79,58 +79,59 @@ public final class WriteHandler {
   public void submit(
       Responder responder, ClientRequest.Write write, Login login, CommandBuilder builder)
       throws RequestRejectedException, InterruptedException {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     RequestKey key = key(write, login.account(), Optional.empty());
     CompletableFuture<Void> earlier = responder.connection().lastWrite();
     WriteReply reply = replyTo(responder, write, key, responder.connection().beginWrite());
     Command.Write command;
     try {
-      gate.refuseWhenStopping();
+      gate.checkAvailable();
       if (!protectsAccount(write)) {
         diskBudget.checkWrite(login.account());
       }
       command = resolve(builder, key, earlier);
     } catch (RequestRejectedException e) {
-      if (!answerRepeat(write, key, reply)) {
+      if (!respondIfDuplicate(write, key, reply)) {
         replicaExecutor.failEarly(
             responder.connection().session(), write.header().requestId(), reply, e);
       }
       return;
     }
-    submitCommand(responder.connection(), write.header(), key, command, reply, begun);
+    submitCommand(responder.connection(), write.header(), key, command, reply, startNanos);
   }
 
   /// Rejects a write with a retryable error, in order with the connection's other writes. Does not
   /// check whether the write is a duplicate.
-  public void refuse(
-      Responder responder, ClientRequest.Write write, RequestRejectedException refusal) {
+  public void reject(
+      Responder responder, ClientRequest.Write write, RequestRejectedException rejection) {
     ClientConnection connection = responder.connection();
     RequestKey key = key(write, connection.accountOrZero(), Optional.empty());
     replicaExecutor.failEarly(
         connection.session(),
         write.header().requestId(),
         replyTo(responder, write, key, connection.beginWrite()),
-        refusal);
+        rejection);
   }
 
   /// Sends the stored outcome if `write` is a duplicate. Returns false if it is not.
-  public boolean answerRepeat(Responder responder, ClientRequest.Write write, Login login)
+  public boolean respondIfDuplicate(Responder responder, ClientRequest.Write write, Login login)
       throws RequestRejectedException, InterruptedException {
     if (write.header().requestId().isEmpty()) {
       return false;
     }
     RequestKey key = key(write, login.account(), Optional.empty());
     // Do not call `beginWrite`: if this is no duplicate, nothing would complete that future.
-    return answerRepeat(write, key, replyTo(responder, write, key, new CompletableFuture<>()));
+    return respondIfDuplicate(
+        write, key, replyTo(responder, write, key, new CompletableFuture<>()));
   }
 
   /// Waits until a write has its response. Times out silently, because there may be no response if
   /// the connection is closed.
   ///
   /// @param write a future from `ClientConnection.lastWrite`
-  public static void awaitAnswered(CompletableFuture<Void> write) throws InterruptedException {
+  public static void awaitResponse(CompletableFuture<Void> write) throws InterruptedException {
     try {
-      write.get(ANSWERED_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      write.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       log.debug("no response to a write", e);
     }
@@ -144,10 +145,10 @@ public final class WriteHandler {
       RequestHeader header,
       RequestKey key,
       Command.Write command,
-      long begun)
+      long startNanos)
       throws RequestRejectedException, InterruptedException {
     WriteFuture pending = new WriteFuture();
-    submitCommand(connection, header, key, command, pending, begun);
+    submitCommand(connection, header, key, command, pending, startNanos);
     return pending.await();
   }
 
@@ -161,10 +162,10 @@ public final class WriteHandler {
       RequestKey key,
       Command.Write command,
       WriteReply reply,
-      long begun) {
-    boolean needsOutcome = reply.needsOutcome() || voidsTokens(command);
-    if (voidsTokens(command) && connection.accountOrZero() == key.account()) {
-      connection.pendingTokenVoids().add(key.requestId());
+      long startNanos) {
+    boolean needsOutcome = reply.needsOutcome() || revokesTokens(command);
+    if (revokesTokens(command) && connection.accountOrZero() == key.account()) {
+      connection.pendingRevocations().add(key.requestId());
     }
     replicaExecutor.submit(
         connection.session(),
@@ -174,7 +175,7 @@ public final class WriteHandler {
             needsOutcome && header.ack() == AckLevel.PRIMARY ? AckLevel.MAJORITY : header.ack(),
             header.requestId().isPresent(),
             reply,
-            begun));
+            startNanos));
   }
 
   /// Returns the key that identifies duplicates of `write`.
@@ -208,7 +209,7 @@ public final class WriteHandler {
         if (!e.mayBeCausedByLag()) {
           throw e;
         }
-        awaitAnswered(earlier);
+        awaitResponse(earlier);
       }
     }
     return consistency.confirmed(() -> builder.build(key));
@@ -224,7 +225,7 @@ public final class WriteHandler {
 
   /// Responds to a duplicate with its first outcome, even if something that it names no longer
   /// exists.
-  private boolean answerRepeat(ClientRequest.Write write, RequestKey key, WriteReply reply)
+  private boolean respondIfDuplicate(ClientRequest.Write write, RequestKey key, WriteReply reply)
       throws RequestRejectedException, InterruptedException {
     if (write.header().requestId().isEmpty()) {
       return false;
@@ -232,7 +233,7 @@ public final class WriteHandler {
     return replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().answer(key, reply));
   }
 
-  private static boolean voidsTokens(Command.Write command) {
+  private static boolean revokesTokens(Command.Write command) {
     return command instanceof Command.LogoutAll
         || command instanceof Command.SetPassword
         || command instanceof Command.DeleteAccount;
@@ -243,26 +244,26 @@ public final class WriteHandler {
       Responder responder,
       ClientRequest.Write write,
       RequestKey key,
-      CompletableFuture<Void> answered) {
+      CompletableFuture<Void> responded) {
     ClientConnection connection = responder.connection();
     String username = connection.login().map(Login::username).orElse("");
     return new WriteReply() {
       @Override
-      public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
+      public void applied(Outcome outcome, boolean duplicate, OptionalInt acked) {
         boolean done = outcome instanceof Outcome.Done;
-        if (repeat || !done) {
-          connection.pendingTokenVoids().remove(key.requestId());
+        if (duplicate || !done) {
+          connection.pendingRevocations().remove(key.requestId());
         }
         boolean endsLogin =
             write instanceof ClientRequest.Logout || write instanceof ClientRequest.DeleteAccount;
         if (done && endsLogin) {
           replicaExecutor.logOut(connection);
         }
-        replyOutcome(responder, write, key.account(), outcome, repeat, acked);
-        if (!repeat) {
+        respondWithOutcome(responder, write, key.account(), outcome, duplicate, acked);
+        if (!duplicate) {
           AuditLog.onApplied(connection, username, write, outcome);
         }
-        answered.complete(null);
+        responded.complete(null);
         connection.releaseEvents(this);
       }
 
@@ -274,17 +275,17 @@ public final class WriteHandler {
       @Override
       public void accepted() {
         responder.ok(new OkPayload.Accepted());
-        answered.complete(null);
+        responded.complete(null);
       }
 
       @Override
-      public void failed(RequestRejectedException refusal) {
-        if (refusal.code() != ErrorCode.TIMEOUT) {
+      public void failed(RequestRejectedException rejection) {
+        if (rejection.code() != ErrorCode.TIMEOUT) {
           // After a timeout, the write may still be applied, so keep the entry in that case.
-          connection.pendingTokenVoids().remove(key.requestId());
+          connection.pendingRevocations().remove(key.requestId());
         }
-        responder.refuse(refusal);
-        answered.complete(null);
+        responder.reject(rejection);
+        responded.complete(null);
         connection.releaseEvents(this);
       }
     };
@@ -293,16 +294,16 @@ public final class WriteHandler {
   /// Sends the response for an applied write.
   ///
   /// @param account the writer's account, or 0 for REGISTER
-  public void replyOutcome(
+  public void respondWithOutcome(
       Responder responder,
       ClientRequest.Write write,
       long account,
       Outcome outcome,
-      boolean isRepeat,
+      boolean isDuplicate,
       OptionalInt acked) {
     String index = consistency.indexOf(outcome.id());
     switch (outcome) {
-      case Outcome.Rejected refused -> responder.refuse(RequestRejectedException.of(refused));
+      case Outcome.Rejected rejected -> responder.reject(RequestRejectedException.of(rejected));
       case Outcome.Sent sent when write instanceof ClientRequest.Send send ->
           responder.ok(new OkPayload.Sent(send.to(), sent.seq(), sent.time(), index, acked));
       case Outcome.Done done when write instanceof ClientRequest.Register register ->
@@ -311,14 +312,14 @@ public final class WriteHandler {
       // could get one by sending a duplicate.
       case Outcome.Done(long generation)
           when write instanceof ClientRequest.SetPassword set && set.username().isEmpty() ->
-          responder.answer(() ->
+          responder.handle(() ->
               responder.ok(
                   new OkPayload.PasswordSet(
                       tokens.issue(
                           account,
                           generation,
                           responder.connection().login().orElse(Login.NONE),
-                          isRepeat),
+                          isDuplicate),
                       index,
                       acked)));
       case Outcome.Done done -> responder.ok(new OkPayload.Written(index, acked));

@@ -28,7 +28,7 @@ public final class DiskBudget {
   private static final int ACCOUNTS_MAX = 65_536;
 
   /// Minimum interval between two warnings about the same shared budget.
-  private static final Duration LOG_PAUSE = Duration.ofMinutes(10);
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
 
   private static final Logger log = LoggerFactory.getLogger(DiskBudget.class);
 
@@ -41,7 +41,7 @@ public final class DiskBudget {
           bucket(Limits.GUESTS_HOUR, Limits.GUESTS_DAY),
           Limits.GUEST_HOUR,
           Limits.GUEST_DAY,
-          new LogThrottle(LOG_PAUSE));
+          new LogThrottle(LOG_INTERVAL));
   private final Shared uninvited =
       new Shared(
           "accounts without an invitation",
@@ -49,7 +49,7 @@ public final class DiskBudget {
           bucket(Limits.ACCOUNTS_HOUR, Limits.ACCOUNTS_DAY),
           Limits.ACCOUNT_HOUR,
           Limits.ACCOUNT_DAY,
-          new LogThrottle(LOG_PAUSE));
+          new LogThrottle(LOG_INTERVAL));
   private final ConcurrentHashMap<Long, Own> accounts = new ConcurrentHashMap<>();
 
   /// The time of the last counted entry, in ms since the epoch.
@@ -138,7 +138,7 @@ public final class DiskBudget {
     if (own != null) {
       long now = nowNanos();
       long waitMs = own.shared().bucket().waitForHalfMs(now);
-      refuseUnless(own.shared(), waitMs == 0 ? 0 : Math.min(waitMs, own.bucket().waitMs(now)));
+      rejectIfWaiting(own.shared(), waitMs == 0 ? 0 : Math.min(waitMs, own.bucket().waitMs(now)));
     }
   }
 
@@ -153,7 +153,7 @@ public final class DiskBudget {
   }
 
   private void checkNew(Shared shared) throws RequestRejectedException {
-    refuseUnless(shared, shared.bucket().waitMs(nowNanos()));
+    rejectIfWaiting(shared, shared.bucket().waitMs(nowNanos()));
   }
 
   /// Returns the cluster time, but never a time before the last counted entry. When the cluster
@@ -163,7 +163,7 @@ public final class DiskBudget {
     return TimeUnit.MILLISECONDS.toNanos(Math.max(time.getAsLong(), countedMs));
   }
 
-  private void refuseUnless(Shared shared, long waitMs) throws RequestRejectedException {
+  private void rejectIfWaiting(Shared shared, long waitMs) throws RequestRejectedException {
     if (waitMs > 0 && (shared.equals(guests) || diskFree.getAsLong() < Limits.DISK_FREE)) {
       String budget = shared.who() + " have used up their disk quota";
       shared

@@ -74,7 +74,7 @@ public final class RateLimits {
     }
 
     /// Counts a response that reveals whether a name is taken.
-    public void onNameTold() {
+    public void onNameRevealed() {
       long now = System.nanoTime();
       exists(now).take(now);
       existsOf(origin, now).take(now);
@@ -106,15 +106,16 @@ public final class RateLimits {
   /// Counts an EXISTS request, or rejects it with RATE_LIMITED.
   public void onExists(Allowance allowance) throws RequestRejectedException {
     checkNames(allowance);
-    allowance.onNameTold();
+    allowance.onNameRevealed();
   }
 
   /// Throws RATE_LIMITED if too many responses have revealed whether a name is taken. Call this
   /// before the name is looked up, so that the rejection itself reveals nothing.
   public void checkNames(Allowance allowance) throws RequestRejectedException {
     long now = System.nanoTime();
-    refuseUnless(allowance.exists(now).waitMs(now), "too many names looked up on this connection");
-    refuseUnless(
+    rejectIfWaiting(
+        allowance.exists(now).waitMs(now), "too many names looked up on this connection");
+    rejectIfWaiting(
         existsOf(allowance.origin, now).waitMs(now), "too many names looked up from this address");
   }
 
@@ -124,7 +125,7 @@ public final class RateLimits {
     if (invitations.size() >= ACCOUNTS_MAX) {
       invitations.clear();
     }
-    refuseUnless(
+    rejectIfWaiting(
         invitations
             .computeIfAbsent(
                 account, _ -> new TokenBucket(INVITATION_INTERVAL_NANOS, INVITATIONS_BURST, now))
@@ -135,7 +136,7 @@ public final class RateLimits {
   /// Counts a change by an administrator, or rejects it with RATE_LIMITED.
   public void onAdministratorChange(long account) throws RequestRejectedException {
     long now = System.nanoTime();
-    refuseUnless(
+    rejectIfWaiting(
         changes
             .computeIfAbsent(
                 account, _ -> new TokenBucket(CHANGE_INTERVAL_NANOS, CHANGES_BURST, now))
@@ -149,7 +150,7 @@ public final class RateLimits {
     if (posts.size() >= ACCOUNTS_MAX) {
       posts.clear();
     }
-    refuseUnless(
+    rejectIfWaiting(
         posts
             .computeIfAbsent(webhook, _ -> new TokenBucket(POSTS_PER_SECOND, POSTS_BURST, now))
             .take(now),
@@ -166,11 +167,12 @@ public final class RateLimits {
     }
     TokenBucket own =
         guests.computeIfAbsent(origin, _ -> new TokenBucket(GUESTS_PER_SECOND, GUESTS_BURST, now));
-    refuseUnless(own.take(now), "too many guests from this address");
-    refuseUnless(allGuests.take(now), "too many guests on this server");
+    rejectIfWaiting(own.take(now), "too many guests from this address");
+    rejectIfWaiting(allGuests.take(now), "too many guests on this server");
   }
 
-  private static void refuseUnless(long retryAfterMs, String what) throws RequestRejectedException {
+  private static void rejectIfWaiting(long retryAfterMs, String what)
+      throws RequestRejectedException {
     if (retryAfterMs > 0) {
       throw new RequestRejectedException(
           ErrorCode.RATE_LIMITED, what + "; retry after retry_after_ms", retryAfterMs);

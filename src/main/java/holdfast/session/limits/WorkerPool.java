@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// be closed. Thread-safe.
 public final class WorkerPool {
   /// Time after which an idle thread exits.
-  private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Logger log = LoggerFactory.getLogger(WorkerPool.class);
 
@@ -133,7 +133,7 @@ public final class WorkerPool {
   /// Waits for a task. Returns empty after the idle timeout, in which case the calling thread must
   /// exit.
   private synchronized Optional<FutureTask<?>> take() {
-    long deadlineNanos = System.nanoTime() + IDLE_MAX.toNanos();
+    long deadlineNanos = System.nanoTime() + IDLE_TIMEOUT.toNanos();
     idleThreads++;
     try {
       while (queue.isEmpty() && deadlineNanos - System.nanoTime() > 0) {

@@ -33,7 +33,7 @@ final class MemberRequestsTest {
   private RequestRejectedException refusal(ChangeResult result) {
     return assertThrows(
         RequestRejectedException.class,
-        () -> requests(result, false).answer(new MemberChange.Remove(THREE)));
+        () -> requests(result, false).handle(new MemberChange.Remove(THREE)));
   }
 
   @Test
@@ -56,12 +56,12 @@ final class MemberRequestsTest {
       RequestRejectedException refused =
           assertThrows(
               RequestRejectedException.class,
-              () -> requests(new ChangeResult.Done(), false).answer(change));
+              () -> requests(new ChangeResult.Done(), false).handle(change));
       assertEquals(ErrorCode.BAD_REQUEST, refused.code());
       assertEquals(List.of(), asked, "not submitted to the primary");
     }
-    assertEquals(new OkPayload.Empty(), requests(new ChangeResult.Done(), true).answer(move));
-    requests(new ChangeResult.Done(), true).answer(replace);
+    assertEquals(new OkPayload.Empty(), requests(new ChangeResult.Done(), true).handle(move));
+    requests(new ChangeResult.Done(), true).handle(replace);
     assertEquals(List.of(move, replace), asked);
   }
 }

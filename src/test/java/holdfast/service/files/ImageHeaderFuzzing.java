@@ -18,7 +18,7 @@ public final class ImageHeaderFuzzing {
   /// Reads the input as an uploaded file, and as an avatar.
   public static void parse(byte[] input) throws IOException {
     MediaType type = MediaType.of(new ByteArrayInputStream(input));
-    assertEquals(type.name().startsWith("image/"), type.isPicture());
+    assertEquals(type.name().startsWith("image/"), type.isImage());
     assertTrue(type.pixels() >= 0 && type.pixels() <= MediaType.PIXELS_MAX);
     try {
       ClientRequest _ =

@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class PushQueueTest {
-  private static final Duration UNREAD = PushSender.Settings.USUAL.unread();
+  private static final Duration UNREAD = PushSender.Settings.DEFAULT.unreadDelay();
   private static final long ANN = 1;
   private static final long BOB = 2;
 

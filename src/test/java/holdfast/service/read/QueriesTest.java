@@ -152,7 +152,7 @@ final class QueriesTest {
     ClientRequest.History history =
         new ClientRequest.History(RequestHeader.PLAIN, "#r", Optional.empty(), Optional.empty(), 5);
     RequestRejectedException refused =
-        assertThrows(RequestRejectedException.class, () -> real.answer(history, BOB));
+        assertThrows(RequestRejectedException.class, () -> real.handle(history, BOB));
     assertEquals(ErrorCode.NOT_A_MEMBER, refused.code());
   }
 
@@ -160,6 +160,6 @@ final class QueriesTest {
       throws RequestRejectedException {
     ClientRequest.Search search =
         new ClientRequest.Search(RequestHeader.PLAIN, "hotel", Optional.empty(), before, limit);
-    return (OkPayload.SearchResults) queries.answer(search, BOB);
+    return (OkPayload.SearchResults) queries.handle(search, BOB);
   }
 }

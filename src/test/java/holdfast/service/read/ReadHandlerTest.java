@@ -3,27 +3,27 @@ package holdfast.service.read;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.service.read.ReadHandler.Turns;
+import holdfast.service.read.ReadHandler.ReadSlots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class ReadHandlerTest {
-  private final Turns turns = new Turns();
+  private final ReadSlots turns = new ReadSlots();
 
   @Test
   void aHeavyReaderDelaysOnlyItself() {
     List<CompletableFuture<Boolean>> flood = new ArrayList<>();
-    for (int i = 0; i < Turns.RUNNING_MAX + Turns.WAITING_MAX; i++) {
-      flood.add(turns.await("127.0.0.9"));
+    for (int i = 0; i < ReadSlots.RUNNING_MAX + ReadSlots.WAITING_MAX; i++) {
+      flood.add(turns.acquire("127.0.0.9"));
     }
-    CompletableFuture<Boolean> ann = turns.await("1");
+    CompletableFuture<Boolean> ann = turns.acquire("1");
     assertFalse(flood.getLast().getNow(true), "the one with the most gives way");
     assertFalse(ann.isDone());
-    turns.end();
-    turns.end();
+    turns.release();
+    turns.release();
     assertTrue(ann.getNow(false));
-    assertFalse(flood.get(Turns.RUNNING_MAX + 1).isDone());
+    assertFalse(flood.get(ReadSlots.RUNNING_MAX + 1).isDone());
   }
 }

@@ -40,11 +40,11 @@ final class AuditLogTest {
   @Test
   void refusalIsOmittedOnlyIfTheCommandRepeatsTheRequestAndNothingHappened() {
     var user = new UserAdmin.DisableAccount(RequestHeader.PLAIN, "bob");
-    assertTrue(AuditLog.isRepeated(user, ErrorCode.NO_PRIMARY));
-    assertFalse(AuditLog.isRepeated(user, ErrorCode.TIMEOUT));
-    assertFalse(AuditLog.isRepeated(user, ErrorCode.NO_SUCH_USER));
+    assertTrue(AuditLog.isRetried(user, ErrorCode.NO_PRIMARY));
+    assertFalse(AuditLog.isRetried(user, ErrorCode.TIMEOUT));
+    assertFalse(AuditLog.isRetried(user, ErrorCode.NO_SUCH_USER));
     assertFalse(
-        AuditLog.isRepeated(
+        AuditLog.isRetried(
             new ServerAdmin.Check(RequestHeader.PLAIN, Optional.empty()), ErrorCode.NO_PRIMARY));
   }
 
@@ -55,7 +55,7 @@ final class AuditLogTest {
     var read = new UserAdmin.AccountSessions(RequestHeader.PLAIN, "flooded");
     try (LogLines lines = new LogLines(AuditLog.class)) {
       for (int i = 0; i < 900; i++) {
-        AuditLog.logged(connection, "administrator eve", read, OkPayload.Empty::new);
+        AuditLog.runAndLog(connection, "administrator eve", read, OkPayload.Empty::new);
       }
       assertTrue(lines.take().stream().filter(line -> line.contains("flooded")).count() < 100);
     }
@@ -74,14 +74,14 @@ final class AuditLogTest {
         assertThrows(
             RequestRejectedException.class,
             () ->
-                AuditLog.logged(
+                AuditLog.runAndLog(
                     administrator,
                     "administrator anna",
                     new UserAdmin.DisableAccount(RequestHeader.PLAIN, "root"),
                     () -> {
                       throw new RequestRejectedException(ErrorCode.FORBIDDEN, "no");
                     }));
-        AuditLog.logged(operator, "operator", user, OkPayload.Empty::new);
+        AuditLog.runAndLog(operator, "operator", user, OkPayload.Empty::new);
       }
       List<String> all = lines.take();
       assertEquals(900, all.stream().filter(line -> line.contains("disable account bob")).count());

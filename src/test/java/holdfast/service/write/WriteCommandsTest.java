@@ -23,7 +23,7 @@ final class WriteCommandsTest {
     "2B 31, 2B 31",
   })
   void formsOfAnEmojiAreNormalized(String given, String usual) {
-    assertEquals(text(usual), WriteCommands.normalForm(text(given)));
+    assertEquals(text(usual), WriteCommands.normalizeEmoji(text(given)));
   }
 
   private static String text(String signs) {

@@ -34,7 +34,7 @@ final class RateLimitsTest {
     RateLimits.Allowance prober = limits.allowance("home");
     assertLimited(() -> {
       limits.checkNames(prober);
-      prober.onNameTold();
+      prober.onNameRevealed();
     });
     assertThrows(RequestRejectedException.class, () -> limits.onExists(prober));
     limits.onExists(limits.allowance("home"));
@@ -45,7 +45,7 @@ final class RateLimitsTest {
     assertLimited(() -> {
       RateLimits.Allowance oneOfMany = limits.allowance("attacker");
       limits.checkNames(oneOfMany);
-      oneOfMany.onNameTold();
+      oneOfMany.onNameRevealed();
     });
     limits.checkNames(limits.allowance("home"));
   }
