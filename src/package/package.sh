@@ -71,7 +71,7 @@ say "Packing ..."
 name=holdfast-$version
 mv "$program" "$out/$name"
 copy_documents "$out/$name/docs" ./holdfast
-sed "s,\./setup_distributed\.sh,./holdfast,g" "$root/servers.properties" >"$out/$name/servers.properties"
+sed "s,\./setup_distributed\.sh,./holdfast,g; s,^#backup\.dir=,backup.dir=," "$root/servers.properties" >"$out/$name/servers.properties"
 cp "$out/$name/sbom.cdx.json" "$out/$name-$system-$machine.cdx.json"
 cp "$out/$name/THIRD-PARTY.txt" "$out/$name-$system-$machine.licenses.txt"
 archive=$out/$name-$system-$machine.tar.gz

@@ -7,13 +7,17 @@ import holdfast.config.LocalSecret;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
 import holdfast.operate.BackgroundProcess;
+import holdfast.operate.JavaCommand;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Leftovers;
 import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.FileOwner;
+import holdfast.util.OwnerOnly;
 import holdfast.util.StandardOutput;
+import holdfast.util.TextFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -42,6 +47,9 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class JoinCommand extends ConfiguredCommand {
+  /// Settings that keep this machine's value if the cluster's file has none.
+  private static final List<String> KEPT_KEYS = List.of("data.dir", "backup.dir");
+
   @Parameters(paramLabel = "LINE", arity = "0..1", description = "It begins with hf1.")
   private Optional<String> line = Optional.empty();
 
@@ -82,6 +90,7 @@ final class JoinCommand extends ConfiguredCommand {
       DirectorySeeder.checkAtRest(directory);
     }
     write(given);
+    giveDirectoriesToServiceUser(before, given.id());
     for (Path directory : unused) {
       say(
           "renamed %s to %s: a cluster without accounts"
@@ -103,7 +112,55 @@ final class JoinCommand extends ConfiguredCommand {
       return 0;
     }
     String[] arguments = withOptions("up", id.toString());
-    return HoldfastCommand.commandLine(arguments).execute(arguments);
+    Optional<String> serviceUser = FileOwner.ownerForRoot(config.dataDir());
+    return serviceUser.isPresent()
+        ? runAs(serviceUser.get(), arguments)
+        : HoldfastCommand.commandLine(arguments).execute(arguments);
+  }
+
+  /// Runs a command of this program as another user, and returns its exit status.
+  private int runAs(String user, String[] arguments) throws InterruptedException {
+    List<String> command = new ArrayList<>(List.of("runuser", "-u", user, "--"));
+    command.addAll(JavaCommand.with(List.of(arguments)));
+    try {
+      return new ProcessBuilder(command).inheritIO().start().waitFor();
+    } catch (IOException e) {
+      say("start the server as the user %s: `%s`".formatted(user, String.join(" ", arguments)));
+      return 0;
+    }
+  }
+
+  /// If root runs this command, creates the directories that the new configuration names, and gives
+  /// them to the user that runs servers on this machine. That user owns the previous data
+  /// directory, or else the directory of the configuration file.
+  private void giveDirectoriesToServiceUser(ServerConfig before, ServerId id)
+      throws IOException, ConfigException {
+    Path reference =
+        Files.isDirectory(before.dataDir())
+            ? before.dataDir()
+            : options.file().toRealPath().getParent();
+    if (FileOwner.ownerForRoot(reference).isEmpty()) {
+      return;
+    }
+    ServerConfig config = options.loadForClient();
+    if (Files.notExists(config.dataDir())) {
+      Files.createDirectories(config.dataDir().toAbsolutePath().getParent());
+    }
+    List<Path> directories = new ArrayList<>(List.of(config.dataDir()));
+    config.backups().ifPresent(backups -> directories.add(backups.folder()));
+    for (Path directory : directories) {
+      // A missing parent of the backup directory may be a disk that is not mounted.
+      if (Files.notExists(directory) && Files.isDirectory(directory.toAbsolutePath().getParent())) {
+        OwnerOnly.createDirectory(directory);
+        FileOwner.copyOwner(reference, directory);
+      }
+    }
+    // Root may have copied the directory of a moved server.
+    for (Path path : List.of(config.directory(id), config.secretFile())) {
+      if (Files.exists(path)) {
+        FileOwner.copyOwner(reference, path);
+      }
+    }
   }
 
   private String read() throws IOException, ConfigException {
@@ -144,7 +201,7 @@ final class JoinCommand extends ConfiguredCommand {
     ClusterSecret secret = new ClusterSecret(given.secret());
     // First: without a secret the file would not be valid.
     LocalSecret.write(beside, secret);
-    ServersFile.write(file, given.file());
+    ServersFile.write(file, ServersFile.withDefaults(given.file(), TextFile.read(file), KEPT_KEYS));
     Path named = options.loadForClient().secretFile();
     if (!named.equals(beside)) {
       LocalSecret.write(named, secret);

@@ -21,6 +21,7 @@ import holdfast.storage.snapshot.SqliteRescuedWrites;
 import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -281,7 +282,7 @@ final class RestoreCommand extends ConfiguredCommand {
     int missing = 0;
     for (Member member : made.seeded()) {
       FileDirectory target = FileDirectory.in(config.directory(member.id()));
-      missing = BackupFiles.collect(named, from, target).size();
+      missing = BackupFiles.collect(named, from, target, SpareRoom.RESERVE_BYTES).size();
       from.addFirst(target);
     }
     if (missing > 0) {

@@ -10,6 +10,7 @@ import holdfast.node.status.WarningText;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.SilentServers;
 import holdfast.replication.log.Member;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,6 +79,7 @@ final class StatusTable {
     page(config, view.get().status()).ifPresent(lines::add);
     irc(view.get().status()).ifPresent(lines::add);
     distances(view.get().status()).ifPresent(lines::add);
+    BackupSummary.lines(config, view.get().status(), Instant.now()).forEach(lines::add);
     warnings(view.get().status()).forEach(warning -> lines.add("warning: " + warning));
     if (status.primary().isPresent()) {
       outdated(config, view.get().members()).ifPresent(lines::add);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /// Changes a configuration file as a person would: comments and other settings stay. Only for
@@ -50,6 +51,21 @@ public final class ServersFile {
     int place = at < 0 ? afterServers : at;
     lines.addAll(place < 0 ? lines.size() : place, added);
     return String.join("\n", lines) + "\n";
+  }
+
+  /// Returns `text` with the lines of `defaults` appended that set one of `keys`, except for the
+  /// keys that `text` sets itself.
+  public static String withDefaults(String text, String defaults, List<String> keys) {
+    List<String> added =
+        keys.stream()
+            .filter(key -> lineOf(key, text).isEmpty())
+            .flatMap(key -> lineOf(key, defaults).stream())
+            .toList();
+    return added.isEmpty() ? text : text.stripTrailing() + "\n" + String.join("\n", added) + "\n";
+  }
+
+  private static Optional<String> lineOf(String key, String text) {
+    return text.lines().filter(line -> line.split("=", 2)[0].strip().equals(key)).findFirst();
   }
 
   /// Writes the text of a file, which is valid and complete at any time.

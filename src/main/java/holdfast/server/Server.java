@@ -32,7 +32,6 @@ import holdfast.service.login.PasswordHasher;
 import holdfast.service.push.PushSender;
 import holdfast.session.Clients;
 import holdfast.storage.DatabaseFile;
-import holdfast.storage.FileDirectory;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.NewDirectories;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -297,8 +296,7 @@ public final class Server implements AutoCloseable {
     node.start();
     watchdog.start();
     if (store.hasState()) {
-      backups.start(
-          views(), store.snapshots(), FileDirectory.in(config.directory(own.id())), node::suspects);
+      backups.start(views(), store.snapshots(), config.directory(own.id()), node::suspects);
       services.start();
     }
     gateways.openJson(services.chat(), encryption.certificates());

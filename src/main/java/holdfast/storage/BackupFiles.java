@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// The uploaded files that belong to a backup, or to a restored database.
@@ -66,18 +67,34 @@ public final class BackupFiles {
     }
   }
 
+  /// The cluster that a backup was taken from.
+  public record Origin(String clusterId, boolean hasAccounts) {}
+
+  /// Reads the origin of a backup without verifying it. Returns empty if it cannot be read.
+  public static Optional<Origin> originOf(Path backup) {
+    try (Sqlite sqlite = Sqlite.openUntouched(backup, CACHE_KIB)) {
+      return sqlite
+          .prepare("SELECT cluster_id, EXISTS (SELECT 1 FROM account) FROM state")
+          .list(row -> new Origin(row.getString(1), row.getBoolean(2)))
+          .stream()
+          .findFirst();
+    } catch (DiskFailedException e) {
+      return Optional.empty();
+    }
+  }
+
   /// Copies those of `files` that `target` lacks, each from the first source with an intact copy.
   /// Returns the files that no source has.
   ///
-  /// @throws IOException also if a copy would take the space that a server's log needs
+  /// @throws IOException also if a copy would leave less than `reserveBytes` free
   public static List<StoredFile> collect(
-      List<StoredFile> files, List<FileDirectory> sources, FileDirectory target)
+      List<StoredFile> files, List<FileDirectory> sources, FileDirectory target, long reserveBytes)
       throws IOException {
     List<StoredFile> missing = new ArrayList<>();
     SpareRoom room = new SpareRoom(target.folder().getParent());
     for (StoredFile file : files) {
       boolean isThere = target.has(file);
-      if (!isThere && room.bytes() < file.size()) {
+      if (!isThere && room.bytes() + SpareRoom.RESERVE_BYTES - reserveBytes < file.size()) {
         throw new IOException("no space left for the files in " + target.folder());
       }
       for (FileDirectory source : sources) {

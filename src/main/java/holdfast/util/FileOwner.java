@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
@@ -65,14 +66,16 @@ public final class FileOwner {
   /// there is none. Either the directory contains files that the user cannot access, or the user is
   /// root and would create files that the directory's owner cannot access.
   public static Optional<String> accessProblem(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return Optional.empty();
-    }
-    String owner = Files.getOwner(directory).getName();
-    if (System.getProperty("user.name").equals(ROOT) && !owner.equals(ROOT)) {
+    boolean exists = Files.isDirectory(directory);
+    Path existing = exists ? directory : directory.toAbsolutePath().getParent();
+    Optional<String> owner = ownerForRoot(existing);
+    if (owner.isPresent()) {
       return Optional.of(
-          "%s belongs to %s, who would be unable to open files that root creates there: run the server as %s (sudo -u %s)"
-              .formatted(directory, owner, owner, owner));
+          "%s belongs to %s, who would be unable to open files that root creates there: run the server as %2$s (sudo -u %2$s)"
+              .formatted(existing, owner.get()));
+    }
+    if (!exists) {
+      return Optional.empty();
     }
     try (Stream<Path> files = Files.list(directory)) {
       return files
@@ -89,16 +92,31 @@ public final class FileOwner {
     if (own == null || !own.getOwner().getName().equals(ROOT)) {
       return;
     }
-    PosixFileAttributes parent = view(path.toAbsolutePath().getParent()).readAttributes();
-    try (Stream<Path> files = Files.walk(path)) {
+    copyOwner(path.toAbsolutePath().getParent(), path);
+  }
+
+  /// Returns the owner of `directory` if this process runs as root and the owner is another user.
+  public static Optional<String> ownerForRoot(Path directory) throws IOException {
+    if (!System.getProperty("user.name").equals(ROOT) || !Files.isDirectory(directory)) {
+      return Optional.empty();
+    }
+    return Optional.of(Files.getOwner(directory).getName()).filter(owner -> !owner.equals(ROOT));
+  }
+
+  /// Gives `target` and its content the owner and group of `reference`. Symbolic links in `target`
+  /// are not followed, so that root cannot be tricked into giving away other files.
+  public static void copyOwner(Path reference, Path target) throws IOException {
+    PosixFileAttributes wanted = Files.readAttributes(reference, PosixFileAttributes.class);
+    try (Stream<Path> files = Files.walk(target)) {
       for (Path file : files.toList()) {
-        view(file).setOwner(parent.owner());
-        view(file).setGroup(parent.group());
+        view(file).setOwner(wanted.owner());
+        view(file).setGroup(wanted.group());
       }
     }
   }
 
   private static PosixFileAttributeView view(Path file) {
-    return Files.getFileAttributeView(file, PosixFileAttributeView.class);
+    return Files.getFileAttributeView(
+        file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
   }
 }

@@ -3,6 +3,7 @@ package holdfast.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.config.Enrollment;
 import holdfast.config.ServerConfig;
@@ -16,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -83,6 +85,24 @@ final class JoinCommandTest {
         printed.toString().contains("server 4 is a member already\nstart it: `holdfast up"),
         printed::toString);
     assertEquals(before, Files.readString(file()));
+  }
+
+  @Test
+  void rootKeepsThePackagesDirectoriesAndGivesThemToTheServiceUser() throws Exception {
+    assumeTrue(System.getProperty("user.name").equals("root"));
+    UserPrincipal service =
+        folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+    Files.setOwner(Files.createDirectory(folder.resolve("lib")), service);
+    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\ndata.dir=lib\nbackup.dir=backups\n");
+    String cluster = "server.4=10.0.0.4:8091:8081\ndata.dir=srv/holdfast\n";
+    Enrollment enrollment = new Enrollment(new ServerId(4), false, GIVEN.secret(), cluster);
+
+    assertEquals(0, join(enrollment.line()), printed::toString);
+
+    assertEquals(cluster + "backup.dir=backups\n", Files.readString(file()));
+    for (String name : List.of("srv/holdfast", "backups", "cluster.secret")) {
+      assertEquals(service, Files.getOwner(folder.resolve(name)), name);
+    }
   }
 
   /// The line that `move` prints.

@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.command.HoldfastCommand;
 import holdfast.operate.RestoreTrial;
 import holdfast.storage.snapshot.StateFile;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -117,6 +120,49 @@ final class DailyBackupTest {
     }
     assertTrue(FileClient.copyIn(backups, id).isPresent());
     assertTrue(Files.exists(perhapsNamed));
+  }
+
+  @Tag("slow")
+  @Test
+  void aNewInstallationMakesItsOwnBackupAndKeepsTheLastOneOfTheLostCluster() throws Exception {
+    String id = sendPicture();
+    Path backups = folder.resolve("backups");
+    try (TestServers servers = startWithBackups();
+        RawClient client = servers.client(1)) {
+      await().until(() -> lastBackup(client) > 0);
+    }
+    Path made = dailyBackups(backups).getFirst();
+    Path older = Files.copy(made, backups.resolve("holdfast-20200101-030000.backup"));
+    Path last = Files.move(made, backups.resolve("holdfast-20200102-030000.backup"));
+    Path reinstalled = Files.createDirectory(folder.resolve("reinstalled"));
+    try (TestServers _ =
+        TestServers.start(reinstalled, 1, "backup.dir=" + backups, "backup.keep=1")) {
+      await().until(() -> Files.notExists(older));
+    }
+    assertTrue(Files.exists(last));
+    assertEquals(2, dailyBackups(backups).size());
+    assertTrue(FileClient.copyIn(backups, id).isPresent());
+  }
+
+  @Test
+  void statusSaysThatBackupsAreOnTheDataDiskButRaisesNoWarning() throws Exception {
+    try (TestServers servers = startWithBackups();
+        RawClient client = servers.client(1)) {
+      await().until(() -> lastBackup(client) > 0);
+      StringWriter output = new StringWriter();
+      HoldfastCommand.commandLine()
+          .setOut(new PrintWriter(output))
+          .execute(
+              "status",
+              "--config=" + folder.resolve("servers.properties"),
+              "--set=backup.dir=backups");
+      assertTrue(output.toString().replaceAll("\\s+", " ").contains("same disk"), output::toString);
+      assertFalse(warning(client).contains("backup"));
+    }
+  }
+
+  private static List<Path> dailyBackups(Path directory) throws Exception {
+    return files(directory).stream().filter(file -> file.toString().endsWith(".backup")).toList();
   }
 
   /// Leaves the data of one server with a picture. Returns the picture's id.

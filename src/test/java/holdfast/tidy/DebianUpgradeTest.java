@@ -2,6 +2,7 @@ package holdfast.tidy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.util.Processes;
 import holdfast.util.Programs;
@@ -100,6 +101,7 @@ final class DebianUpgradeTest {
   void onlyTheFirstInstallationWritesTheConfiguration() throws Exception {
     Path config = root.resolve(CONFIG);
     install("1.1.0");
+    assertTrue(Files.isDirectory(root.resolve("var/backups/holdfast")));
     install("1.2.0");
     assertEquals("# 1.1.0\n", Files.readString(config));
     Files.delete(config);

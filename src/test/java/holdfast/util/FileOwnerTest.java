@@ -50,6 +50,20 @@ final class FileOwnerTest {
   }
 
   @Test
+  void rootCreatesNoServerDirectoryInAnotherUsersDataDirectory() throws IOException {
+    Files.setOwner(parent, other());
+    assertTrue(FileOwner.accessProblem(parent.resolve("server-2")).isPresent());
+  }
+
+  @Test
+  void theTargetOfASymbolicLinkKeepsItsOwner(@TempDir Path elsewhere) throws IOException {
+    Files.setOwner(parent, other());
+    Files.createSymbolicLink(directory.resolve("link"), elsewhere);
+    FileOwner.inherit(directory);
+    assertEquals("root", Files.getOwner(elsewhere).getName());
+  }
+
+  @Test
   void filesCreatedByRootGetTheOwnerOfTheirDirectory() throws IOException {
     Files.setOwner(parent, other());
     Path file = Files.createFile(directory.resolve("holdfast.db"));

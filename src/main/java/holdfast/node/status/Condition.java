@@ -168,6 +168,16 @@ public sealed interface Condition {
     }
   }
 
+  /// The daily backup was skipped, because it would have left too little free disk space.
+  record BackupSkipped(ServerId server, Path directory, long requiredBytes, long freeBytes)
+      implements Condition {
+    @Override
+    public String text() {
+      return "server %s skipped the daily backup: it needs %d MiB of free space in %s, including a reserve for the database, but only %d MiB are free. Free some space, or set backup.dir to a directory on another disk"
+          .formatted(server, requiredBytes >> 20, directory, freeBytes >> 20);
+    }
+  }
+
   record BackupLacksFiles(ServerId server, Path backup, int files) implements Unattributed {
     @Override
     public String text() {

@@ -3,6 +3,7 @@ package holdfast.service.backup;
 import holdfast.chat.model.StoredFile;
 import holdfast.config.ServerConfig.BackupConfig;
 import holdfast.storage.BackupFiles;
+import holdfast.storage.BackupFiles.Origin;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.util.OwnerOnly;
@@ -17,9 +18,13 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The folder of the backups made by the clock. Their names tell when they were begun, so that the
@@ -37,6 +42,9 @@ final class BackupFolder {
   private final Path folder;
   private final String prefix;
   private final int keep;
+
+  /// Caches the origin of each backup, because the directory is listed every minute.
+  private final Map<Backup, Optional<Origin>> origins = new HashMap<>();
 
   /// A daily backup.
   record Backup(Path file, Instant begun, boolean isComplete) {}
@@ -89,11 +97,21 @@ final class BackupFolder {
     }
   }
 
+  /// Measures the space for a backup of the server in `dataDirectory`.
+  BackupSpace space(Path dataDirectory) throws IOException {
+    return BackupSpace.measure(dataDirectory, folder);
+  }
+
+  Path path() {
+    return folder;
+  }
+
   /// Adds the files that an incomplete backup names to `files/`, which all backups of the folder
   /// share, and renames the backup if it has them all. Returns how many it still lacks.
-  int complete(Backup backup, FileDirectory uploads) throws IOException {
+  int complete(Backup backup, FileDirectory uploads, long reserveBytes) throws IOException {
     List<StoredFile> named = BackupFiles.namedBy(backup.file());
-    int missing = BackupFiles.collect(named, List.of(uploads), FileDirectory.in(folder)).size();
+    int missing =
+        BackupFiles.collect(named, List.of(uploads), FileDirectory.in(folder), reserveBytes).size();
     if (missing == 0) {
       Files.move(backup.file(), completeName(backup), StandardCopyOption.ATOMIC_MOVE);
       DataDirectory.sync(folder);
@@ -105,11 +123,20 @@ final class BackupFolder {
   /// backups that were made again do not count, so that they do not displace those of earlier days.
   /// The newest complete backup always stays.
   ///
+  /// So does the newest complete backup of every other cluster that has accounts. After the loss of
+  /// the data disk, a new installation would otherwise replace the last good backup with empty
+  /// ones.
+  ///
   /// @param due when the newest backup was due
-  void prune(Instant due) throws IOException {
+  void prune(Instant due, String clusterId) throws IOException {
     int kept = 0;
     boolean hasComplete = false;
+    Set<String> clustersSeen = new HashSet<>(Set.of(clusterId));
     for (Backup backup : newestFirst()) {
+      Optional<Origin> origin = BackupFiles.originOf(backup.file()).filter(Origin::hasAccounts);
+      if (backup.isComplete() && origin.isPresent() && clustersSeen.add(origin.get().clusterId())) {
+        continue;
+      }
       boolean isRepeated = kept > 0 && !backup.isComplete() && !backup.begun().isBefore(due);
       boolean isNewestComplete = backup.isComplete() && !hasComplete;
       if (!isNewestComplete && (isRepeated || kept >= keep)) {
@@ -137,7 +164,20 @@ final class BackupFolder {
     return Files.isDirectory(BackupFiles.beside(backup).folder());
   }
 
-  /// The daily backups of this cluster.
+  /// Returns the daily backups, except those that were taken from another cluster of the same name.
+  List<Backup> newestFirst(String clusterId) throws IOException {
+    List<Backup> all = newestFirst();
+    origins.keySet().retainAll(all);
+    return all.stream()
+        .filter(backup ->
+            origins
+                .computeIfAbsent(backup, _ -> BackupFiles.originOf(backup.file()))
+                .map(origin -> origin.clusterId().equals(clusterId))
+                .orElse(true))
+        .toList();
+  }
+
+  /// Returns the daily backups that have this cluster's name.
   List<Backup> newestFirst() throws IOException {
     if (!Files.isDirectory(folder)) {
       return List.of();

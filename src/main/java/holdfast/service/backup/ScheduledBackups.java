@@ -61,6 +61,9 @@ public final class ScheduledBackups {
   /// The newest backup in the folder, if it is incomplete.
   private Optional<Backup> incomplete = Optional.empty();
 
+  /// Empty until the backup thread has learned which cluster this server belongs to.
+  private Optional<String> clusterId = Optional.empty();
+
   // Warnings: about the folder and the last attempt, about `incomplete`, and about the last
   // pruning.
   private final AtomicReference<Optional<Condition>> failure = noWarning();
@@ -92,11 +95,12 @@ public final class ScheduledBackups {
   public void start(
       ClusterViews views,
       SnapshotStore snapshots,
-      FileDirectory uploads,
+      Path dataDirectory,
       Supplier<List<ServerId>> suspects) {
     worker =
         folder.map(found ->
-            WorkerThread.start("backup", new Watch(found, views, snapshots, uploads, suspects)));
+            WorkerThread.start(
+                "backup", new Watch(found, views, snapshots, dataDirectory, suspects)));
   }
 
   /// Ends the thread, and waits until it has closed the store. It may still verify a large copy.
@@ -128,7 +132,8 @@ public final class ScheduledBackups {
   private void look(BackupFolder found) {
     try {
       found.checkVisible();
-      List<Backup> all = found.newestFirst();
+      List<Backup> all =
+          clusterId.isPresent() ? found.newestFirst(clusterId.get()) : found.newestFirst();
       incomplete = all.stream().findFirst().filter(newest -> !newest.isComplete());
       last =
           all.stream()
@@ -161,7 +166,7 @@ public final class ScheduledBackups {
     private final BackupFolder files;
     private final ClusterViews views;
     private final SnapshotStore snapshots;
-    private final FileDirectory uploads;
+    private final Path dataDirectory;
     private final Supplier<List<ServerId>> suspects;
     private long lookDueNanos = System.nanoTime();
 
@@ -169,10 +174,10 @@ public final class ScheduledBackups {
         BackupFolder files,
         ClusterViews views,
         SnapshotStore snapshots,
-        FileDirectory uploads,
+        Path dataDirectory,
         Supplier<List<ServerId>> suspects) {
       this.suspects = suspects;
-      this.uploads = uploads;
+      this.dataDirectory = dataDirectory;
       this.files = files;
       this.views = views;
       this.snapshots = snapshots;
@@ -180,7 +185,9 @@ public final class ScheduledBackups {
 
     @Override
     public long step() throws InterruptedException {
-      if (System.nanoTime() - lookDueNanos >= 0) {
+      Optional<String> currentClusterId = views.current().clusterId();
+      if (System.nanoTime() - lookDueNanos >= 0 || !currentClusterId.equals(clusterId)) {
+        clusterId = currentClusterId;
         look(files);
         completeNewest();
         lookDueNanos = System.nanoTime() + LOOK_EVERY.toNanos();
@@ -194,6 +201,12 @@ public final class ScheduledBackups {
         return CHECK_EVERY.toNanos();
       }
       try {
+        files.create();
+        BackupSpace space = files.space(dataDirectory);
+        if (!space.isSufficient()) {
+          skip(space);
+          return RETRY_AFTER.toNanos();
+        }
         make();
         return CHECK_EVERY.toNanos();
       } catch (IOException | StoreException e) {
@@ -202,11 +215,19 @@ public final class ScheduledBackups {
       }
     }
 
+    /// Warns that there is no space for a backup. No old backup is deleted to make room.
+    private void skip(BackupSpace space) {
+      warn(
+          failure,
+          new Condition.BackupSkipped(
+              self, files.path(), space.requiredBytes(), space.freeBytes()));
+    }
+
     private boolean isOurTurn() {
       ClusterView view = views.current();
       Optional<String> primary = ClusterViews.name(view.primary());
       long now = clock.millis();
-      return view.clusterId().isPresent()
+      return clusterId.isPresent()
           && incomplete
               .filter(backup -> schedule.waitsForFiles(now, backup.begun().toEpochMilli()))
               .isEmpty()
@@ -216,7 +237,6 @@ public final class ScheduledBackups {
     private void make() throws InterruptedException, IOException, StoreException {
       long begunNanos = System.nanoTime();
       Backup backup = files.begin(clock.instant());
-      files.create();
       StateFile made = copy(backup.file());
       failure.set(Optional.empty());
       log.info(
@@ -243,7 +263,9 @@ public final class ScheduledBackups {
     /// Returns why the backup is still incomplete, or empty.
     private Optional<Condition> complete(Backup backup) {
       try {
-        int missing = files.complete(backup, uploads);
+        int missing =
+            files.complete(
+                backup, FileDirectory.in(dataDirectory), files.space(dataDirectory).reserveBytes());
         if (missing > 0) {
           return Optional.of(new Condition.BackupLacksFiles(self, backup.file(), missing));
         }
@@ -260,7 +282,9 @@ public final class ScheduledBackups {
 
     private void prune(Backup made) {
       try {
-        files.prune(Instant.ofEpochMilli(schedule.due(made.begun().toEpochMilli())));
+        files.prune(
+            Instant.ofEpochMilli(schedule.due(made.begun().toEpochMilli())),
+            clusterId.orElseThrow());
         notPruned.set(Optional.empty());
       } catch (IOException e) {
         warn(notPruned, new Condition.BackupsNotPruned(self, FileOwner.describe(e)));

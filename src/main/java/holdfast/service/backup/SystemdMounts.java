@@ -1,5 +1,6 @@
 package holdfast.service.backup;
 
+import holdfast.util.Disks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ record SystemdMounts(List<String> mountInfo) {
 
   /// Returns why backups cannot be kept in `folder`, or empty.
   Optional<String> refusal(Path folder) throws IOException {
-    String root = mountedRoot(nearestExisting(folder).toRealPath());
+    String root = mountedRoot(Disks.nearestExisting(folder).toRealPath());
     if (root.contains("/systemd-private-")) {
       return Optional.of(
           "systemd deletes %s when the service stops (PrivateTmp): %s".formatted(folder, ADVICE));
@@ -40,14 +41,6 @@ record SystemdMounts(List<String> mountInfo) {
           "systemd hides %s from the service (ProtectHome): %s".formatted(folder, ADVICE));
     }
     return Optional.empty();
-  }
-
-  private static Path nearestExisting(Path path) {
-    Path found = path.toAbsolutePath();
-    while (!Files.exists(found) && found.getParent() != null) {
-      found = found.getParent();
-    }
-    return found;
   }
 
   /// The root of the innermost mount that contains `path`. Of several on one point, the last

@@ -25,7 +25,7 @@ final class BackupFolderTest {
     Files.createFile(folder.resolve("chat-20261219-030000.backup"));
     BackupFolder backups = new BackupFolder(new BackupConfig(folder, 3, 3), "chat");
 
-    backups.prune(Instant.parse("2026-12-22T03:00:00Z"));
+    backups.prune(Instant.parse("2026-12-22T03:00:00Z"), "cluster");
 
     assertEquals(
         List.of(newest, yesterday, before),
@@ -40,7 +40,7 @@ final class BackupFolderTest {
     Files.createFile(folder.resolve("chat-20261219-030000.backup"));
     BackupFolder backups = new BackupFolder(new BackupConfig(folder, 3, 1), "chat");
 
-    backups.prune(Instant.parse("2026-12-22T03:00:00Z"));
+    backups.prune(Instant.parse("2026-12-22T03:00:00Z"), "cluster");
 
     assertEquals(
         List.of(newest, complete),

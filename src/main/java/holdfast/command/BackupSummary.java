@@ -1,0 +1,64 @@
+package holdfast.command;
+
+import holdfast.api.OkPayload;
+import holdfast.api.ServerStats;
+import holdfast.config.ServerConfig;
+import holdfast.util.Disks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The lines that `status` prints about daily backups. They are advice, not warnings, so they
+/// trigger no alert.
+final class BackupSummary {
+  private BackupSummary() {}
+
+  static List<String> lines(ServerConfig config, OkPayload.Status status, Instant now) {
+    List<ServerStats> stats =
+        status.servers().stream().flatMap(server -> server.vitals().stream()).toList();
+    Optional<Long> newest =
+        stats.stream().flatMap(server -> server.lastBackup().stream()).max(Long::compare);
+    List<String> lines = new ArrayList<>();
+    if (newest.isEmpty() && status.servers().size() == 1 && !stats.isEmpty()) {
+      lines.add(
+          "daily backups are off, and this server has the only copy of the data: set backup.dir");
+    }
+    newest
+        .filter(time -> time > 0)
+        .map(time -> Math.max(0, Duration.between(Instant.ofEpochMilli(time), now).toHours()))
+        .map(hours -> hours == 0 ? "less than an hour" : hours + " h")
+        .ifPresent(age -> lines.add("the last daily backup is %s old".formatted(age)));
+    config
+        .backups()
+        .map(ServerConfig.BackupConfig::folder)
+        .filter(directory -> isOnDataDisk(config, directory))
+        .ifPresent(directory ->
+            lines.add(
+                "the backups in %s are on the same disk as the data, and would be lost with it: copy them elsewhere, or set backup.dir to a directory on another disk"
+                    .formatted(directory)));
+    return lines;
+  }
+
+  /// Returns false on a machine without a data directory, and if the disks cannot be examined.
+  private static boolean isOnDataDisk(ServerConfig config, Path directory) {
+    try {
+      if (!Files.isDirectory(config.dataDir())) {
+        return false;
+      }
+      // The directory of a single server may be a mount point.
+      List<Path> data =
+          config.servers().stream()
+              .map(server -> config.directory(server.id()))
+              .filter(Files::isDirectory)
+              .toList();
+      return Disks.isSameDisk(data.isEmpty() ? config.dataDir() : data.getFirst(), directory);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}
