@@ -71,19 +71,20 @@ final class ServerInfo {
   OkPayload hello() {
     ClusterView view = views.shown();
     return new OkPayload.Hello(
-        PROTOCOL,
-        clusterName,
-        serverId,
-        view.role().name(),
-        view.term(),
+        /* protocol= */ PROTOCOL,
+        /* cluster= */ clusterName,
+        /* serverId= */ serverId,
+        /* role= */ view.role().name(),
+        /* term= */ view.term(),
+        /* primary= */
         // Report no primary if clients should avoid this server: they then prefer another one.
         view.avoided() ? Optional.empty() : ClusterViews.name(view.primary()),
-        view.addresses(),
-        view.solo(),
-        applied(),
-        views.registration() == Registration.GUESTS,
-        Optional.of(views.registration().text()),
-        provider.map(OidcProvider::host));
+        /* servers= */ view.addresses(),
+        /* solo= */ view.solo(),
+        /* index= */ applied(),
+        /* guests= */ views.registration() == Registration.GUESTS,
+        /* registration= */ Optional.of(views.registration().text()),
+        /* sso= */ provider.map(OidcProvider::host));
   }
 
   /// Returns this server's applied index, which clients send back as `since`.

@@ -65,26 +65,7 @@ public final class EventEncoder {
   public Optional<SharedEvent> event(ChatEvent event, long receiver) {
     String cursor = EventCursor.text(clusterId.get(), event.id(), event.part());
     return switch (event) {
-      case ChatEvent.MessageSent m ->
-          shared(
-              new ServerEvent.Message(
-                  conversationName(m.conversation(), receiver),
-                  m.seq(),
-                  accountName.apply(m.sender()),
-                  m.text(),
-                  m.time(),
-                  m.replyTo(),
-                  m.sender() == receiver ? Optional.of(m.requestId()) : Optional.empty(),
-                  m.edited() == 0 ? Optional.empty() : Optional.of(m.edited()),
-                  m.deleted(),
-                  isGuest.test(m.sender()),
-                  m.kind().isNotice(),
-                  m.kind().isToAll(),
-                  OkPayload.FileInfo.of(m.files()),
-                  m.root(),
-                  names(m.notified()),
-                  m.broadcast(),
-                  cursor));
+      case ChatEvent.MessageSent m -> shared(message(m, receiver, cursor));
       case ChatEvent.MessageEdited e ->
           shared(
               new ServerEvent.MessageEdited(
@@ -128,27 +109,49 @@ public final class EventEncoder {
     };
   }
 
+  private ServerEvent message(ChatEvent.MessageSent sent, long receiver, String cursor) {
+    boolean isOwn = sent.sender() == receiver;
+    return new ServerEvent.Message(
+        /* conversation= */ conversationName(sent.conversation(), receiver),
+        /* seq= */ sent.seq(),
+        /* sender= */ accountName.apply(sent.sender()),
+        /* text= */ sent.text(),
+        /* time= */ sent.time(),
+        /* replyTo= */ sent.replyTo(),
+        /* requestId= */ isOwn ? Optional.of(sent.requestId()) : Optional.empty(),
+        /* edited= */ sent.edited() == 0 ? Optional.empty() : Optional.of(sent.edited()),
+        /* deleted= */ sent.deleted(),
+        /* guest= */ isGuest.test(sent.sender()),
+        /* notice= */ sent.kind().isNotice(),
+        /* all= */ sent.kind().isToAll(),
+        /* files= */ OkPayload.FileInfo.of(sent.files()),
+        /* root= */ sent.root(),
+        /* notifies= */ names(sent.notified()),
+        /* broadcast= */ sent.broadcast(),
+        /* cursor= */ cursor);
+  }
+
   private List<String> names(List<Long> accounts) {
     return accounts.isEmpty() ? List.of() : accounts.stream().map(accountName::apply).toList();
   }
 
-  private ServerEvent room(ChatEvent.RoomChanged c, String cursor) {
+  private ServerEvent room(ChatEvent.RoomChanged changed, String cursor) {
     return new ServerEvent.Room(
-        roomName.apply(c.room()),
-        c.change().name().toLowerCase(Locale.ROOT),
-        Account.originalName(accountName.apply(c.account())),
-        Account.originalName(accountName.apply(c.by())),
-        detail(c, NewRole.class).map(NewRole::role).map(RoomRoles::text),
-        detail(c, NewTopic.class).map(NewTopic::topic),
-        detail(c, NewTitle.class).map(NewTitle::title),
-        detail(c, NewPosting.class).map(changed -> changed.posting().text()),
-        detail(c, PinnedMessage.class).map(PinnedMessage::seq),
-        c.detail() instanceof Banned,
-        c.detail() instanceof AccountDeleted,
-        isGuest.test(c.by()),
-        detail(c, Reason.class).map(Reason::text),
-        Optional.of(c.time()).filter(time -> time > 0),
-        cursor);
+        /* room= */ roomName.apply(changed.room()),
+        /* change= */ changed.change().name().toLowerCase(Locale.ROOT),
+        /* username= */ Account.originalName(accountName.apply(changed.account())),
+        /* by= */ Account.originalName(accountName.apply(changed.by())),
+        /* role= */ detail(changed, NewRole.class).map(NewRole::role).map(RoomRoles::text),
+        /* topic= */ detail(changed, NewTopic.class).map(NewTopic::topic),
+        /* title= */ detail(changed, NewTitle.class).map(NewTitle::title),
+        /* posting= */ detail(changed, NewPosting.class).map(detail -> detail.posting().text()),
+        /* seq= */ detail(changed, PinnedMessage.class).map(PinnedMessage::seq),
+        /* banned= */ changed.detail() instanceof Banned,
+        /* gone= */ changed.detail() instanceof AccountDeleted,
+        /* guest= */ isGuest.test(changed.by()),
+        /* reason= */ detail(changed, Reason.class).map(Reason::text),
+        /* time= */ Optional.of(changed.time()).filter(time -> time > 0),
+        /* cursor= */ cursor);
   }
 
   private static Optional<SharedEvent> shared(ServerEvent event) {

@@ -206,17 +206,17 @@ final class UserRequests {
   private OkPayload.AccountState state(AccountRow row) {
     Account account = row.account();
     return new OkPayload.AccountState(
-        account.username(),
-        account.created(),
-        account.lastSeen(),
-        account.isDisabled(),
-        account.isReset(),
-        account.isUnclaimed(),
-        account.isGuest(),
-        presence.isOnline(account.id()),
-        row.administrator(),
-        account.isSso(),
-        row.name());
+        /* username= */ account.username(),
+        /* created= */ account.created(),
+        /* lastSeen= */ account.lastSeen(),
+        /* disabled= */ account.isDisabled(),
+        /* oneTimePassword= */ account.isReset(),
+        /* unclaimed= */ account.isUnclaimed(),
+        /* guest= */ account.isGuest(),
+        /* online= */ presence.isOnline(account.id()),
+        /* administrator= */ row.administrator(),
+        /* sso= */ account.isSso(),
+        /* name= */ row.name());
   }
 
   /// Returns a page of all invite codes. Administrators see only the codes that belong to no room.

@@ -238,16 +238,16 @@ public final class LoginHandler {
     }
     OkPayload ok =
         new OkPayload.LoggedIn(
-            account.username(),
-            token,
-            EventCursor.text(reads.clusterId(), from.id(), from.part()),
-            new OkPayload.Unread(unread.messages(), unread.conversations()),
-            account.lastSeen(),
-            request.cursor().isPresent() && resumed.isEmpty(),
-            Optional.of(announcements).filter(found -> !found.isEmpty()),
-            account.isGuest(),
-            reads.isAdministrator(account.id()),
-            account.isSso());
+            /* username= */ account.username(),
+            /* token= */ token,
+            /* cursor= */ EventCursor.text(reads.clusterId(), from.id(), from.part()),
+            /* unread= */ new OkPayload.Unread(unread.messages(), unread.conversations()),
+            /* lastSeen= */ account.lastSeen(),
+            /* reset= */ request.cursor().isPresent() && resumed.isEmpty(),
+            /* announcements= */ Optional.of(announcements).filter(found -> !found.isEmpty()),
+            /* guest= */ account.isGuest(),
+            /* administrator= */ reads.isAdministrator(account.id()),
+            /* sso= */ account.isSso());
     return replicaExecutor.call((_, sessions) ->
         sessions.logIn(responder.connection(), login, from, () -> responder.ok(ok)));
   }

@@ -178,20 +178,20 @@ public final class Queries {
                     message.sentAt(),
                     message.deleted()));
     return new OkPayload.Conversation(
-        conversationName(row.conversation(), login),
-        row.lastSeq(),
-        row.readSeq(),
-        row.lastSeq() - row.readSeq(),
-        row.mentions(),
-        last,
-        row.peerReadSeq(),
-        row.conversation().isRoom()
+        /* conversation= */ conversationName(row.conversation(), login),
+        /* lastSeq= */ row.lastSeq(),
+        /* readSeq= */ row.readSeq(),
+        /* unread= */ row.lastSeq() - row.readSeq(),
+        /* mentions= */ row.mentions(),
+        /* last= */ last,
+        /* peerReadSeq= */ row.peerReadSeq(),
+        /* isPrivate= */ row.conversation().isRoom()
             && reads.room(row.conversation().roomId()).map(Room::isPrivate).orElse(false),
-        row.conversation().isRoom()
+        /* options= */ row.conversation().isRoom()
             ? options(row.conversation().roomId())
             : OkPayload.RoomOptionsInfo.NONE,
-        row.unreadSeqs(),
-        row.unsearchedSeq());
+        /* unreadSeqs= */ row.unreadSeqs(),
+        /* unsearchedSeq= */ row.unsearchedSeq());
   }
 
   private OkPayload.RoomOptionsInfo options(long room) {
@@ -490,31 +490,31 @@ public final class Queries {
           .add(nameCache.accountName(reaction.account()));
     }
     return new OkPayload.HistoryMessage(
-        message.seq(),
-        nameCache.accountName(message.sender()),
-        message.text(),
-        message.sentAt(),
-        message.edited() == 0 ? Optional.empty() : Optional.of(message.edited()),
-        message.deleted(),
-        message.replyToSeq(),
-        reactions,
-        message.sender() == login.account() && !message.isImported()
+        /* seq= */ message.seq(),
+        /* sender= */ nameCache.accountName(message.sender()),
+        /* text= */ message.text(),
+        /* time= */ message.sentAt(),
+        /* edited= */ message.edited() == 0 ? Optional.empty() : Optional.of(message.edited()),
+        /* deleted= */ message.deleted(),
+        /* replyTo= */ message.replyToSeq(),
+        /* reactions= */ reactions,
+        /* requestId= */ message.sender() == login.account() && !message.isImported()
             ? Optional.of(message.request().requestId())
             : Optional.empty(),
-        nameCache.isDeleted(message.sender()),
-        nameCache.isGuest(message.sender()),
-        message.kind().isNotice(),
-        OkPayload.FileInfo.of(message.files()),
-        message.kind().isToAll(),
-        shown.root(),
-        accountNames(shown.notified()),
-        message.broadcast(),
-        shown
+        /* senderDeleted= */ nameCache.isDeleted(message.sender()),
+        /* guest= */ nameCache.isGuest(message.sender()),
+        /* notice= */ message.kind().isNotice(),
+        /* files= */ OkPayload.FileInfo.of(message.files()),
+        /* all= */ message.kind().isToAll(),
+        /* root= */ shown.root(),
+        /* notifies= */ accountNames(shown.notified()),
+        /* broadcast= */ message.broadcast(),
+        /* thread= */ shown
             .thread()
             .map(thread ->
                 new OkPayload.ThreadInfo(
                     thread.replies(), accountNames(thread.repliers()), thread.lastSeq())),
-        message.isImported() ? mentions(message.text()) : List.of());
+        /* mentions= */ message.isImported() ? mentions(message.text()) : List.of());
   }
 
   /// Returns the names that an imported text mentions. They are not stored, because an import
