@@ -57,7 +57,7 @@ final class ClientConnectionTest {
   private final Plain plain = new Plain();
   private final List<String> sent = new ArrayList<>();
   private final ClientChannel channel = mock(ClientChannel.class);
-  private final ResultCounts answers = new ResultCounts();
+  private final ResultCounts responseCounts = new ResultCounts();
 
   @BeforeEach
   void openChannel() {
@@ -69,7 +69,7 @@ final class ClientConnectionTest {
   private ClientConnection connection(ClientProtocol protocol) {
     RateLimits limits = new RateLimits();
     return new ClientConnection(
-        1, channel, protocol, limits.allowance("here"), new FlushQueue(), answers);
+        1, channel, protocol, limits.allowance("here"), new FlushQueue(), responseCounts);
   }
 
   @Test
@@ -85,7 +85,7 @@ final class ClientConnectionTest {
   }
 
   @Test
-  void eventsFollowTheReplyToTheWriteThatCausedThem() {
+  void eventsFollowTheResponseToTheWriteThatCausedThem() {
     ClientConnection connection = connection(plain);
     WriteReply reply = new NoReply();
     connection.holdEvents(reply);
@@ -96,9 +96,9 @@ final class ClientConnectionTest {
     assertEquals(List.of("SHUTTING_DOWN\n", "event\n"), sent);
   }
 
-  /// Events are pushed by the replica thread, whose end would be the server's.
+  /// The replica thread pushes events, and an exception on that thread would stop the server.
   @Test
-  void aProtocolThatFailsClosesItsOwnConnectionOnly() {
+  void encoderFailureClosesOnlyItsOwnConnection() {
     plain.isBroken = true;
     connection(plain).push(new SharedEvent(TYPING));
     assertEquals(List.of(), sent);
@@ -106,23 +106,23 @@ final class ClientConnectionTest {
   }
 
   @Test
-  void anAnswerThatIsNotSentStillCounts() {
+  void responseIsCountedEvenIfNotSent() {
     Responder responder = connection(plain).beginRequest(9, _ -> new byte[0]);
     assertFalse(responder.connection().hasNoOpenRequests());
     responder.ok(new OkPayload.Empty());
     assertTrue(responder.connection().hasNoOpenRequests());
     assertEquals(List.of(), sent);
-    assertEquals(1, answers.totals().get("OK"));
+    assertEquals(1, responseCounts.totals().get("OK"));
   }
 
   private static final class NoReply implements WriteReply {
     @Override
-    public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {}
+    public void applied(Outcome outcome, boolean duplicate, OptionalInt acked) {}
 
     @Override
     public void accepted() {}
 
     @Override
-    public void failed(RequestRejectedException refusal) {}
+    public void failed(RequestRejectedException rejection) {}
   }
 }

@@ -66,7 +66,8 @@ final class EventRingTest {
     ring.add(event);
   }
 
-  /// Characters that count towards the capacity: those of small, unedited messages.
+  /// Returns the characters that count towards the capacity, which are those of small, unedited
+  /// messages.
   private static int characters(ChatEvent event) {
     if (!(event instanceof ChatEvent.MessageSent m) || m.edited() != 0 || m.deleted()) {
       return 0;
@@ -109,7 +110,7 @@ final class EventRingTest {
       }
       fewest = Math.min(fewest, (int) (ring.next() - ring.first()));
       int kept = all.stream().skip(ring.first() - 1).mapToInt(EventRingTest::characters).sum();
-      // The last event dropped, and the unused end of the array, which is shorter than a message.
+      // Allow for the unused end of the array, which is shorter than one message.
       int longest = all.stream().mapToInt(EventRingTest::characters).max().orElseThrow();
       assertTrue(
           ring.next() - ring.first() == EVENTS || kept + 2 * longest > CHARACTERS,
@@ -119,7 +120,7 @@ final class EventRingTest {
   }
 
   @Test
-  void largeMessageDisplacesNoOthers() {
+  void largeMessageEvictsNoOthers() {
     for (int i = 0; i < 3 * EVENTS; i++) {
       add(event(i % 5 == 0 ? 2 * CHARACTERS : 8));
       check();

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// When guests are deleted: each test has the replicated state and the presence of two servers.
+/// Tests when guests are deleted, using the replicated state and the presence of two servers.
 final class GuestRegistryTest {
   private static final int HERE = 1;
   private static final int THERE = 2;
@@ -58,7 +58,7 @@ final class GuestRegistryTest {
     return guest;
   }
 
-  /// Lets seconds pass. What the registry proposes is applied at once.
+  /// Advances the time. Commands that the registry proposes are applied immediately.
   private void pass(long seconds) {
     for (long second = 0; second < seconds; second++) {
       now += SECOND;
@@ -105,7 +105,7 @@ final class GuestRegistryTest {
   }
 
   @Test
-  void aNewPrimaryWaitsAnew() {
+  void newPrimaryRestartsTheTimeout() {
     long anna = guest("anna", THERE);
     presence.serverGone(THERE);
     pass(AWAY_SECONDS - 5);
@@ -127,7 +127,7 @@ final class GuestRegistryTest {
   }
 
   @Test
-  void aNameThatIsWantedIsFreeSoonUnlessTheGuestIsThere() {
+  void requestedNameIsReleasedSoonUnlessTheGuestIsOnline() {
     long anna = guest("anna", HERE);
     guest("carl", THERE);
     presence.serverGone(THERE);
@@ -137,7 +137,7 @@ final class GuestRegistryTest {
     assertEquals(List.of(anna), chat.state.guests());
   }
 
-  /// A core that is busy or transfers its role refuses proposals of the server itself silently.
+  /// The core silently drops internal proposals while it is busy or transferring the primary role.
   @Test
   void aDeletionThatIsLostIsProposedAgain() {
     guest("anna", THERE);
@@ -151,9 +151,9 @@ final class GuestRegistryTest {
     assertEquals(List.of(), chat.state.guests());
   }
 
-  /// Guests of the servers that it does not reach may be writing there.
+  /// Earlier guests may still be active on servers that the survivor cannot reach.
   @Test
-  void aLastSurvivorDeletesOnlyThoseWhoCameSince() {
+  void lastSurvivorDeletesOnlyGuestsWhoEnteredAfterItWentSolo() {
     long anna = guest("anna", THERE);
     presence.serverGone(THERE);
     registry.setPrimary(true, true);
@@ -169,7 +169,7 @@ final class GuestRegistryTest {
   }
 
   @Test
-  void withoutPermissionAllAreDeleted() {
+  void allGuestsAreDeletedWhenGuestsAreDisallowed() {
     guest("anna", HERE);
     guest("carl", THERE);
     registration(Registration.OPEN);
@@ -178,7 +178,7 @@ final class GuestRegistryTest {
   }
 
   @Test
-  void aGuestThatCannotReturnIsDeletedAtOnceByItsServer() {
+  void guestWhoCannotResumeIsDeletedImmediatelyByTheLocalServer() {
     registry.setPrimary(false, false);
     long anna = guest("anna", HERE);
     registry.onLeft(anna);

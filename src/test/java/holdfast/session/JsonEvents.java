@@ -6,7 +6,7 @@ import holdfast.api.service.SharedEvent;
 import holdfast.gateway.json.JsonFormat;
 import java.util.Optional;
 
-/// What a client of the JSON protocol is told, without a connection that reads requests.
+/// Encodes events and errors as the JSON protocol does, for tests that need no real connection.
 public enum JsonEvents implements ClientProtocol {
   INSTANCE;
 

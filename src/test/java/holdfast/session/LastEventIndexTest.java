@@ -20,7 +20,7 @@ final class LastEventIndexTest {
     return new EventCursor.Position(id, part);
   }
 
-  /// A read position in a direct conversation concerns two accounts.
+  /// Adds an event that concerns two accounts: a read position in their direct conversation.
   private void talk(long id, int part, long one, long other) {
     newest.add(new ChatEvent.ReadMoved(id, part, ConversationId.direct(one, other), one, 1));
   }
@@ -59,7 +59,7 @@ final class LastEventIndexTest {
   }
 
   @Test
-  void fullTableIsClearedAndAnswersUnknown() {
+  void fullIndexIsClearedAndOlderPositionsBecomeUnknown() {
     long id = 1;
     for (long account = 1; account <= LastEventIndex.PARTIES_MAX; account += 2) {
       talk(id++, 0, account, account + 1);

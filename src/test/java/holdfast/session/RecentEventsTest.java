@@ -18,8 +18,8 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/// A client that resumes gets exactly the events that concern it after its position, at whatever
-/// time and after however many events.
+/// A client that resumes gets exactly the events after its position that concern it, no matter when
+/// it resumes or how many events it has missed.
 final class RecentEventsTest {
   private static final int KEPT = 4_096;
   private static final int ACCOUNTS = 6;
@@ -156,7 +156,7 @@ final class RecentEventsTest {
       }
       check(new EventCursor.Position(id + 5, 0));
       if (all.size() > KEPT) {
-        // At the limit: the last event dropped, and its neighbours.
+        // Boundary cases: the last dropped event and its neighbours.
         for (ChatEvent seen : all.subList(all.size() - KEPT - 2, all.size() - KEPT + 1)) {
           check(new EventCursor.Position(seen.id(), seen.part()));
         }
@@ -174,7 +174,7 @@ final class RecentEventsTest {
             id, 0, conversation, 1, account(), 1, "x".repeat(8_192), Optional.empty(), "r");
   }
 
-  /// Fewer long messages are kept, so events may be dropped before the index was extended to them.
+  /// Fewer messages are kept if they are long, so events may be dropped before they are indexed.
   @Test
   void longMessagesAreDroppedSooner() {
     Set<Party> ann = Set.of(Party.account(1));
@@ -198,7 +198,7 @@ final class RecentEventsTest {
         }
       }
     }
-    assertTrue(forgotten > 1_000, "hardly anything was forgotten: " + forgotten);
+    assertTrue(forgotten > 1_000, "too few events were dropped: " + forgotten);
   }
 
   @Test

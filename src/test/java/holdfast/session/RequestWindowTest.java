@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 final class RequestWindowTest {
-  /// Far more requests than a window takes.
+  /// Far more requests than a window admits.
   private static final int OPEN_MAX = 100_000;
 
   private final ConnectionBudget budget = new ConnectionBudget(100 << 20, 100 << 20);
@@ -29,7 +29,7 @@ final class RequestWindowTest {
   }
 
   @Test
-  void aStrangerMayHaveLittleOpen() {
+  void unauthenticatedClientHasASmallWindow() {
     int open = fill(1_000);
     assertTrue(open < 30, "open " + open);
     reservation.markAuthenticated(1);
@@ -38,7 +38,7 @@ final class RequestWindowTest {
   }
 
   @Test
-  void aReaderWaitsUntilARequestIsAnsweredOrTheConnectionCloses() throws InterruptedException {
+  void readerWaitsUntilARequestCompletesOrTheConnectionCloses() throws InterruptedException {
     for (Runnable end : List.<Runnable>of(() -> window.end(1), () -> isClosed.set(true))) {
       fill(1_000);
       Thread reader = Thread.startVirtualThread(window::awaitCapacity);
@@ -49,7 +49,7 @@ final class RequestWindowTest {
   }
 
   @Test
-  void readsThatWaitCountWithTheirThreads() {
+  void waitingReadsAreChargedForTheirThreads() {
     reservation.markAuthenticated(1);
     int open = 0;
     while (window.hasCapacity()) {
@@ -62,7 +62,7 @@ final class RequestWindowTest {
   }
 
   @Test
-  void longRequestsFillTheWindowBeforeTheirNumberDoes() {
+  void longRequestsHitTheByteLimitBeforeTheCountLimit() {
     reservation.markAuthenticated(1);
     int open = fill(100_000);
     assertTrue(open < 30, "open " + open);

@@ -119,12 +119,14 @@ final class FileKeeper implements Workers.Work {
   // The remaining fields are owned by the keeper's thread.
 
   /// Files of messages that this server is missing, newest first. The quota bounds their number.
-  private final NavigableSet<Lacking> missing =
+  private final NavigableSet<MissingFile> missing =
       new TreeSet<>(
-          Comparator.comparingLong(Lacking::message).reversed().thenComparing(l -> l.file().id()));
+          Comparator.comparingLong(MissingFile::message)
+              .reversed()
+              .thenComparing(l -> l.file().id()));
 
   /// Missing files that no connected server had when last asked.
-  private final List<Lacking> unavailable = new ArrayList<>();
+  private final List<MissingFile> unavailable = new ArrayList<>();
 
   /// Missing files for which every other member has reported that it has no intact copy.
   private final Set<StoredFile> lost = new HashSet<>();
@@ -149,7 +151,7 @@ final class FileKeeper implements Workers.Work {
   private long completeNanos = pollDue;
   private long scrubbedSlot;
 
-  private record Lacking(long message, StoredFile file) {}
+  private record MissingFile(long message, StoredFile file) {}
 
   FileKeeper(
       FileService.Settings settings,
@@ -356,7 +358,7 @@ final class FileKeeper implements Workers.Work {
       views.files().onFileSeen();
       return;
     }
-    lost.retainAll(allMissing().map(Lacking::file).collect(Collectors.toSet()));
+    lost.retainAll(allMissing().map(MissingFile::file).collect(Collectors.toSet()));
     views
         .files()
         .onHeld(
@@ -366,14 +368,14 @@ final class FileKeeper implements Workers.Work {
                 .reduce(EntryId.indexOf(followedId), Math::min));
   }
 
-  private Stream<Lacking> allMissing() {
+  private Stream<MissingFile> allMissing() {
     return Stream.concat(missing.stream(), unavailable.stream());
   }
 
   private List<Condition> currentWarnings() {
     ServerId self = settings.self();
     List<Condition> found = new ArrayList<>();
-    List<Lacking> all = allMissing().filter(one -> !lost.contains(one.file())).toList();
+    List<MissingFile> all = allMissing().filter(one -> !lost.contains(one.file())).toList();
     if (views.current().isPrimary() && !lost.isEmpty()) {
       Path example = directory.path(Collections.min(lost, Comparator.comparing(StoredFile::id)));
       found.add(new Condition.FilesLost(self, lost.size(), example));
@@ -436,7 +438,7 @@ final class FileKeeper implements Workers.Work {
       if (row.live().isPresent()) {
         bytes += StoredFile.charge(row.live().get().size());
         if (!directory.has(row.live().get())) {
-          missing.add(new Lacking(row.message(), row.live().get()));
+          missing.add(new MissingFile(row.message(), row.live().get()));
         }
       }
     }
@@ -573,7 +575,7 @@ final class FileKeeper implements Workers.Work {
     if (missing.isEmpty()) {
       return false;
     }
-    Lacking next = missing.getFirst();
+    MissingFile next = missing.getFirst();
     if (!fetchPiece(next.file(), Optional.empty())) {
       missing.remove(next);
       if (!directory.has(next.file())) {

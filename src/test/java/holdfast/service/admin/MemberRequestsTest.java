@@ -30,18 +30,18 @@ final class MemberRequestsTest {
         hasSecret);
   }
 
-  private RequestRejectedException refusal(ChangeResult result) {
+  private RequestRejectedException rejection(ChangeResult result) {
     return assertThrows(
         RequestRejectedException.class,
         () -> requests(result, false).handle(new MemberChange.Remove(THREE)));
   }
 
   @Test
-  void refusedChangeIsBadRequestAndUnknownOutcomeIsTimeout() {
-    RequestRejectedException refused = refusal(new ChangeResult.Refused("too few"));
-    assertEquals(ErrorCode.BAD_REQUEST, refused.code());
-    assertEquals("too few", refused.getMessage());
-    RequestRejectedException unknown = refusal(new ChangeResult.Unknown("there is no primary"));
+  void rejectedChangeIsBadRequestAndUnknownOutcomeIsTimeout() {
+    RequestRejectedException rejected = rejection(new ChangeResult.Refused("too few"));
+    assertEquals(ErrorCode.BAD_REQUEST, rejected.code());
+    assertEquals("too few", rejected.getMessage());
+    RequestRejectedException unknown = rejection(new ChangeResult.Unknown("there is no primary"));
     assertEquals(ErrorCode.TIMEOUT, unknown.code());
     assertEquals("there is no primary", unknown.getMessage());
   }
@@ -53,11 +53,11 @@ final class MemberRequestsTest {
         new MemberChange.Replace(
             THREE, new Member(new ServerId(6), "2001:db8::6", 8091, 8081, false, Optional.empty()));
     for (MemberChange change : List.of(move, replace)) {
-      RequestRejectedException refused =
+      RequestRejectedException rejected =
           assertThrows(
               RequestRejectedException.class,
               () -> requests(new ChangeResult.Done(), false).handle(change));
-      assertEquals(ErrorCode.BAD_REQUEST, refused.code());
+      assertEquals(ErrorCode.BAD_REQUEST, rejected.code());
       assertEquals(List.of(), asked, "not submitted to the primary");
     }
     assertEquals(new OkPayload.Empty(), requests(new ChangeResult.Done(), true).handle(move));

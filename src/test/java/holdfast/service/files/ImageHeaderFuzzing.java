@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.Base64;
 import java.util.Optional;
 
-/// The fuzz target for the headers of images.
+/// The fuzz target for image headers.
 public final class ImageHeaderFuzzing {
   private ImageHeaderFuzzing() {}
 
@@ -27,7 +27,7 @@ public final class ImageHeaderFuzzing {
               Optional.empty(),
               Optional.of(Base64.getEncoder().encodeToString(input)));
     } catch (InvalidRequestException expected) {
-      // It is not a small JPEG.
+      // Expected for any input that is not a small JPEG.
     }
   }
 }

@@ -20,7 +20,7 @@ final class MediaTypeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"png", "jpeg", "gif"})
-  void aPictureHasItsSizeAndATruncatedOneIsAPlainFile(String format) throws IOException {
+  void imageHasItsSizeAndTruncatedImageIsPlainFile(String format) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ImageIO.write(new BufferedImage(300, 200, BufferedImage.TYPE_INT_RGB), format, out);
     assertEquals(new MediaType("image/" + format, 60_000), typeOf(out.toByteArray()));
@@ -38,7 +38,7 @@ final class MediaTypeTest {
     "49443304, audio/mpeg, 0",
     "52494646 00000000 57415645, audio/wav, 0"
   })
-  void theHeaderDecides(String hex, String name, long pixels) throws IOException {
+  void typeIsDetectedFromHeader(String hex, String name, long pixels) throws IOException {
     assertEquals(new MediaType(name, pixels), typeOf(bytes(hex)));
   }
 
@@ -59,7 +59,7 @@ final class MediaTypeTest {
         "00000018 66747970 68656963",
         "fffe 4100"
       })
-  void whatBrowsersMustNotDecodeIsAPlainFile(String hex) throws IOException {
+  void imagesUnsafeToDecodeArePlainFiles(String hex) throws IOException {
     assertEquals(MediaType.OTHER, typeOf(bytes(hex)));
   }
 

@@ -17,14 +17,14 @@ final class HashingThreadTest {
   private HashingThread hashing = new HashingThread();
   private final CountDownLatch go = new CountDownLatch(1);
   private final List<String> done = new CopyOnWriteArrayList<>();
-  private final List<ErrorCode> refused = new CopyOnWriteArrayList<>();
+  private final List<ErrorCode> rejected = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void close() {
     hashing.close();
   }
 
-  /// A request on its virtual thread.
+  /// Starts a request on its own virtual thread.
   private Thread ask(boolean isNew, String origin) {
     return Thread.ofVirtual()
         .start(() -> {
@@ -35,42 +35,43 @@ final class HashingThreadTest {
               hashing.check(origin, () -> done.add(origin));
             }
           } catch (RequestRejectedException e) {
-            refused.add(e.code());
+            rejected.add(e.code());
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           }
         });
   }
 
-  /// Occupies the thread until `go`. Tries again if the turn comes later than a test's short limit.
+  /// Occupies the hashing thread until `go` is released. Retries if the task times out in the
+  /// queue, which can happen with a test's short timeout.
   private Thread block() {
     return await().until(this::tryToBlock, Optional::isPresent).orElseThrow();
   }
 
   private Optional<Thread> tryToBlock() {
-    CountDownLatch begun = new CountDownLatch(1);
-    Thread blocking = block(begun);
-    await().until(() -> begun.getCount() == 0 || !blocking.isAlive());
-    if (begun.getCount() == 0) {
+    CountDownLatch started = new CountDownLatch(1);
+    Thread blocking = block(started);
+    await().until(() -> started.getCount() == 0 || !blocking.isAlive());
+    if (started.getCount() == 0) {
       return Optional.of(blocking);
     }
-    refused.clear();
+    rejected.clear();
     return Optional.empty();
   }
 
-  private Thread block(CountDownLatch begun) {
+  private Thread block(CountDownLatch started) {
     return Thread.ofVirtual()
         .start(() -> {
           try {
             hashing.check(
                 "first",
                 () -> {
-                  begun.countDown();
+                  started.countDown();
                   go.await();
                   return true;
                 });
           } catch (RequestRejectedException e) {
-            refused.add(e.code());
+            rejected.add(e.code());
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           }
@@ -82,7 +83,7 @@ final class HashingThreadTest {
   }
 
   @Test
-  void registrationsDelayNoSignIn() throws Exception {
+  void registrationsDoNotDelaySignIns() throws Exception {
     block();
     for (int i = 0; i < HashingThread.QUEUE_MAX; i++) {
       ask(true, "attacker");
@@ -93,36 +94,36 @@ final class HashingThreadTest {
     go.countDown();
     signIn.join();
     assertEquals("sign-in", done.getFirst());
-    assertEquals(List.of(), refused);
+    assertEquals(List.of(), rejected);
   }
 
   @Test
-  void aFullQueueRefusesTheAddressThatFillsItOnly() throws Exception {
+  void fullQueueRejectsOnlyTheAddressThatFilledIt() throws Exception {
     block();
     for (int i = 0; i < HashingThread.QUEUE_MAX; i++) {
       ask(false, "attacker");
     }
     awaitWaiting(HashingThread.QUEUE_MAX);
     ask(false, "attacker").join();
-    assertEquals(List.of(ErrorCode.RATE_LIMITED), refused);
+    assertEquals(List.of(ErrorCode.RATE_LIMITED), rejected);
     Thread home = ask(false, "home");
-    await().until(() -> refused.size() >= 2);
+    await().until(() -> rejected.size() >= 2);
     go.countDown();
     home.join();
     assertTrue(done.contains("home"));
-    assertEquals(List.of(ErrorCode.RATE_LIMITED, ErrorCode.RATE_LIMITED), refused);
+    assertEquals(List.of(ErrorCode.RATE_LIMITED, ErrorCode.RATE_LIMITED), rejected);
   }
 
   @Test
-  void aPasswordWhoseTurnHasComeIsNotGivenUp() throws Exception {
+  void startedTaskOutlivesTheQueueTimeout() throws Exception {
     hashing.close();
     hashing = new HashingThread(1);
     Thread first = block();
-    // Came later, and has waited too long already.
+    // The second task times out in the queue, so the first one has exceeded that timeout too.
     ask(false, "second").join();
-    assertEquals(List.of(ErrorCode.BUSY), refused);
+    assertEquals(List.of(ErrorCode.BUSY), rejected);
     go.countDown();
     first.join();
-    assertEquals(List.of(ErrorCode.BUSY), refused);
+    assertEquals(List.of(ErrorCode.BUSY), rejected);
   }
 }

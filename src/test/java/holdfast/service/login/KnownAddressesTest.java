@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class KnownAddressesTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
   private Path file;
 
   @BeforeEach
   void name() {
-    file = folder.resolve("known-addresses");
+    file = directory.resolve("known-addresses");
   }
 
   private KnownAddresses open() {
@@ -25,7 +25,7 @@ final class KnownAddressesTest {
   }
 
   @Test
-  void theyOutliveARestartAndATornLine() throws Exception {
+  void addressesSurviveRestartAndTornLine() throws Exception {
     KnownAddresses first = open();
     assertFalse(first.contains("alice", "home"));
     first.add("alice", "home");

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Somebody guesses the password of alice.
+/// Tests in which an attacker guesses alice's password.
 final class LoginThrottleTest {
   private static final String HOME = "0a000001";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private long now = 1;
   private LoginThrottle throttle;
 
@@ -32,7 +32,7 @@ final class LoginThrottleTest {
   void start() {
     KnownAddresses known =
         new KnownAddresses(
-            folder.resolve("known-addresses"), () -> "key".getBytes(UTF_8), Runnable::run);
+            directory.resolve("known-addresses"), () -> "key".getBytes(UTF_8), Runnable::run);
     throttle = new LoginThrottle(known, () -> now);
   }
 
@@ -50,20 +50,20 @@ final class LoginThrottleTest {
     }
   }
 
-  private void assertRefused(String origin) {
-    RequestRejectedException refused =
+  private void assertRejected(String origin) {
+    RequestRejectedException rejected =
         assertThrows(RequestRejectedException.class, () -> throttle.begin("alice", origin));
-    assertEquals(ErrorCode.RATE_LIMITED, refused.code());
+    assertEquals(ErrorCode.RATE_LIMITED, rejected.code());
   }
 
   @Test
   void fiveFailuresBlockOnlyTheirOwnAddressForAMinute() throws Exception {
     guess("alice", 5, "attacker");
-    assertRefused("attacker");
+    assertRejected("attacker");
     logIn("alice", HOME);
     logIn("bob", "attacker");
     now += TimeUnit.SECONDS.toNanos(59);
-    assertRefused("attacker");
+    assertRejected("attacker");
     now += TimeUnit.SECONDS.toNanos(2);
     logIn("alice", "attacker");
   }
@@ -74,14 +74,14 @@ final class LoginThrottleTest {
     for (int address = 0; address < 4; address++) {
       guess("alice", 5, "attacker " + address);
     }
-    assertRefused("attacker 5");
+    assertRejected("attacker 5");
     // That address has its own limit.
     guess("alice", 5, HOME);
-    assertRefused(HOME);
+    assertRejected(HOME);
   }
 
   @Test
-  void noMoreThanFiveAreComparedHoweverManyComeAtOnce() throws Exception {
+  void atMostFiveConcurrentGuessesAreChecked() throws Exception {
     AtomicInteger compared = new AtomicInteger();
     CountDownLatch fiveAtOnce = new CountDownLatch(5);
     List<Future<ErrorCode>> results = new ArrayList<>();
@@ -102,15 +102,15 @@ final class LoginThrottleTest {
       }
     }
     assertEquals(5, compared.get());
-    long refused = 0;
+    long rejected = 0;
     for (Future<ErrorCode> result : results) {
-      refused += result.get() == ErrorCode.RATE_LIMITED ? 1 : 0;
+      rejected += result.get() == ErrorCode.RATE_LIMITED ? 1 : 0;
     }
-    assertEquals(35, refused);
+    assertEquals(35, rejected);
   }
 
   @Test
-  void manyRightPasswordsAtOnceAreAllTaken() throws Exception {
+  void manyConcurrentCorrectPasswordsAllSucceed() throws Exception {
     List<Future<Boolean>> results = new ArrayList<>();
     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < 40; i++) {
@@ -135,14 +135,14 @@ final class LoginThrottleTest {
   }
 
   @Test
-  void otherNamesDoNotMakeItForget() throws Exception {
+  void failuresForOtherNamesDoNotEvictACounter() throws Exception {
     guess("alice", 5, "attacker");
     for (int i = 0; i < 32_767; i++) {
       guess("name " + i, 1, "attacker");
     }
-    // Its table is full now.
+    // The throttle's table is full now.
     assertThrows(RequestRejectedException.class, () -> throttle.begin("one more name", "attacker"));
-    assertRefused("attacker");
+    assertRejected("attacker");
     now += TimeUnit.SECONDS.toNanos(61);
     logIn("one more name", "attacker");
   }

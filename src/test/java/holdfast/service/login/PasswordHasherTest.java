@@ -33,7 +33,7 @@ final class PasswordHasherTest {
     hasher.close();
   }
 
-  /// The salt and the hash in `stored`.
+  /// Returns the salt and the hash in `stored`.
   private static List<String> parts(String stored) {
     Matcher form = FORM.matcher(stored);
     assertTrue(form.matches(), stored);
@@ -76,7 +76,7 @@ final class PasswordHasherTest {
     assertFalse(hasher.verify("cafe creme", hasher.hash(composed, HERE), HERE));
   }
 
-  /// Memory blocks are reused.
+  /// Guards against state leaking through the reused memory blocks.
   @Test
   void resultsDoNotDependOnEarlierHashes() throws Exception {
     String known =

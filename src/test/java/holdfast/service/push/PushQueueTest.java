@@ -32,7 +32,7 @@ final class PushQueueTest {
     queue.add(new Slice(List.of(log.getLast()), id));
   }
 
-  /// Completes all that is due, and returns the ids of the messages that were sent.
+  /// Completes all due deliveries, and returns the ids of the messages that were sent.
   private List<Long> send(long now, LongPredicate isOnline) {
     List<Long> sent = new ArrayList<>();
     for (var due = queue.start(now, isOnline); !due.isEmpty(); due = queue.start(now, isOnline)) {
@@ -52,7 +52,7 @@ final class PushQueueTest {
   }
 
   @Test
-  void connectedReceiverIsNotifiedAfterTwentySecondsAndAnotherAtOnce() {
+  void onlineReceiverIsNotifiedAfterTwentySecondsAndOfflineReceiverImmediately() {
     write(ANN, 9, 0);
     write(BOB, 9, 0);
     write(ANN, 9, 19_000);
@@ -62,7 +62,7 @@ final class PushQueueTest {
   }
 
   @Test
-  void nextPrimarySendsWhatWaitsOrWasInProgressAndNothingElse() {
+  void nextPrimarySendsOnlyQueuedAndInFlightNotifications() {
     write(ANN, 9, 0);
     write(BOB, 9, 0);
     assertEquals(List.of(2L), send(0, account -> account == ANN));
@@ -76,7 +76,7 @@ final class PushQueueTest {
   }
 
   @Test
-  void nextPrimaryMissesNothingIfMoreAccountsWaitThanAHeartbeatNames() {
+  void nextPrimaryMissesNothingIfBacklogsExceedTheHeartbeatLimit() {
     List<Long> all = LongStream.rangeClosed(1, 3 * PushQueue.BACKLOGS_MAX).boxed().toList();
     all.forEach(account -> write(account, 9, 0));
     assertEquals(PushQueue.BACKLOGS_MAX, queue.progress().backlogs().size());
@@ -85,7 +85,7 @@ final class PushQueueTest {
   }
 
   @Test
-  void floodInOneConversationDisplacesNothingElse() {
+  void floodInOneConversationEvictsNoOtherNotification() {
     write(ANN, 8, 0);
     for (int i = 0; i < 10 * PushQueue.PER_ACCOUNT_MAX; i++) {
       write(ANN, 9, i);
@@ -95,7 +95,7 @@ final class PushQueueTest {
   }
 
   @Test
-  void failedNotificationWaitsUntilItsTimeOrANewerMessageReplacesIt() {
+  void failedNotificationWaitsForBackOffUnlessNewerMessageReplacesIt() {
     for (long room : List.of(8L, 9L)) {
       write(ANN, room, 0);
       queue.finish(

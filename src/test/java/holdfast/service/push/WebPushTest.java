@@ -72,7 +72,7 @@ final class WebPushTest {
     assertEquals(PLAINTEXT, PushService.decrypt(body, keys(UA_PUBLIC, UA_PRIVATE), bytes(AUTH)));
   }
 
-  /// Signatures are random, so the one of the example is verified and not compared.
+  /// Signatures are randomized, so the example's signature is verified instead of compared.
   @Test
   void requestIsSignedAsInRfc8292() throws Exception {
     String own =
@@ -117,21 +117,21 @@ final class WebPushTest {
         "https:fcm.googleapis.com",
         "no URL"
       })
-  void otherEndpointsAreRefused(String endpoint) {
-    assertEquals(ErrorCode.FORBIDDEN, refusal(new Subscription(endpoint, UA_PUBLIC, AUTH)));
+  void otherEndpointsAreRejected(String endpoint) {
+    assertEquals(ErrorCode.FORBIDDEN, rejection(new Subscription(endpoint, UA_PUBLIC, AUTH)));
   }
 
   @Test
-  void invalidKeysAreRefused() {
+  void invalidKeysAreRejected() {
     String endpoint = "https://web.push.apple.com/a";
     String offTheCurve = UA_PUBLIC.replace("sr7N", "sr7M");
-    assertEquals(ErrorCode.BAD_REQUEST, refusal(new Subscription(endpoint, offTheCurve, AUTH)));
-    assertEquals(ErrorCode.BAD_REQUEST, refusal(new Subscription(endpoint, AUTH, AUTH)));
-    assertEquals(ErrorCode.BAD_REQUEST, refusal(new Subscription(endpoint, UA_PUBLIC, "AAAA")));
-    assertEquals(ErrorCode.BAD_REQUEST, refusal(new Subscription(endpoint, UA_PUBLIC, "?")));
+    assertEquals(ErrorCode.BAD_REQUEST, rejection(new Subscription(endpoint, offTheCurve, AUTH)));
+    assertEquals(ErrorCode.BAD_REQUEST, rejection(new Subscription(endpoint, AUTH, AUTH)));
+    assertEquals(ErrorCode.BAD_REQUEST, rejection(new Subscription(endpoint, UA_PUBLIC, "AAAA")));
+    assertEquals(ErrorCode.BAD_REQUEST, rejection(new Subscription(endpoint, UA_PUBLIC, "?")));
   }
 
-  private ErrorCode refusal(Subscription subscription) {
+  private ErrorCode rejection(Subscription subscription) {
     return assertThrows(RequestRejectedException.class, () -> webPush.check(subscription)).code();
   }
 }

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class QueriesTest {
   private static final Login BOB = new Login(2, "bob", 0);
 
-  /// Messages of the conversation, and how many of them have one with the wanted word.
+  /// The number of messages in the conversation. One in `RARE` contains the search word.
   private static final int HISTORY = 100_000;
 
   private static final int RARE = 2_000;
@@ -53,8 +53,8 @@ final class QueriesTest {
   @TempDir Path temp;
   private final Reads reads = mock(Reads.class);
 
-  /// Each call to the storage looks at a little only. A page that is not full says whether there is
-  /// nothing older, or the search is to go on.
+  /// Each storage call scans only a few messages. A page that is not full must say whether it is
+  /// the last one or the search is unfinished.
   @Tag("slow")
   @Test
   void everyPageIsFullUnfinishedOrTheLast() throws Exception {
@@ -101,9 +101,9 @@ final class QueriesTest {
     return batch;
   }
 
-  /// A page of 200 long messages would take megabytes, and many can be asked for at once.
+  /// A page of 200 long messages would take megabytes, and a client can request many pages at once.
   @Test
-  void aPageOfLongMessagesIsShortInMemoryToo() {
+  void pageOfLongMessagesIsAlsoBoundedInMemory() {
     String text = "é".repeat(16_000);
     ConversationId talk = ConversationId.direct(1, 2);
     try (StoreBench bench = new StoreBench(temp.resolve("data"))) {
@@ -132,7 +132,7 @@ final class QueriesTest {
   }
 
   @Test
-  void accountRemovedWhileARoomIsReadGetsNothingOfIt() {
+  void accountRemovedDuringReadGetsNoMessagesOfTheRoom() {
     Optional<RoomMember> member = Optional.of(new RoomMember(3, BOB.account(), RoomRole.MEMBER, 4));
     NameCache nameCache = mock(NameCache.class);
     when(nameCache.cachedRoomId("#r")).thenReturn(Optional.of(3L));
@@ -151,9 +151,9 @@ final class QueriesTest {
             new PageBudget(1_000));
     ClientRequest.History history =
         new ClientRequest.History(RequestHeader.PLAIN, "#r", Optional.empty(), Optional.empty(), 5);
-    RequestRejectedException refused =
+    RequestRejectedException rejected =
         assertThrows(RequestRejectedException.class, () -> real.handle(history, BOB));
-    assertEquals(ErrorCode.NOT_A_MEMBER, refused.code());
+    assertEquals(ErrorCode.NOT_A_MEMBER, rejected.code());
   }
 
   private static OkPayload.SearchResults search(Queries queries, Optional<String> before, int limit)

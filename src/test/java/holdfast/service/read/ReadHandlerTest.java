@@ -19,7 +19,7 @@ final class ReadHandlerTest {
       flood.add(turns.acquire("127.0.0.9"));
     }
     CompletableFuture<Boolean> ann = turns.acquire("1");
-    assertFalse(flood.getLast().getNow(true), "the one with the most gives way");
+    assertFalse(flood.getLast().getNow(true), "the reader with the most waiting reads is rejected");
     assertFalse(ann.isDone());
     turns.release();
     turns.release();

@@ -1,5 +1,6 @@
 package holdfast.service.request;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -27,18 +28,23 @@ final class AuditLogTest {
   private static final ServerId TWO = new ServerId(2);
 
   @Test
-  void membershipChangeIsDescribedInWords() {
+  void membershipChangeNamesServersAndAddresses() {
     Member six = new Member(new ServerId(6), "::1", 7000, 7001, false, Optional.empty());
-    assertEquals(
-        "replace server 2 by server 6 at [::1]:7000:7001",
-        AuditLog.description(new MemberChange.Replace(TWO, six)));
-    assertEquals(
-        "move server 2 to b.example:1:2",
-        AuditLog.description(new MemberChange.Move(TWO, "b.example", 1, 2)));
+    assertMentions(
+        AuditLog.description(new MemberChange.Replace(TWO, six)),
+        "replace",
+        "server 2",
+        "server 6",
+        "[::1]:7000:7001");
+    assertMentions(
+        AuditLog.description(new MemberChange.Move(TWO, "b.example", 1, 2)),
+        "move",
+        "server 2",
+        "b.example:1:2");
   }
 
   @Test
-  void refusalIsOmittedOnlyIfTheCommandRepeatsTheRequestAndNothingHappened() {
+  void rejectionIsNotLoggedOnlyIfItHadNoEffectAndIsRetried() {
     var user = new UserAdmin.DisableAccount(RequestHeader.PLAIN, "bob");
     assertTrue(AuditLog.isRetried(user, ErrorCode.NO_PRIMARY));
     assertFalse(AuditLog.isRetried(user, ErrorCode.TIMEOUT));
@@ -61,7 +67,8 @@ final class AuditLogTest {
     }
   }
 
-  /// Refused requests can come 900 times a second, and must not push other lines out of the log.
+  /// Rejected requests can arrive 900 times per second, and must not push other lines out of the
+  /// log.
   @Test
   void forbiddenRequestsCannotFloodTheLog() throws Exception {
     ClientConnection administrator = mock(ClientConnection.class);

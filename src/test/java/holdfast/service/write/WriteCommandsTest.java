@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The forms of emoji, against Unicode's emoji-test.txt.
+/// Checks the normalization of emoji against examples from Unicode's emoji-test.txt.
 final class WriteCommandsTest {
   @ParameterizedTest
   @CsvSource({
@@ -22,8 +22,8 @@ final class WriteCommandsTest {
     "2764 FE0E, 2764 FE0E",
     "2B 31, 2B 31",
   })
-  void formsOfAnEmojiAreNormalized(String given, String usual) {
-    assertEquals(text(usual), WriteCommands.normalizeEmoji(text(given)));
+  void formsOfAnEmojiAreNormalized(String given, String normalized) {
+    assertEquals(text(normalized), WriteCommands.normalizeEmoji(text(given)));
   }
 
   private static String text(String signs) {

@@ -33,20 +33,20 @@ final class DiskBudgetTest {
     budget.onApplied(account, false, bytes, now);
   }
 
-  private static long refusedForMs(Executable request) {
-    RequestRejectedException refused = assertThrows(RequestRejectedException.class, request);
-    assertEquals(ErrorCode.LIMIT, refused.code());
-    return refused.response().retryAfterMs().orElseThrow();
+  private static long rejectedForMs(Executable request) {
+    RequestRejectedException rejected = assertThrows(RequestRejectedException.class, request);
+    assertEquals(ErrorCode.LIMIT, rejected.code());
+    return rejected.response().retryAfterMs().orElseThrow();
   }
 
   @Test
-  void guestsShareOneBudgetHoweverManyTheyAre() {
+  void allGuestsShareOneBudget() {
     for (int i = 1; i <= 1_000; i++) {
       write(guest(i), MB / 10);
     }
-    long waitMs = refusedForMs(() -> budget.checkWrite(7));
-    refusedForMs(budget::checkGuest);
-    // Who has written little goes on, and so do accounts.
+    long waitMs = rejectedForMs(() -> budget.checkWrite(7));
+    rejectedForMs(budget::checkGuest);
+    // A guest who has written little may continue, and so may registered accounts.
     write(guest(2_000), MESSAGE);
     assertDoesNotThrow(() -> budget.checkWrite(2_000));
     write(member(3_000, true), MB);
@@ -56,15 +56,15 @@ final class DiskBudgetTest {
   }
 
   @Test
-  void guestsWhoWriteAllTheyCanKeepNobodyOut() {
+  void heavyGuestsDoNotLockOutNewGuests() {
     for (int second = 0; second < 7_200; second++) {
       now += 1_000;
       for (int hog = 1; hog <= 3; hog++) {
         try {
           budget.checkWrite(hog);
           write(guest(hog), MB / 10);
-        } catch (RequestRejectedException refused) {
-          assertEquals(ErrorCode.LIMIT, refused.code());
+        } catch (RequestRejectedException rejected) {
+          assertEquals(ErrorCode.LIMIT, rejected.code());
         }
       }
       assertDoesNotThrow(budget::checkGuest);
@@ -74,11 +74,11 @@ final class DiskBudgetTest {
   }
 
   @Test
-  void accountsAreRefusedOnlyWhileADiskRunsShort() {
+  void accountsAreRejectedOnlyWhileDiskSpaceIsLow() {
     for (int i = 1; i <= 5_000; i++) {
       write(member(i, true), MB);
     }
-    refusedForMs(() -> budget.checkWrite(7));
+    rejectedForMs(() -> budget.checkWrite(7));
     diskFree = DiskBudget.Limits.DISK_FREE;
     assertDoesNotThrow(() -> budget.checkWrite(7));
   }
@@ -100,15 +100,15 @@ final class DiskBudgetTest {
         budget.checkWrite(1);
         write(guest(1), MB);
         written += MB;
-      } catch (RequestRejectedException refused) {
-        now += refused.response().retryAfterMs().orElseThrow();
+      } catch (RequestRejectedException rejected) {
+        now += rejected.response().retryAfterMs().orElseThrow();
       }
     }
     assertTrue(written > 200 * MB && written < 260 * MB, written + " bytes");
   }
 
   @Test
-  void aMinuteAtFullSpeedOfANewAccountIsNotRefused() {
+  void newAccountMayWriteAtFullSpeedForAMinute() {
     budget.onApplied(member(1, true), true, MESSAGE, now);
     for (int second = 0; second < 60; second++) {
       now += 1_000;
@@ -118,19 +118,19 @@ final class DiskBudgetTest {
   }
 
   @Test
-  void accountsThatAreNoStrangersHaveNoLimit() {
+  void invitedAccountsHaveNoLimit() {
     for (int i = 0; i < 10_000; i++) {
       write(member(1, true), MB);
       write(member(2, false), MB);
     }
-    refusedForMs(() -> budget.checkWrite(1));
-    refusedForMs(budget::checkUninvited);
+    rejectedForMs(() -> budget.checkWrite(1));
+    rejectedForMs(budget::checkUninvited);
     assertDoesNotThrow(() -> budget.checkWrite(2));
     write(member(1, false), MB);
     assertDoesNotThrow(() -> budget.checkWrite(1));
   }
 
-  /// A restarted server applies what it has missed: that was written long ago.
+  /// A restarted server applies the entries that it missed, which may have been written long ago.
   @Test
   void entriesOfYesterdayDoNotCount() {
     long today = now;

@@ -7,14 +7,14 @@ import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
 import org.junit.jupiter.api.Test;
 
-/// What is limited whatever the settings say.
+/// Tests the fixed rate limits, which no setting changes.
 final class RateLimitsTest {
   private static final int MANY = 1_000;
 
   private final RateLimits limits = new RateLimits();
 
   private static void assertLimited(Limited limited) {
-    RequestRejectedException refused =
+    RequestRejectedException rejected =
         assertThrows(
             RequestRejectedException.class,
             () -> {
@@ -22,7 +22,7 @@ final class RateLimitsTest {
                 limited.run();
               }
             });
-    assertEquals(ErrorCode.RATE_LIMITED, refused.code());
+    assertEquals(ErrorCode.RATE_LIMITED, rejected.code());
   }
 
   private interface Limited {
@@ -30,7 +30,7 @@ final class RateLimitsTest {
   }
 
   @Test
-  void everyAnswerThatTellsOfANameCountsAsExists() throws Exception {
+  void everyResponseThatRevealsANameCountsAsExists() throws Exception {
     RateLimits.Allowance prober = limits.allowance("home");
     assertLimited(() -> {
       limits.checkNames(prober);

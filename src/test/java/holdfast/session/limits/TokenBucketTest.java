@@ -23,7 +23,7 @@ final class TokenBucketTest {
   }
 
   @Test
-  void aPauseRestoresAtMostTheBurst() {
+  void idlePeriodRestoresAtMostTheBurst() {
     TokenBucket bucket = new TokenBucket(10, 2, 0);
     bucket.take(0);
     bucket.take(0);
@@ -34,7 +34,7 @@ final class TokenBucketTest {
   }
 
   @Test
-  void refusedAttemptsAreNotCounted() {
+  void rejectedAttemptsAreNotCounted() {
     TokenBucket bucket = new TokenBucket(1, 1, 0);
     assertEquals(0, bucket.take(0));
     for (int i = 0; i < 100; i++) {

@@ -79,7 +79,7 @@ final class WorkerPoolTest {
   }
 
   @Test
-  void aFullQueueRejectsTheOwnerWithTheMostAndOwnersTakeTurns() {
+  void fullQueueRejectsTheBusiestOwnerAndOwnersAreServedRoundRobin() {
     WorkerPool pool = blocked(3, HOUR);
     List<String> done = new CopyOnWriteArrayList<>();
     for (String task : List.of("a1", "a2", "a3")) {

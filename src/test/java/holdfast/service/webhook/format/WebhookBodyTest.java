@@ -45,7 +45,7 @@ final class WebhookBodyTest {
     return read(body.getBytes(UTF_8), headers).text();
   }
 
-  private static ErrorCode refusal(byte[] body, String... headers) {
+  private static ErrorCode rejection(byte[] body, String... headers) {
     return assertThrows(RequestRejectedException.class, () -> read(body, headers)).code();
   }
 
@@ -114,7 +114,7 @@ final class WebhookBodyTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("events")
-  void anEventArrivesWithItsOutcome(String title, String body, String expected) throws Exception {
+  void eventIsShownWithItsOutcome(String title, String body, String expected) throws Exception {
     assertEquals(expected, text(body, title.split(" \\| ", -1)));
   }
 
@@ -140,8 +140,8 @@ final class WebhookBodyTest {
     assertEquals("Tür", text("text=T%FCr", FORM + "; charset=iso-8859-1"));
     assertEquals("Tür", text("\ufeff{\"text\":\"Tür\"}"));
     assertEquals("Tür", read("\ufeff{\"text\":\"Tür\"}".getBytes(UTF_16LE)).text());
-    assertEquals(ErrorCode.BAD_REQUEST, refusal(latin));
-    assertEquals(ErrorCode.BAD_REQUEST, refusal("text=T%FCr".getBytes(UTF_8), FORM));
+    assertEquals(ErrorCode.BAD_REQUEST, rejection(latin));
+    assertEquals(ErrorCode.BAD_REQUEST, rejection("text=T%FCr".getBytes(UTF_8), FORM));
   }
 
   @Test
@@ -159,14 +159,14 @@ final class WebhookBodyTest {
         "Tür\nFiles not shown: graph.png",
         text(part("name=\"data\"", "{\"msg\":\"Tür\"}") + file + "--b--\r\n", MULTIPART));
     assertEquals("down", text(part("name=text", "down") + "--b--", MULTIPART));
-    assertEquals(ErrorCode.UNKNOWN_TYPE, refusal((file + "--b--").getBytes(UTF_8), MULTIPART));
+    assertEquals(ErrorCode.UNKNOWN_TYPE, rejection((file + "--b--").getBytes(UTF_8), MULTIPART));
     byte[] incomplete = part("name=text", "down").getBytes(UTF_8);
-    assertEquals(ErrorCode.BAD_REQUEST, refusal(incomplete, MULTIPART));
-    assertEquals(ErrorCode.BAD_REQUEST, refusal(incomplete, "Content-Type: multipart/form-data"));
+    assertEquals(ErrorCode.BAD_REQUEST, rejection(incomplete, MULTIPART));
+    assertEquals(ErrorCode.BAD_REQUEST, rejection(incomplete, "Content-Type: multipart/form-data"));
   }
 
   @Test
-  void whatIsNotTextIsAnUnsupportedType() {
+  void nonTextBodyIsUnsupportedType() {
     for (String header :
         List.of(
             "Content-Type: image/png",
@@ -175,12 +175,12 @@ final class WebhookBodyTest {
             "Content-Type: text/plain; charset=runes",
             "Content-Type: text/plain; charset=\"",
             "Content-Encoding: gzip")) {
-      assertEquals(ErrorCode.UNKNOWN_TYPE, refusal("down".getBytes(UTF_8), header), header);
+      assertEquals(ErrorCode.UNKNOWN_TYPE, rejection("down".getBytes(UTF_8), header), header);
     }
   }
 
   @Test
-  void aBodyThatDoesNotSayWhatHappenedIsRefused() {
+  void bodyWithoutUsableTextIsRejected() {
     for (String body :
         List.of(
             " ",
@@ -194,7 +194,7 @@ final class WebhookBodyTest {
             "payload=%",
             "{\"a\":".repeat(9_999),
             "{\"alerts\":[" + "0,".repeat(100_000) + "0]}")) {
-      assertEquals(ErrorCode.BAD_REQUEST, refusal(body.getBytes(UTF_8)), body);
+      assertEquals(ErrorCode.BAD_REQUEST, rejection(body.getBytes(UTF_8)), body);
     }
   }
 
