@@ -591,11 +591,6 @@ public sealed interface ClientRequest {
       username = Rules.account("username", username);
       Rules.reason(reason);
     }
-
-    /// A removal without a reason.
-    public Kick(RequestHeader header, String room, String username) {
-      this(header, room, username, Optional.empty());
-    }
   }
 
   record Ban(RequestHeader header, String room, String username) implements RoomWrite {
@@ -696,11 +691,6 @@ public sealed interface ClientRequest {
     public PostWebhook {
       checkSecret(secret);
       Rules.message(text);
-    }
-
-    /// A post that notifies only the members whom it names.
-    public PostWebhook(RequestHeader header, String secret, String text) {
-      this(header, secret, text, false);
     }
 
     /// Checks the form of a secret.

@@ -50,33 +50,7 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean guests,
       Optional<String> registration,
       Optional<String> sso)
-      implements OkPayload {
-    /// A server that takes no guests, and does not say who may sign up.
-    public Hello(
-        int protocol,
-        String cluster,
-        String serverId,
-        String role,
-        long term,
-        Optional<String> primary,
-        List<ServerAddress> servers,
-        boolean solo,
-        Optional<String> index) {
-      this(
-          protocol,
-          cluster,
-          serverId,
-          role,
-          term,
-          primary,
-          servers,
-          solo,
-          index,
-          false,
-          Optional.empty(),
-          Optional.empty());
-    }
-  }
+      implements OkPayload {}
 
   /// `why` is left out when there is a primary, `warning` (for an operator) when there is nothing
   /// to warn of.
@@ -99,30 +73,6 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) int failuresAwaitingFiles,
       Optional<String> fault)
       implements OkPayload {
-    /// The status of a server that does not send its clients away.
-    public Status(
-        List<ServerStatus> servers,
-        Optional<String> primary,
-        long term,
-        int quorum,
-        int failuresTolerated,
-        boolean solo,
-        Optional<String> why,
-        Optional<String> warning) {
-      this(
-          servers,
-          primary,
-          term,
-          quorum,
-          failuresTolerated,
-          solo,
-          why,
-          warning,
-          false,
-          0,
-          Optional.empty());
-    }
-
     /// Returns this status with the fault `other`, unless it has one.
     public Status withFaultIfAbsent(String other) {
       return new Status(
@@ -212,13 +162,7 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean guest,
       @JsonInclude(NON_DEFAULT) boolean administrator,
       @JsonInclude(NON_DEFAULT) boolean sso)
-      implements OkPayload {
-    /// An account's login without announcements.
-    public LoggedIn(
-        String username, String token, String cursor, Unread unread, long lastSeen, boolean reset) {
-      this(username, token, cursor, unread, lastSeen, reset, Optional.empty(), false, false, false);
-    }
-  }
+      implements OkPayload {}
 
   record Announcement(String text, long time) {}
 
@@ -303,12 +247,7 @@ public sealed interface OkPayload {
       long lastSeen,
       @JsonInclude(NON_DEFAULT) boolean blocked,
       @JsonInclude(NON_DEFAULT) boolean guest,
-      Optional<String> name) {
-    /// A user with a password and without a real name.
-    public User(String username, boolean online, long lastSeen, boolean blocked) {
-      this(username, online, lastSeen, blocked, false, Optional.empty());
-    }
-  }
+      Optional<String> name) {}
 
   /// Only accounts that have a real name or a face.
   record Profiles(List<ProfileInfo> profiles) implements OkPayload {}
@@ -342,11 +281,7 @@ public sealed interface OkPayload {
   /// `invited`: the rooms that the account is invited to.
   record Conversations(
       List<Conversation> conversations, boolean more, Optional<List<String>> invited)
-      implements OkPayload {
-    public Conversations(List<Conversation> conversations, boolean more) {
-      this(conversations, more, Optional.empty());
-    }
-  }
+      implements OkPayload {}
 
   /// `last` is null for a room without messages. `peerReadSeq`: how far the other account of a
   /// direct conversation has read. `isPrivate`: one needs an invitation to join the room.
@@ -364,29 +299,7 @@ public sealed interface OkPayload {
       @JsonProperty("private") @JsonInclude(NON_DEFAULT) boolean isPrivate,
       @JsonUnwrapped RoomOptionsInfo options,
       Optional<List<Long>> unreadSeqs,
-      Optional<Long> unsearchedSeq) {
-    /// A conversation of which that is not known.
-    public Conversation(
-        String conversation,
-        long lastSeq,
-        long readSeq,
-        long unread,
-        long mentions,
-        Optional<LastMessage> last) {
-      this(
-          conversation,
-          lastSeq,
-          readSeq,
-          unread,
-          mentions,
-          last,
-          Optional.empty(),
-          false,
-          RoomOptionsInfo.NONE,
-          Optional.empty(),
-          Optional.empty());
-    }
-  }
+      Optional<Long> unsearchedSeq) {}
 
   /// `text`: the first 200 code points; null on the wire, and empty here, when `deleted`.
   record LastMessage(
@@ -400,11 +313,6 @@ public sealed interface OkPayload {
     @JsonInclude(ALWAYS)
     Optional<String> textUnlessDeleted() {
       return Optional.of(text).filter(_ -> !text.isEmpty());
-    }
-
-    /// A message that is not deleted.
-    public LastMessage(long seq, String sender, String text, long time) {
-      this(seq, sender, text, time, false);
     }
   }
 
@@ -744,12 +652,7 @@ public sealed interface OkPayload {
 
   /// `role`: owner, moderator or member.
   record MemberInfo(
-      String username, String role, boolean online, @JsonInclude(NON_DEFAULT) boolean guest) {
-    /// A member with a password.
-    public MemberInfo(String username, String role, boolean online) {
-      this(username, role, online, false);
-    }
-  }
+      String username, String role, boolean online, @JsonInclude(NON_DEFAULT) boolean guest) {}
 
   record Bans(List<BanInfo> bans, boolean more) implements OkPayload {}
 

@@ -49,11 +49,7 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// `loseFiles`: even if the server may have the last copy of a file.
   record RemoveServer(
       RequestHeader header, MemberChange.Remove change, @JsonInclude(NON_DEFAULT) boolean loseFiles)
-      implements MemberRequest {
-    public RemoveServer(RequestHeader header, MemberChange.Remove change) {
-      this(header, change, false);
-    }
-  }
+      implements MemberRequest {}
 
   record MoveServer(RequestHeader header, MemberChange.Move change) implements MemberRequest {}
 

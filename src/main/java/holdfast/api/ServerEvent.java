@@ -144,59 +144,7 @@ public sealed interface ServerEvent {
       Optional<String> reason,
       Optional<Long> time,
       String cursor)
-      implements ServerEvent {
-    /// A change by somebody who is no guest, and by which no account ends.
-    public Room(
-        String room,
-        String change,
-        String username,
-        String by,
-        Optional<String> role,
-        Optional<String> topic,
-        Optional<Long> seq,
-        boolean banned,
-        Optional<Long> time,
-        String cursor) {
-      this(
-          room,
-          change,
-          username,
-          by,
-          role,
-          topic,
-          Optional.empty(),
-          Optional.empty(),
-          seq,
-          banned,
-          false,
-          false,
-          Optional.empty(),
-          time,
-          cursor);
-    }
-
-    /// A change that bans nobody, of which the time is not known.
-    public Room(
-        String room,
-        String change,
-        String username,
-        String by,
-        Optional<String> role,
-        Optional<String> topic,
-        String cursor) {
-      this(
-          room,
-          change,
-          username,
-          by,
-          role,
-          topic,
-          Optional.empty(),
-          false,
-          Optional.empty(),
-          cursor);
-    }
-  }
+      implements ServerEvent {}
 
   /// An operator's announcement to all accounts.
   record Announcement(String text, long time, String cursor) implements ServerEvent {}

@@ -17,15 +17,4 @@ public record ServerStats(
     long diskFree,
     Optional<Long> lastBackup,
     Optional<String> web,
-    Optional<Long> ircPort) {
-  /// A server without IRC.
-  public ServerStats(
-      long upSince, long diskUsed, long diskFree, Optional<Long> lastBackup, Optional<String> web) {
-    this(upSince, diskUsed, diskFree, lastBackup, web, Optional.empty());
-  }
-
-  /// A server without a page.
-  public ServerStats(long upSince, long diskUsed, long diskFree, Optional<Long> lastBackup) {
-    this(upSince, diskUsed, diskFree, lastBackup, Optional.empty());
-  }
-}
+    Optional<Long> ircPort) {}

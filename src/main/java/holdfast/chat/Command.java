@@ -40,24 +40,14 @@ public sealed interface Command {
   /// Founds the cluster: its id (128 bits, hex) and the key that signs login tokens (32 bytes).
   /// `commandVersion` as in `Members`.
   record Found(long time, String clusterId, byte[] tokenKey, int commandVersion)
-      implements Command {
-    /// The founding of a cluster that says nothing about versions.
-    public Found(long time, String clusterId, byte[] tokenKey) {
-      this(time, clusterId, tokenKey, 1);
-    }
-  }
+      implements Command {}
 
   /// A membership, which the replication core reads. `outside`: a member has no vote and may return
   /// with writes of its own, or has not submitted all of them yet, so requests and log entries must
   /// be kept for it (`DedupFreeze`). `commandVersion`: every member can read commands up to this
   /// version, so they may be logged from now on; it never decreases. Raising it migrates the
   /// schema.
-  record Members(long time, boolean outside, int commandVersion) implements Command {
-    /// A membership that says nothing about versions.
-    public Members(long time, boolean outside) {
-      this(time, outside, 1);
-    }
-  }
+  record Members(long time, boolean outside, int commandVersion) implements Command {}
 
   /// The last-seen times of accounts whose last connection closed. Created by servers, not by
   /// clients.
@@ -109,17 +99,6 @@ public sealed interface Command {
       @JsonInclude(NON_DEFAULT) long guest,
       @JsonInclude(NON_DEFAULT) boolean general)
       implements Write {
-    /// A registration without an invite code.
-    public Register(long time, RequestKey request, String passwordHash) {
-      this(time, request, passwordHash, Optional.empty());
-    }
-
-    /// A registration of nobody who is here as a guest.
-    public Register(
-        long time, RequestKey request, String passwordHash, Optional<Digest> inviteCode) {
-      this(time, request, passwordHash, inviteCode, 0, false);
-    }
-
     /// The account's name, by which the request is known.
     public String username() {
       return request.username().orElseThrow();
@@ -242,12 +221,7 @@ public sealed interface Command {
   /// @param seconds for how long also to those who come later; 0: as long as any
   record Announce(
       long time, RequestKey request, String text, @JsonInclude(NON_DEFAULT) long seconds)
-      implements OperatorWrite {
-    /// One without an end of its own.
-    public Announce(long time, RequestKey request, String text) {
-      this(time, request, text, 0);
-    }
-  }
+      implements OperatorWrite {}
 
   /// Deletes the account; `verified` as in `SetPassword`. A guest's is deleted when they leave, by
   /// them or by the primary, and its name is free again.
@@ -319,39 +293,6 @@ public sealed interface Command {
         Optional<Audience> audience) {
       this(time, request, conversation, text, replyTo, notice, files, audience, false);
     }
-
-    /// A message without an audience.
-    public Send(
-        long time,
-        RequestKey request,
-        ConversationId conversation,
-        String text,
-        Optional<Long> replyTo,
-        boolean notice,
-        List<Attachment> files) {
-      this(time, request, conversation, text, replyTo, notice, files, Optional.empty());
-    }
-
-    /// A message without files.
-    public Send(
-        long time,
-        RequestKey request,
-        ConversationId conversation,
-        String text,
-        Optional<Long> replyTo,
-        boolean notice) {
-      this(time, request, conversation, text, replyTo, notice, List.of());
-    }
-
-    /// A message that is no notice.
-    public Send(
-        long time,
-        RequestKey request,
-        ConversationId conversation,
-        String text,
-        Optional<Long> replyTo) {
-      this(time, request, conversation, text, replyTo, false, List.of());
-    }
   }
 
   /// Changes the text of a message of the account.
@@ -375,16 +316,6 @@ public sealed interface Command {
       implements Write {
     public Delete {
       messages = List.copyOf(messages);
-    }
-
-    /// A deletion without a reason.
-    public Delete(
-        long time,
-        RequestKey request,
-        ConversationId conversation,
-        List<Long> messages,
-        boolean forMe) {
-      this(time, request, conversation, messages, forMe, Optional.empty());
     }
   }
 
@@ -456,12 +387,7 @@ public sealed interface Command {
   record JoinRoom(long time, RequestKey request, long room) implements Write {}
 
   record LeaveRoom(long time, RequestKey request, long room, Optional<String> reason)
-      implements Write {
-    /// A departure without a reason.
-    public LeaveRoom(long time, RequestKey request, long room) {
-      this(time, request, room, Optional.empty());
-    }
-  }
+      implements Write {}
 
   /// Allows `account` to join the room.
   record Invite(long time, RequestKey request, long room, @JsonProperty("whom") long account)
@@ -474,12 +400,7 @@ public sealed interface Command {
       long room,
       @JsonProperty("whom") long account,
       Optional<String> reason)
-      implements Write {
-    /// A removal without a reason.
-    public Kick(long time, RequestKey request, long room, long account) {
-      this(time, request, room, account, Optional.empty());
-    }
-  }
+      implements Write {}
 
   /// Removes `account` from the room as `Kick` does, and keeps it from joining and from being
   /// invited.
@@ -544,12 +465,7 @@ public sealed interface Command {
       Digest secret,
       String text,
       @Since(VERSION_1_1) Optional<Audience> audience)
-      implements WebhookWrite {
-    /// A post without an audience.
-    public PostWebhook(long time, RequestKey request, Digest secret, String text) {
-      this(time, request, secret, text, Optional.empty());
-    }
-  }
+      implements WebhookWrite {}
 
   /// Decides whether one needs an invitation to join.
   record SetPrivate(

@@ -89,7 +89,7 @@ public final class SampleRequests {
               new ClientRequest.Block(header, "bob"),
               new ClientRequest.Unblock(header, "bob"),
               new ClientRequest.Invite(header, "#r", "bob"),
-              new ClientRequest.Kick(header, "#r", "bob"),
+              new ClientRequest.Kick(header, "#r", "bob", Optional.empty()),
               new ClientRequest.Ban(header, "#r", "bob"),
               new ClientRequest.Unban(header, "#r", "bob"),
               new ClientRequest.Bans(header, "#r", Optional.empty(), 50),
@@ -216,7 +216,7 @@ public final class SampleRequests {
     return List.of(
         new ClientRequest.CreateWebhook(header, "#r", CLUSTER, "alerts"),
         new ClientRequest.Webhooks(header, "#r"),
-        new ClientRequest.PostWebhook(header, CLUSTER, "backup done"),
+        new ClientRequest.PostWebhook(header, CLUSTER, "backup done", false),
         new ClientRequest.EndWebhook(header, "#r", "00ff00ff00ff00ff"));
   }
 
@@ -235,7 +235,7 @@ public final class SampleRequests {
         new ClientRequest.Admin(header, none()),
         new ClientRequest.Admin(header, Optional.of("00ff")),
         new ServerAdmin.AddServer(header, new MemberChange.Add(NEWCOMER)),
-        new ServerAdmin.RemoveServer(header, new MemberChange.Remove(new ServerId(3))),
+        new ServerAdmin.RemoveServer(header, new MemberChange.Remove(new ServerId(3)), false),
         new ServerAdmin.MoveServer(
             header, new MemberChange.Move(new ServerId(3), "::1", 8091, 8081)),
         new ServerAdmin.ReplaceServer(header, new MemberChange.Replace(new ServerId(3), NEWCOMER)),

@@ -92,7 +92,7 @@ final class AccountRulesTest {
         RejectionCode.USERNAME_TAKEN,
         ChatBench.refusal(
             chat.apply(
-                new Command.Register(
+                TestCommands.register(
                     chat.now(), ChatBench.registration("alice", "again"), "hash"))));
   }
 
@@ -450,7 +450,7 @@ final class AccountRulesTest {
 
   @Test
   void anAnnouncementIsMadeOnce() {
-    Command announce = new Command.Announce(chat.now(), ChatBench.request(0, "a", "x"), "soon");
+    Command announce = TestCommands.announce(chat.now(), ChatBench.request(0, "a", "x"), "soon");
     assertEquals(
         List.of(new ChatEvent.Announced(chat.lastId() + 1, 0, chat.now(), "soon")),
         chat.apply(announce).events());

@@ -99,7 +99,7 @@ public final class ChatBench {
   }
 
   ApplyResult register(String name) {
-    return apply(new Command.Register(now, registration(name, "r"), "hash of " + name));
+    return apply(TestCommands.register(now, registration(name, "r"), "hash of " + name));
   }
 
   ApplyResult send(long from, ConversationId conversation, String text) {
@@ -108,7 +108,7 @@ public final class ChatBench {
 
   ApplyResult send(
       RequestKey request, ConversationId conversation, String text, Optional<Long> reply) {
-    return apply(new Command.Send(now, request, conversation, text, reply));
+    return apply(TestCommands.send(now, request, conversation, text, reply));
   }
 
   ApplyResult markRead(long account, ConversationId conversation, long message) {
@@ -128,7 +128,7 @@ public final class ChatBench {
   }
 
   ApplyResult leave(long account, long room) {
-    return apply(new Command.LeaveRoom(now, own(account), room));
+    return apply(TestCommands.leaveRoom(now, own(account), room));
   }
 
   ApplyResult logoutAll(long account) {
@@ -162,7 +162,7 @@ public final class ChatBench {
   }
 
   ApplyResult kick(long by, long room, long account) {
-    return apply(new Command.Kick(now, own(by), room, account));
+    return apply(TestCommands.kick(now, own(by), room, account));
   }
 
   ApplyResult ban(long by, long room, long account) {

@@ -53,7 +53,7 @@ final class ChatMachineTest {
   void aUsernameIsAssignedOnce() {
     ApplyResult applied =
         chat.apply(
-            new Command.Register(
+            TestCommands.register(
                 chat.now(), ChatBench.registration("bob", "another"), "other hash"));
     assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(applied));
     assertEquals("hash of bob", chat.state.account(bob).orElseThrow().passwordHash());
@@ -63,7 +63,7 @@ final class ChatMachineTest {
   void aRepeatedRegistrationReturnsTheFirstOutcomeWithAnyHash() {
     ApplyResult applied =
         chat.apply(
-            new Command.Register(chat.now(), ChatBench.registration("bob", "r"), "a new salt"));
+            TestCommands.register(chat.now(), ChatBench.registration("bob", "r"), "a new salt"));
     assertEquals(new ApplyResult(new Outcome.Done(bob), true, List.of()), applied);
     assertEquals("hash of bob", chat.state.account(bob).orElseThrow().passwordHash());
   }
@@ -337,10 +337,10 @@ final class ChatMachineTest {
   void serversOwnCommandsEmitNoEvents() {
     assertEquals(
         new ApplyResult(new Outcome.Done(3), false, List.of()), chat.apply(new Command.Noop()));
-    chat.apply(new Command.Found(chat.now(), "00ff", new byte[32]));
+    chat.apply(TestCommands.bootstrap(chat.now(), "00ff", new byte[32]));
     assertEquals(Optional.of("00ff"), chat.state.clusterId());
     chat.pass(10);
-    chat.apply(new Command.Members(chat.now(), false));
+    chat.apply(TestCommands.members(chat.now(), false));
     assertEquals(chat.now(), chat.state.time());
     chat.pass(10);
     assertEquals(List.of(), chat.apply(new Command.Seen(chat.now(), List.of(alice, 77L))).events());

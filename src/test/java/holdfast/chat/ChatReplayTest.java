@@ -174,7 +174,7 @@ final class ChatReplayTest {
       case 4 -> new Command.GiveRoom(time, request, 1L + random.nextInt(50), account);
       case 0 -> new Command.ResetPassword(time, request, account, "one-time");
       case 2 -> new Command.EndAccountSession(time, request, account, 1 + random.nextInt(100));
-      case 1 -> new Command.Announce(time, request, "soon");
+      case 1 -> TestCommands.announce(time, request, "soon");
       default -> new Command.DisableAccount(time, request, account, random.nextInt(3) == 0);
     };
   }
@@ -223,11 +223,11 @@ final class ChatReplayTest {
           new Command.CreateRoom(
               time, request, "#room" + random.nextInt(5), "topic", random.nextBoolean());
       case 3 -> new Command.JoinRoom(time, request, thing);
-      case 4 -> new Command.LeaveRoom(time, request, thing);
+      case 4 -> TestCommands.leaveRoom(time, request, thing);
       case 5 -> new Command.MarkRead(time, request, conversation, random.nextInt(number));
       case 6 -> new Command.Seen(time, List.of(account));
       case 7 -> new Command.Noop();
-      case 8 -> new Command.Send(time, request, conversation, "re", Optional.of(thing));
+      case 8 -> TestCommands.send(time, request, conversation, "re", Optional.of(thing));
       case 9 ->
           new Command.SetPassword(
               time, request, "hash " + random.nextInt(3), Digest.of(Digest.bytesOf("hash")));
@@ -240,7 +240,7 @@ final class ChatReplayTest {
       case 11 -> new Command.Block(time, request, 1L + random.nextInt(6));
       case 12 -> new Command.Unblock(time, request, 1L + random.nextInt(6));
       case 13 -> new Command.Invite(time, request, thing, 1L + random.nextInt(5));
-      case 14 -> new Command.Kick(time, request, thing, 1L + random.nextInt(5));
+      case 14 -> TestCommands.kick(time, request, thing, 1L + random.nextInt(5));
       case 15 ->
           new Command.SetRole(
               time,
@@ -268,10 +268,10 @@ final class ChatReplayTest {
           new Command.EndSession(time, request, 1 + random.nextInt(100), random.nextInt(100));
       case 25, 26 -> new Command.SetInviteCode(time, request, code(random), thing, 2, 1);
       case 27 -> new Command.UseInviteCode(time, request, code(random));
-      case 28 -> new Command.Send(time, request, conversation, "@all", Optional.empty());
+      case 28 -> TestCommands.send(time, request, conversation, "@all", Optional.empty());
       case 24 ->
           new Command.Purge(time, conversation, LongStream.rangeClosed(1, number).boxed().toList());
-      default -> new Command.Send(time, request, conversation, "text", Optional.empty());
+      default -> TestCommands.send(time, request, conversation, "text", Optional.empty());
     };
   }
 }

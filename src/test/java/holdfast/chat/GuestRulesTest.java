@@ -155,7 +155,7 @@ final class GuestRulesTest {
           RejectionCode.FORBIDDEN,
           ChatBench.refusal(
               chat.apply(
-                  new Command.Delete(
+                  TestCommands.delete(
                       chat.now(),
                       ChatBench.request(next, "d", ""),
                       team,

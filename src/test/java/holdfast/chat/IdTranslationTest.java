@@ -41,18 +41,18 @@ final class IdTranslationTest {
         new Command.SetPreference(9, by, "name", Optional.of("value")),
         new Command.Block(9, by, 2L + more),
         new Command.Unblock(9, by, 2L + more),
-        new Command.Send(9, by, talk, "text", Optional.empty()),
-        new Command.Send(9, by, room, "text", Optional.of(message)),
+        TestCommands.send(9, by, talk, "text", Optional.empty()),
+        TestCommands.send(9, by, room, "text", Optional.of(message)),
         new Command.Edit(9, by, talk, message, "text"),
-        new Command.Delete(9, by, room, List.of(message, 5L + more), true),
+        TestCommands.delete(9, by, room, List.of(message, 5L + more), true),
         new Command.React(9, by, room, message, "+1", true),
         new Command.MarkRead(9, by, talk, message),
         new Command.MuteThread(9, by, room, message, false),
         new Command.CreateRoom(9, by, "#room", "topic", true),
         new Command.JoinRoom(9, by, 3L + more),
-        new Command.LeaveRoom(9, by, 3L + more),
+        TestCommands.leaveRoom(9, by, 3L + more),
         new Command.Invite(9, by, 3L + more, 2L + more),
-        new Command.Kick(9, by, 3L + more, 2L + more),
+        TestCommands.kick(9, by, 3L + more, 2L + more),
         new Command.Ban(9, by, 3L + more, 2L + more),
         new Command.Unban(9, by, 3L + more, 2L + more),
         new Command.SetRole(9, by, 3L + more, 2L + more, RoomRole.MODERATOR),
@@ -106,7 +106,7 @@ final class IdTranslationTest {
             new Command.DisableAccount(9, OPERATOR, 2, false),
             new Command.SetRegistration(9, OPERATOR, Registration.CLOSED),
             new Command.SetReadOnly(9, OPERATOR, true),
-            new Command.Announce(9, OPERATOR, "soon"));
+            TestCommands.announce(9, OPERATOR, "soon"));
     for (Command.Write write : writes) {
       assertEquals(Optional.empty(), translated(write, Optional::of));
     }
@@ -178,7 +178,8 @@ final class IdTranslationTest {
 
   @Test
   void aRegistrationHasNoIdsToTranslate() {
-    Command.Register register = new Command.Register(9, ChatBench.registration("bob", "r"), "hash");
+    Command.Register register =
+        TestCommands.register(9, ChatBench.registration("bob", "r"), "hash");
     assertEquals(Optional.of(register), translated(register, _ -> Optional.empty()));
   }
 
@@ -196,10 +197,10 @@ final class IdTranslationTest {
 
   @Test
   void theLowerAccountComesFirstAfterTranslation() {
-    Command.Send send = new Command.Send(9, by(1), TALK, "text", Optional.empty());
+    Command.Send send = TestCommands.send(9, by(1), TALK, "text", Optional.empty());
     Command.Write swapped = translated(send, id -> Optional.of(id == 1 ? 20L : 10L)).orElseThrow();
     assertEquals(
-        new Command.Send(9, by(20), ConversationId.direct(10, 20), "text", Optional.empty()),
+        TestCommands.send(9, by(20), ConversationId.direct(10, 20), "text", Optional.empty()),
         swapped);
   }
 

@@ -30,7 +30,7 @@ final class InviteRulesTest {
     requests++;
     return refusal(
         chat.apply(
-            new Command.Register(
+            TestCommands.register(
                 chat.now(), ChatBench.registration(name, "new" + requests), "hash", code)));
   }
 

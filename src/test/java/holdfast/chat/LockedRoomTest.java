@@ -23,7 +23,7 @@ final class LockedRoomTest {
   @CsvSource({"2, true", "3, false"})
   void fromVersion3OnItStaysOpenWhenItsOnlyMemberIsDeleted(int version, boolean isClosed) {
     done(new Command.Found(1, "c", new byte[32], version));
-    long anna = done(new Command.Register(1, key(0, Optional.of("anna")), "hash"));
+    long anna = done(TestCommands.register(1, key(0, Optional.of("anna")), "hash"));
     long room =
         done(new Command.ImportRoom(1, key(0), 1, 1, "#old", "", false, RoomOptions.DEFAULT));
     done(new Command.ImportMember(1, key(0), ConversationId.room(room), anna, true));

@@ -41,7 +41,7 @@ final class MessageRulesTest {
   private ApplyResult delete(
       long account, ConversationId conversation, boolean forMe, Long... messages) {
     return chat.apply(
-        new Command.Delete(chat.now(), request(account), conversation, List.of(messages), forMe));
+        TestCommands.delete(chat.now(), request(account), conversation, List.of(messages), forMe));
   }
 
   private ApplyResult react(long account, long message, String emoji, boolean remove) {

@@ -66,10 +66,10 @@ final class PurgeTest {
   @Test
   void nothingIsDeletedWhileAMemberIsOutside() {
     chat.leave(ann, room);
-    chat.apply(new Command.Members(chat.now(), true));
+    chat.apply(TestCommands.members(chat.now(), true));
     chat.pass(3 * ChatLimits.DAY_MS);
     assertEquals(3, leftAfterPurge(den));
-    chat.apply(new Command.Members(chat.now(), false));
+    chat.apply(TestCommands.members(chat.now(), false));
     assertEquals(3, leftAfterPurge(den));
     chat.pass(ChatLimits.DAY_MS + 1);
     assertEquals(0, leftAfterPurge(den));

@@ -251,7 +251,7 @@ final class RoomRulesTest {
     assertEquals(List.of(2L, 1L), chat.state.room(DEN).orElseThrow().pins());
     assertQuietlyDone(chat.pin(moderator, DEN, first, false));
     assertDone(chat.pin(moderator, DEN, second, true));
-    chat.apply(new Command.Delete(9, chat.own(member), den, List.of(first), false));
+    chat.apply(TestCommands.delete(9, chat.own(member), den, List.of(first), false));
     assertEquals(List.of(), chat.state.room(DEN).orElseThrow().pins());
   }
 
@@ -413,7 +413,7 @@ final class RoomRulesTest {
   void repeatedRoomCommandsAreAppliedOnce() {
     makeDen();
     RequestKey request = ChatBench.request(owner, "k", "kick");
-    Command kick = new Command.Kick(chat.now(), request, DEN, member);
+    Command kick = TestCommands.kick(chat.now(), request, DEN, member);
     ApplyResult first = chat.apply(kick);
     chat.invite(owner, DEN, member);
     chat.join(member, DEN);

@@ -23,7 +23,7 @@ final class WebhookRulesTest {
 
   private ApplyResult post(long sender, String secret) {
     return chat.apply(
-        new Command.PostWebhook(chat.now(), chat.own(sender), Webhook.digest(secret), "done"));
+        TestCommands.postWebhook(chat.now(), chat.own(sender), Webhook.digest(secret), "done"));
   }
 
   @Test

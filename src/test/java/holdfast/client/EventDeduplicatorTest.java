@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ServerEvent;
+import holdfast.api.TestPayloads;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -59,15 +60,15 @@ class EventDeduplicatorTest {
   void otherEventsAreDeduplicatedByCursor() {
     assertTrue(
         deduplicator.admit(
-            new ServerEvent.Room(
+            TestPayloads.roomEvent(
                 "#a", "joined", "bob", "bob", Optional.empty(), Optional.empty(), "c1")));
     assertFalse(
         deduplicator.admit(
-            new ServerEvent.Room(
+            TestPayloads.roomEvent(
                 "#a", "joined", "bob", "bob", Optional.empty(), Optional.empty(), "c1")));
     assertTrue(
         deduplicator.admit(
-            new ServerEvent.Room(
+            TestPayloads.roomEvent(
                 "#a", "left", "bob", "bob", Optional.empty(), Optional.empty(), "c2")));
   }
 

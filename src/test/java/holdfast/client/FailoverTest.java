@@ -10,6 +10,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerEvent;
+import holdfast.api.TestPayloads;
 import holdfast.transport.tls.ServerTrust;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -354,7 +355,7 @@ class FailoverTest extends ClientFixture {
       if (request instanceof ClientRequest.Hello) {
         peer.ok(
             request,
-            new OkPayload.Hello(
+            TestPayloads.hello(
                 1,
                 "others",
                 "2",

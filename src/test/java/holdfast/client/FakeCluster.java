@@ -7,6 +7,7 @@ import holdfast.api.IndexToken;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
+import holdfast.api.TestPayloads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +63,7 @@ public final class FakeCluster implements AutoCloseable {
   OkPayload.Hello hello(String id, boolean knowsPrimary) {
     List<ServerAddress> members = servers.stream().map(FakeServer::member).toList();
     Optional<String> primary = knowsPrimary ? Optional.of("1") : Optional.empty();
-    return new OkPayload.Hello(
+    return TestPayloads.hello(
         1,
         "test",
         id,
@@ -208,7 +209,7 @@ public final class FakeCluster implements AutoCloseable {
       case ClientRequest.Users _ ->
           peer.ok(
               request,
-              new OkPayload.Users(List.of(new OkPayload.User("bob", true, NOON, false)), false));
+              new OkPayload.Users(List.of(TestPayloads.user("bob", true, NOON, false)), false));
       case ClientRequest.Write _ -> peer.ok(request, written);
       case ClientRequest _ -> peer.fail(request, ErrorCode.INTERNAL);
     }
@@ -235,12 +236,13 @@ public final class FakeCluster implements AutoCloseable {
   }
 
   private static OkPayload.Conversations conversations() {
-    OkPayload.LastMessage last = new OkPayload.LastMessage(9, "bob", "see you", NOON);
+    OkPayload.LastMessage last = new OkPayload.LastMessage(9, "bob", "see you", NOON, false);
     return new OkPayload.Conversations(
         List.of(
-            new OkPayload.Conversation("@bob", 9, 7, 2, 0, Optional.of(last)),
-            new OkPayload.Conversation("#team", 4, 3, 1, 0, Optional.empty())),
-        false);
+            TestPayloads.conversation("@bob", 9, 7, 2, 0, Optional.of(last)),
+            TestPayloads.conversation("#team", 4, 3, 1, 0, Optional.empty())),
+        false,
+        Optional.empty());
   }
 
   @Override

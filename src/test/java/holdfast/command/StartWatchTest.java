@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
+import holdfast.api.TestPayloads;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.wire.ClientCodec;
@@ -63,7 +64,7 @@ final class StartWatchTest {
             Optional.empty(),
             Optional.empty());
     OkPayload.Status status =
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row), Optional.of("1"), 7, 2, 0, false, Optional.empty(), Optional.empty());
     try (Socket socket = listener.accept()) {
       int next = socket.getInputStream().read();

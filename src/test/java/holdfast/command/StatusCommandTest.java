@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.OkPayload;
-import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.api.TestPayloads;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.util.LocalHost;
 import holdfast.wire.ClientCodec;
@@ -101,7 +101,7 @@ final class StatusCommandTest {
         5,
         4,
         "0.1",
-        Optional.of(new ServerStats(FUTURE, 3L << 20, 5L << 30, Optional.empty(), web)),
+        Optional.of(TestPayloads.stats(FUTURE, 3L << 20, 5L << 30, Optional.empty(), web)),
         why,
         Optional.empty());
   }
@@ -131,7 +131,7 @@ final class StatusCommandTest {
       Optional<String> warning = Optional.of(id == 1 ? here : there);
       serve(
           id,
-          new OkPayload.Status(rows, Optional.of("1"), 7, 2, 0, false, Optional.empty(), warning));
+          TestPayloads.status(rows, Optional.of("1"), 7, 2, 0, false, Optional.empty(), warning));
     }
     assertEquals(0, status());
     assertTrue(out.toString().lines().allMatch(line -> line.length() <= 80), out::toString);
@@ -144,7 +144,7 @@ final class StatusCommandTest {
   void aServerCannotControlTheTerminal() {
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(),
             Optional.empty(),
             7,
@@ -155,7 +155,7 @@ final class StatusCommandTest {
             Optional.empty()));
     serve(
         2,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(), Optional.empty(), 7, 2, 0, false, Optional.empty(), Optional.empty()));
     status();
     String printed = out.toString();
@@ -168,7 +168,7 @@ final class StatusCommandTest {
         row(2, "BACKUP", true).withDistance(Optional.of(new ServerStatus.Distance(310, 1_100)));
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row(1, "PRIMARY", true), far),
             Optional.of("1"),
             7,
@@ -187,7 +187,7 @@ final class StatusCommandTest {
   void tableShowsPrimarysView() throws IOException {
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row(1, "PRIMARY", true), row(2, "BACKUP", true)),
             Optional.of("1"),
             7,
@@ -198,7 +198,7 @@ final class StatusCommandTest {
             Optional.empty()));
     serve(
         2,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row(1, "BACKUP", false), row(2, "BACKUP", true)),
             Optional.of("1"),
             7,
@@ -224,7 +224,7 @@ final class StatusCommandTest {
     listeners.get(1).close();
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row(1, "PRIMARY", true), row(2, "BACKUP", false)),
             Optional.of("1"),
             7,
@@ -245,7 +245,7 @@ final class StatusCommandTest {
     String page = "http://127.0.0.1:8191";
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(
                 row(2, "BACKUP", false, Optional.empty(), Optional.of("http://127.0.0.1:8192")),
                 row(1, "PRIMARY", true, Optional.empty(), Optional.of(page))),
@@ -265,7 +265,7 @@ final class StatusCommandTest {
     listeners.get(1).close();
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(
                 row(1, "PRIMARY", true, Optional.empty(), Optional.of("http://127.0.0.1:8191"))),
             Optional.of("1"),
@@ -286,7 +286,7 @@ final class StatusCommandTest {
     listeners.get(1).close();
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row(1, "PRIMARY", true), row(2, "BACKUP", false, Optional.of(why))),
             Optional.of("1"),
             7,
@@ -324,7 +324,7 @@ final class StatusCommandTest {
     String why = "runs, but is not linked: its secret differs";
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row(1, "PRIMARY", true), row(2, "BACKUP", false, Optional.of(why))),
             Optional.of("1"),
             7,
@@ -345,7 +345,7 @@ final class StatusCommandTest {
     listeners.get(1).close();
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row(1, "CANDIDATE", true)),
             Optional.empty(),
             7,
@@ -368,7 +368,7 @@ final class StatusCommandTest {
     listeners.get(1).close();
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row(1, "CANDIDATE", true), row(2, "BACKUP", false)),
             Optional.empty(),
             7,
@@ -387,7 +387,7 @@ final class StatusCommandTest {
   void primaryInHighestTermWins() {
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row(1, "PRIMARY", true), row(2, "BACKUP", true)),
             Optional.of("1"),
             7,
@@ -398,7 +398,7 @@ final class StatusCommandTest {
             Optional.empty()));
     serve(
         2,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row(1, "BACKUP", false), row(2, "PRIMARY", true)),
             Optional.of("2"),
             8,
@@ -416,7 +416,7 @@ final class StatusCommandTest {
     listeners.get(1).close();
     serve(
         1,
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(row(1, "PRIMARY", true)),
             Optional.of("1"),
             7,

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
+import holdfast.api.TestPayloads;
 import holdfast.operate.ClusterStatus;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -24,7 +25,7 @@ final class StatusStoryTest {
     List<ServerStatus> rows = Arrays.stream(up).map(id -> row(id, id.equals(up[0]))).toList();
     Optional<String> primary = term == 0 ? Optional.empty() : Optional.of(up[0].toString());
     OkPayload.Status status =
-        new OkPayload.Status(rows, primary, term, 2, 1, false, Optional.empty(), Optional.empty());
+        TestPayloads.status(rows, primary, term, 2, 1, false, Optional.empty(), Optional.empty());
     return new ClusterStatus(
         Arrays.stream(up).map(id -> new ClusterStatus.Answer(member(id), status, "")).toList(),
         Set.of(),

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
+import holdfast.api.TestPayloads;
 import holdfast.client.ClientSettings;
 import holdfast.client.ClientTimeouts;
 import holdfast.client.FakeCluster;
@@ -320,7 +321,7 @@ class ConsoleTest {
       if (request instanceof ClientRequest.Status) {
         peer.ok(
             request,
-            new OkPayload.Status(
+            TestPayloads.status(
                 List.of(), Optional.of("1"), 7, 2, 1, false, Optional.empty(), Optional.empty()));
         return true;
       }

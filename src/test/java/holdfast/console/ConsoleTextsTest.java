@@ -9,6 +9,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
 import holdfast.api.ServerStatus;
+import holdfast.api.TestPayloads;
 import holdfast.client.Notice;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +64,7 @@ class ConsoleTextsTest {
   @Test
   void ownRoomEventsAreNotReported() {
     ServerEvent.Room joined =
-        new ServerEvent.Room(
+        TestPayloads.roomEvent(
             "#team", "joined", "bob", "bob", Optional.empty(), Optional.empty(), "c2.3fa9c012.1.0");
     assertEquals(Optional.of("bob joined #team"), ConsoleTexts.room(joined, "alice"));
     assertEquals(Optional.empty(), ConsoleTexts.room(joined, "bob"));
@@ -74,10 +75,11 @@ class ConsoleTextsTest {
     OkPayload.Conversations conversations =
         new OkPayload.Conversations(
             List.of(
-                new OkPayload.Conversation("@bob", 9, 7, 2, 0, Optional.empty()),
-                new OkPayload.Conversation("#old", 9, 9, 0, 0, Optional.empty()),
-                new OkPayload.Conversation("#team", 4, 3, 1, 0, Optional.empty())),
-            false);
+                TestPayloads.conversation("@bob", 9, 7, 2, 0, Optional.empty()),
+                TestPayloads.conversation("#old", 9, 9, 0, 0, Optional.empty()),
+                TestPayloads.conversation("#team", 4, 3, 1, 0, Optional.empty())),
+            false,
+            Optional.empty());
     assertEquals(
         "3 unread in 2 conversations: @bob 2, #team 1.",
         TextTable.unread(login(3, 2), conversations));
@@ -88,14 +90,14 @@ class ConsoleTextsTest {
   }
 
   private static OkPayload.LoggedIn login(long messages, long conversations) {
-    return new OkPayload.LoggedIn(
+    return TestPayloads.loggedIn(
         "alice", "t", "c", new OkPayload.Unread(messages, conversations), 0, false);
   }
 
   @Test
   void statusIsTableWithSummary() {
     OkPayload.Status status =
-        new OkPayload.Status(
+        TestPayloads.status(
             List.of(server("1", "PRIMARY", true), server("2", "BACKUP", false)),
             Optional.of("1"),
             7,

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
+import holdfast.api.TestPayloads;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class RestartOrderTest {
       rows.add(row(rows.size() + 1, "BACKUP", lag >= 0, Math.abs(lag)));
     }
     OkPayload.Status status =
-        new OkPayload.Status(
+        TestPayloads.status(
             rows,
             primary ? Optional.of("1") : Optional.empty(),
             1,

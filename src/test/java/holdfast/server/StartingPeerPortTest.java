@@ -3,7 +3,7 @@ package holdfast.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
 import holdfast.config.ClusterSecret;
@@ -86,9 +86,9 @@ final class StartingPeerPortTest {
     assertTrue(
         StartingPeerPort.open(config, FULL, secret, InstantSource.system()).isEmpty(), "no data");
     try (StoreBench bench = new StoreBench(config.directory(FULL))) {
-      bench.write(new Command.Found(1, "c0ffee", new byte[32]));
+      bench.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
       RequestKey alice = new RequestKey(0, Optional.of("alice"), "r", Digest.of(new byte[0]));
-      bench.write(new Command.Register(1, alice, "hash"));
+      bench.write(TestCommands.register(1, alice, "hash"));
     }
     Empty empty = new Empty();
     try (StartingPeerPort _ =

@@ -4,6 +4,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
@@ -343,7 +344,7 @@ final class Client {
         0,
         Optional.of(username),
         "register",
-        key -> time -> new Command.Register(time, key, "hash"));
+        key -> time -> TestCommands.register(time, key, "hash"));
   }
 
   private Request somethingToSay(long self) {
@@ -370,7 +371,7 @@ final class Client {
       return request(self, "join", key -> time -> new Command.JoinRoom(time, key, room.get()));
     }
     if (choice == 4 && room.isPresent()) {
-      return request(self, "leave", key -> time -> new Command.LeaveRoom(time, key, room.get()));
+      return request(self, "leave", key -> time -> TestCommands.leaveRoom(time, key, room.get()));
     }
     if (choice <= 6 && message.isPresent()) {
       return mark(self, message.get());
@@ -392,7 +393,7 @@ final class Client {
           "delete",
           key ->
               time ->
-                  new Command.Delete(
+                  TestCommands.delete(
                       time, key, message.get().conversation(), List.of(message.get().id()), forMe));
     }
     if (choice == 22 && message.isPresent()) {
@@ -435,7 +436,7 @@ final class Client {
     String topic = "topic " + made;
     return switch (made / 3 % 10) {
       case 0 -> request(self, "invite", key -> time -> new Command.Invite(time, key, room, other));
-      case 1 -> request(self, "kick", key -> time -> new Command.Kick(time, key, room, other));
+      case 1 -> request(self, "kick", key -> time -> TestCommands.kick(time, key, room, other));
       case 2 ->
           request(self, "role", key -> time -> new Command.SetRole(time, key, room, other, role));
       case 3 -> request(self, "topic", key -> time -> new Command.SetTopic(time, key, room, topic));
@@ -444,7 +445,7 @@ final class Client {
       case 6 -> request(self, "block", key -> time -> new Command.Block(time, key, other));
       case 7 ->
           request(0, "disable", key -> time -> new Command.DisableAccount(time, key, other, false));
-      case 8 -> request(0, "announce", key -> time -> new Command.Announce(time, key, topic));
+      case 8 -> request(0, "announce", key -> time -> TestCommands.announce(time, key, topic));
       default -> request(self, "unblock", key -> time -> new Command.Unblock(time, key, other));
     };
   }

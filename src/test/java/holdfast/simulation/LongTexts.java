@@ -2,7 +2,7 @@ package holdfast.simulation;
 
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRejectedException;
-import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
@@ -75,7 +75,7 @@ final class LongTexts {
             key,
             AckLevel.MAJORITY,
             time ->
-                new Command.Send(
+                TestCommands.send(
                     time, key, ConversationId.direct(account, account), text, Optional.empty()));
     world.laws().asked(request);
     process

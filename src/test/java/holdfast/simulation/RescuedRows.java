@@ -3,6 +3,7 @@ package holdfast.simulation;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
 import holdfast.chat.IdTranslation;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Message;
 import holdfast.replication.log.LogEntry;
@@ -39,7 +40,7 @@ final class RescuedRows implements RescuedWrites {
     long first = positions + 1;
     for (Message sent : messages) {
       Command.Send send =
-          new Command.Send(
+          TestCommands.send(
               sent.time(), sent.request(), sent.conversation(), sent.text(), sent.replyTo());
       rescued.add(new RescuedCommand(++positions, sent.id(), first, send, since));
     }

@@ -2,6 +2,7 @@ package holdfast.simulation;
 
 import holdfast.api.ServerEvent;
 import holdfast.api.ServerStats;
+import holdfast.api.TestPayloads;
 import holdfast.node.PeerLinkHandler;
 import holdfast.node.ReplicaDriver;
 import holdfast.node.ReplicaLoop;
@@ -44,7 +45,7 @@ import java.util.random.RandomGenerator;
 final class ServerProcess implements Peers, LocalClients, Host {
   private static final int BATCH_MAX = 64;
   private static final long WAKE_US = 20;
-  private static final ServerStats VITALS = new ServerStats(0, 0, 0, Optional.empty());
+  private static final ServerStats VITALS = TestPayloads.stats(0, 0, 0, Optional.empty());
   private static final Duration CLOCK_SKEW_MAX = Duration.ofHours(1);
 
   private final World world;

@@ -4,6 +4,7 @@ import static holdfast.chat.ChatBench.request;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.AdminAction.Kind;
 import holdfast.chat.model.ChatLimits;
@@ -37,7 +38,7 @@ final class AdminActionsTest {
 
   /// Records one more action, and returns which of the first six remain.
   private static List<Long> oldestAfterAction(StoreBench bench, long time) {
-    bench.write(new Command.Announce(time, request(0, "at " + time, ""), "hello"));
+    bench.write(TestCommands.announce(time, request(0, "at " + time, ""), "hello"));
     return bench.reads().admin(admin -> admin.actions(FIRST_ID + 6, 6)).items().reversed().stream()
         .map(action -> action.id() - FIRST_ID)
         .toList();

@@ -3,9 +3,9 @@ package holdfast.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.chat.TestMessages;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
-import holdfast.chat.model.Message;
 import holdfast.chat.model.RequestKey;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
@@ -83,7 +83,7 @@ final class ConcurrentReadsTest {
       store
           .chat()
           .addMessage(
-              new Message(
+              TestMessages.plain(
                   n,
                   conversationOf(n),
                   seqOf(n),

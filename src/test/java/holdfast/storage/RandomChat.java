@@ -1,6 +1,7 @@
 package holdfast.storage;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
@@ -98,7 +99,7 @@ public final class RandomChat {
       case 33, 34 -> purge();
       case 35 -> session(request, actor);
       case 30, 31, 32 -> random.nextInt(3) == 0 ? byOperator() : inviteCode(request, roomOf(actor));
-      default -> new Command.Send(time, request, conversation(actor), text(), Optional.empty());
+      default -> TestCommands.send(time, request, conversation(actor), text(), Optional.empty());
     };
   }
 

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
 import holdfast.chat.RoomEvents;
+import holdfast.chat.TestMessages;
 import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
@@ -84,7 +85,7 @@ final class SqliteStoreTest {
   }
 
   private static Message message(long id, long seq, long sender, String requestId) {
-    return new Message(
+    return TestMessages.plain(
         id,
         TALK,
         seq,

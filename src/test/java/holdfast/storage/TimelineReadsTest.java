@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
@@ -36,7 +37,7 @@ final class TimelineReadsTest {
   }
 
   private Command send(Optional<Long> parent) {
-    return new Command.Send(1, key(ALICE, Optional.empty()), ROOM, "text", parent);
+    return TestCommands.send(1, key(ALICE, Optional.empty()), ROOM, "text", parent);
   }
 
   private void reply(StoreBench bench, int count) {
@@ -57,7 +58,7 @@ final class TimelineReadsTest {
   @Test
   void oneReadSkipsThousandsOfRepliesAndSaysWhereToContinueBeyondItsLimit(@TempDir Path directory) {
     try (StoreBench bench = new StoreBench(directory)) {
-      bench.write(new Command.Register(1, key(0, Optional.of("alice")), "hash"));
+      bench.write(TestCommands.register(1, key(0, Optional.of("alice")), "hash"));
       bench.write(new Command.CreateRoom(1, key(ALICE, Optional.empty()), "#r", "", false));
       bench.write(send(Optional.empty()));
       reply(bench, 5_000);

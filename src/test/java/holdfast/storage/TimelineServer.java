@@ -7,6 +7,7 @@ import holdfast.chat.ChatMachine;
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.RunningDigest;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Outcome;
@@ -87,7 +88,7 @@ public final class TimelineServer implements AutoCloseable {
   }
 
   public static Command.Register register(String name, String requestId) {
-    return new Command.Register(
+    return TestCommands.register(
         1, new RequestKey(0, Optional.of(name), requestId, new Digest(7, 7)), "hash");
   }
 

@@ -14,6 +14,7 @@ import holdfast.api.SampleRequests;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
 import holdfast.api.ServerStatus;
+import holdfast.api.TestPayloads;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.wire.ClientCodec.RequestFrame;
 import java.util.Arrays;
@@ -113,12 +114,18 @@ class ClientCodecTest {
   private static OkPayload conversations() {
     return new OkPayload.Conversations(
         List.of(
-            new OkPayload.Conversation(
-                "@bob", 9, 7, 2, 0, Optional.of(new OkPayload.LastMessage(9, "bob", "hi 🐙", 5))),
-            new OkPayload.Conversation(
+            TestPayloads.conversation(
+                "@bob",
+                9,
+                7,
+                2,
+                0,
+                Optional.of(new OkPayload.LastMessage(9, "bob", "hi 🐙", 5, false))),
+            TestPayloads.conversation(
                 "#r", 9, 7, 2, 1, Optional.of(new OkPayload.LastMessage(9, "bob", "", 5, true))),
-            new OkPayload.Conversation("#empty", 0, 0, 0, 0, Optional.empty())),
-        false);
+            TestPayloads.conversation("#empty", 0, 0, 0, 0, Optional.empty())),
+        false,
+        Optional.empty());
   }
 
   private static OkPayload elections() {
@@ -159,9 +166,9 @@ class ClientCodecTest {
         new OkPayload.AppPassword("h1.t"),
         elections(),
         new OkPayload.Pong(Optional.of("i2.x")),
-        new OkPayload.Hello(1, "c", "2", "BACKUP", 7, Optional.of("1"), one, false, none()),
-        new OkPayload.Hello(1, "c", "2", "CANDIDATE", 7, none(), List.of(), true, Optional.of("i")),
-        new OkPayload.Status(
+        TestPayloads.hello(1, "c", "2", "BACKUP", 7, Optional.of("1"), one, false, none()),
+        TestPayloads.hello(1, "c", "2", "CANDIDATE", 7, none(), List.of(), true, Optional.of("i")),
+        TestPayloads.status(
             List.of(status, status),
             Optional.of("1"),
             7,
@@ -170,17 +177,17 @@ class ClientCodecTest {
             false,
             none(),
             Optional.of("the log is large")),
-        new OkPayload.Status(List.of(), none(), 7, 3, 0, false, Optional.of("no majority"), none()),
+        TestPayloads.status(List.of(), none(), 7, 3, 0, false, Optional.of("no majority"), none()),
         new OkPayload.Written(INDEX, OptionalInt.empty()),
         new OkPayload.Written(INDEX, OptionalInt.of(5)),
         new OkPayload.Accepted(),
         new OkPayload.Registered("alice", INDEX, OptionalInt.of(3)),
         new OkPayload.Sent("@bob", 4, 1_790_000_000_000L, INDEX, OptionalInt.empty()),
         new OkPayload.Sent("#r", 4, 1_790_000_000_000L, INDEX, OptionalInt.of(5)),
-        new OkPayload.LoggedIn(
+        TestPayloads.loggedIn(
             "alice", "h1.t", START, new OkPayload.Unread(12, 3), 1_790_000_000_000L, true),
-        new OkPayload.Users(List.of(new OkPayload.User("bob", true, 5, false)), true),
-        new OkPayload.Users(List.of(new OkPayload.User("bob", true, 5, true)), true),
+        new OkPayload.Users(List.of(TestPayloads.user("bob", true, 5, false)), true),
+        new OkPayload.Users(List.of(TestPayloads.user("bob", true, 5, true)), true),
         new OkPayload.Accounts(
             List.of(
                 new OkPayload.AccountState(
@@ -224,7 +231,8 @@ class ClientCodecTest {
                 new OkPayload.RoomInfo(
                     "#r", "t", true, 2, false, true, OkPayload.RoomOptionsInfo.NONE)),
             false),
-        new OkPayload.Members(List.of(new OkPayload.MemberInfo("bob", "owner", false)), false),
+        new OkPayload.Members(
+            List.of(new OkPayload.MemberInfo("bob", "owner", false, false)), false),
         new OkPayload.Sessions(
             List.of(
                 new OkPayload.SessionInfo(123_456_789, "console/0.1", 4, 5, true),
@@ -411,7 +419,7 @@ class ClientCodecTest {
             List.of(new OkPayload.Mention("#r", broadcast(), false, true)), none(), false, 0),
         new OkPayload.History(List.of(), true, Optional.of(7L)),
         new OkPayload.Unreached(List.of(new OkPayload.UnreachedAccount("bob", "disabled"))),
-        new OkPayload.Conversations(List.of(timeline()), false),
+        new OkPayload.Conversations(List.of(timeline()), false, Optional.empty()),
         new OkPayload.Mentions(
             List.of(new OkPayload.Mention("#r", reply, true, false)),
             Optional.of("s1.7"),
@@ -600,9 +608,9 @@ class ClientCodecTest {
         new ServerEvent.Reaction("@bob", 4, "bob", "🐙", true, "c2.3fa9c012.5.0"),
         new ServerEvent.Typing("#r", "bob"),
         new ServerEvent.Read("@bob", "bob", 4, CURSOR),
-        new ServerEvent.Room("#r", "joined", "bob", "bob", none(), none(), CURSOR),
-        new ServerEvent.Room("#r", "role", "bob", "alice", Optional.of("owner"), none(), CURSOR),
-        new ServerEvent.Room("#r", "topic", "bob", "bob", none(), Optional.of(""), CURSOR),
+        TestPayloads.roomEvent("#r", "joined", "bob", "bob", none(), none(), CURSOR),
+        TestPayloads.roomEvent("#r", "role", "bob", "alice", Optional.of("owner"), none(), CURSOR),
+        TestPayloads.roomEvent("#r", "topic", "bob", "bob", none(), Optional.of(""), CURSOR),
         new ServerEvent.Announcement("soon", 5, CURSOR),
         new ServerEvent.Presence("bob", true),
         new ServerEvent.Seen("#r"),

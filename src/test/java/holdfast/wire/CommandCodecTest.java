@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
@@ -54,7 +55,7 @@ public class CommandCodecTest {
 
   /// With nothing to escape, as nearly all are.
   static Command.Send plainSend() {
-    return new Command.Send(TIME, PLAIN, ConversationId.direct(5, 9), "zoë 🐙", Optional.of(7L));
+    return TestCommands.send(TIME, PLAIN, ConversationId.direct(5, 9), "zoë 🐙", Optional.of(7L));
   }
 
   static List<Command.Write> writes() {
@@ -73,7 +74,7 @@ public class CommandCodecTest {
             true));
     all.add(new Command.SetProfile(TIME, BY_ALICE, Optional.of("Zoë"), "zoe", Optional.of("")));
     all.add(
-        new Command.Send(
+        TestCommands.send(
             TIME,
             PLAIN,
             ConversationId.room(9),
@@ -90,7 +91,7 @@ public class CommandCodecTest {
                     3))));
     all.add(new Command.CreateWebhook(TIME, BY_ALICE, LARGE_ID, DIGEST, "alerts"));
     all.add(new Command.EndWebhook(TIME, BY_ALICE, LARGE_ID, "00ff00ff00ff00ff"));
-    all.add(new Command.PostWebhook(TIME, BY_ALICE, DIGEST, "disk full"));
+    all.add(TestCommands.postWebhook(TIME, BY_ALICE, DIGEST, "disk full"));
     all.addAll(writesOfVersion2());
     return all;
   }
@@ -121,7 +122,7 @@ public class CommandCodecTest {
 
   private static List<Command.Write> writesWithOptions() {
     return List.of(
-        new Command.Send(TIME, PLAIN, ConversationId.room(9), "full", Optional.empty(), true),
+        TestCommands.send(TIME, PLAIN, ConversationId.room(9), "full", Optional.empty(), true),
         new Command.Delete(
             TIME, BY_ALICE, ConversationId.room(9), List.of(7L), false, Optional.of("spam")),
         new Command.Kick(TIME, BY_ALICE, 9, LARGE_ID, Optional.of("spam")),
@@ -149,33 +150,33 @@ public class CommandCodecTest {
   private static List<Command.Write> commonWrites() {
     return Stream.concat(
             Stream.<Command.Write>of(
-                new Command.Register(
+                TestCommands.register(
                     TIME,
                     new RequestKey(0, Optional.of("alice"), "r", DIGEST),
                     "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA"),
                 new Command.LogoutAll(TIME, BY_ALICE),
-                new Command.Send(
+                TestCommands.send(
                     TIME,
                     BY_ALICE,
                     new ConversationId(3, LARGE_ID),
                     "line\n\t\"quoted\\\" 🐙 é \u0001",
                     Optional.empty()),
-                new Command.Send(
+                TestCommands.send(
                     TIME, BY_ALICE, ConversationId.room(LARGE_ID), "x", Optional.of(LARGE_ID)),
-                new Command.Send(
+                TestCommands.send(
                     TIME, BY_ALICE, ConversationId.direct(5, 5), "x", Optional.empty()),
                 plainSend(),
-                new Command.Send(TIME, PLAIN, ConversationId.room(9), "", Optional.empty()),
+                TestCommands.send(TIME, PLAIN, ConversationId.room(9), "", Optional.empty()),
                 new Command.Edit(TIME, BY_ALICE, ConversationId.room(9), LARGE_ID, "zoë 🐙"),
-                new Command.Delete(
+                TestCommands.delete(
                     TIME, BY_ALICE, ConversationId.direct(4, 9), List.of(1L, LARGE_ID), true),
-                new Command.Delete(TIME, BY_ALICE, ConversationId.room(9), List.of(7L), false),
+                TestCommands.delete(TIME, BY_ALICE, ConversationId.room(9), List.of(7L), false),
                 new Command.React(TIME, BY_ALICE, ConversationId.room(9), LARGE_ID, "🐙", true),
                 new Command.MarkRead(TIME, BY_ALICE, ConversationId.room(9), 0),
                 new Command.MarkRead(TIME, BY_ALICE, ConversationId.direct(9, 4), LARGE_ID),
                 new Command.CreateRoom(TIME, BY_ALICE, "#r", "a topic", true),
                 new Command.JoinRoom(TIME, BY_ALICE, 9),
-                new Command.LeaveRoom(TIME, BY_ALICE, LARGE_ID),
+                TestCommands.leaveRoom(TIME, BY_ALICE, LARGE_ID),
                 new Command.SetPassword(TIME, BY_ALICE, "$argon2id$v=19$x", new Digest(7, -8)),
                 new Command.DeleteAccount(TIME, BY_ALICE, new Digest(7, -8)),
                 new Command.SetPreference(TIME, BY_ALICE, "mute.@bob", Optional.of("\n\"yes\"")),
@@ -183,7 +184,7 @@ public class CommandCodecTest {
                 new Command.Block(TIME, BY_ALICE, LARGE_ID),
                 new Command.Unblock(TIME, BY_ALICE, 9),
                 new Command.Invite(TIME, BY_ALICE, LARGE_ID, 9),
-                new Command.Kick(TIME, BY_ALICE, 9, LARGE_ID),
+                TestCommands.kick(TIME, BY_ALICE, 9, LARGE_ID),
                 new Command.Ban(TIME, BY_ALICE, 9, LARGE_ID),
                 new Command.ResetPassword(TIME, BY_OPERATOR, LARGE_ID, "$argon2id$"),
                 new Command.DisableAccount(TIME, BY_OPERATOR, 9, true),
@@ -205,9 +206,9 @@ public class CommandCodecTest {
             Optional.of(new LoginSession.Subscription("https://a/b", "BA", "AA"))),
         new Command.EndPush(TIME, BY_ALICE, "https://a/b"),
         new Command.EndAccountSession(TIME, BY_OPERATOR, LARGE_ID, 123_456_789),
-        new Command.Announce(TIME, BY_OPERATOR, "soon \"🐙\""),
+        TestCommands.announce(TIME, BY_OPERATOR, "soon \"🐙\""),
         new Command.Announce(TIME, BY_OPERATOR, "soon", 7_200),
-        new Command.Register(
+        TestCommands.register(
             TIME,
             new RequestKey(0, Optional.of("alice"), "r", DIGEST),
             "$argon2id$",
@@ -274,7 +275,7 @@ public class CommandCodecTest {
         text(
             CommandCodec.stamp(
                 CommandCodec.body(
-                    new Command.Send(
+                    TestCommands.send(
                         0,
                         new RequestKey(17, Optional.empty(), "r", new Digest(1, 2)),
                         ConversationId.direct(4, 3),
@@ -332,9 +333,9 @@ public class CommandCodecTest {
 
     List<ServerId> retired = List.of(new ServerId(3), new ServerId(17));
     byte[] changed = CommandCodec.members(TIME, new Membership(0, members, retired), false);
-    assertEquals(new Command.Members(TIME, false), CommandCodec.decode(changed));
+    assertEquals(TestCommands.members(TIME, false), CommandCodec.decode(changed));
     byte[] outside = CommandCodec.members(TIME, new Membership(0, members, retired), true);
-    assertEquals(new Command.Members(TIME, true), CommandCodec.decode(outside));
+    assertEquals(TestCommands.members(TIME, true), CommandCodec.decode(outside));
     assertEquals(
         Optional.of(new Membership(77, 2, members, retired)),
         codec.membershipOf(new LogEntry(77, 2, changed)));
@@ -344,7 +345,7 @@ public class CommandCodecTest {
   @Test
   void textThatLooksLikeAMembershipEntryIsNone() {
     Command.Send send =
-        new Command.Send(
+        TestCommands.send(
             TIME,
             BY_ALICE,
             ConversationId.room(9),

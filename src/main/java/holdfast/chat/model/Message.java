@@ -88,33 +88,6 @@ public record Message(
         false);
   }
 
-  /// A plain message that was not edited.
-  public Message(
-      long id,
-      ConversationId conversation,
-      long seq,
-      long sender,
-      long time,
-      String text,
-      Optional<Long> replyTo,
-      Optional<Long> replyToSeq,
-      RequestKey request) {
-    this(
-        id,
-        conversation,
-        seq,
-        sender,
-        time,
-        text,
-        replyTo,
-        replyToSeq,
-        request,
-        0,
-        false,
-        Message.Kind.PLAIN,
-        List.of());
-  }
-
   /// The text, followed by the names of the files.
   public static String searchedText(String text, List<Attachment> files) {
     return files.stream().map(Attachment::name).reduce(text, (all, name) -> all + "\n" + name);

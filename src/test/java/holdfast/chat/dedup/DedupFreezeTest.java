@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatBench;
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import java.util.Optional;
@@ -21,7 +22,7 @@ final class DedupFreezeTest {
   private final long alice = chat.account("alice");
 
   private Command.Send note(String requestId) {
-    return new Command.Send(
+    return TestCommands.send(
         chat.now(),
         ChatBench.request(alice, requestId, "x"),
         ConversationId.direct(alice, alice),
@@ -40,7 +41,7 @@ final class DedupFreezeTest {
   }
 
   private void members(boolean outside) {
-    chat.apply(new Command.Members(chat.now(), outside));
+    chat.apply(TestCommands.members(chat.now(), outside));
   }
 
   private void others(int count) {

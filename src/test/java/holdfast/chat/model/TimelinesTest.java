@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
 import holdfast.chat.MemoryChatState;
+import holdfast.chat.TestCommands;
 import holdfast.replication.log.Timeline;
 import holdfast.util.Check;
 import java.util.List;
@@ -72,11 +73,11 @@ final class TimelinesTest {
     MemoryChatState state = new MemoryChatState();
     ChatMachine machine = new ChatMachine(state, ChatLimits.defaults());
     machine.apply(1, new Command.Noop());
-    machine.apply(id(1, 3, 2), new Command.Members(5, true));
+    machine.apply(id(1, 3, 2), TestCommands.members(5, true));
     machine.apply(id(1, 3, 3), new Command.Noop());
     machine = new ChatMachine(state, ChatLimits.defaults());
     machine.apply(id(1, 3, 4), new Command.Noop());
-    machine.apply(id(2, 0, 5), new Command.Members(5, true));
+    machine.apply(id(2, 0, 5), TestCommands.members(5, true));
     assertEquals(List.of(id(1, 3, 2), id(2, 0, 5)), state.timelines().firstIds());
   }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
-import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.Member;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class CommandVersionsTest {
   private static final RequestKey KEY =
       new RequestKey(1, Optional.empty(), "r", Digest.of(new byte[0]));
-  private static final byte[] KICK = CommandCodec.body(new Command.Kick(0, KEY, 2, 3));
+  private static final byte[] KICK = CommandCodec.body(TestCommands.kick(0, KEY, 2, 3));
   private static final byte[] TELEPORT = "{\"v\":2,\"type\":\"TELEPORT\"}".getBytes(UTF_8);
 
   private int inUse = 1;

@@ -13,6 +13,7 @@ import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
 import holdfast.chat.MemoryChatState;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
@@ -157,7 +158,7 @@ final class ProposalsTest {
 
   private static byte[] body(String requestId) {
     return CommandCodec.body(
-        new Command.Send(
+        TestCommands.send(
             0, key(requestId), ConversationId.direct(2, 2), "hello", Optional.empty()));
   }
 

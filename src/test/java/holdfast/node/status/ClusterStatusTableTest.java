@@ -7,8 +7,8 @@ import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.api.TestPayloads;
 import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.PeerMessage.ElectionTiming;
@@ -157,7 +157,7 @@ final class ClusterStatusTableTest {
         TimeUnit.SECONDS.toNanos(10));
     core.step(new Event.PeerDied(TWO));
     ClusterStatusTable.Own own =
-        new ClusterStatusTable.Own(0, 0, 0, 0, 0, new ServerStats(0, 0, 0, Optional.empty()));
+        new ClusterStatusTable.Own(0, 0, 0, 0, 0, TestPayloads.stats(0, 0, 0, Optional.empty()));
     List<Long> lags =
         table.rows(core.replica, own, TimeUnit.SECONDS.toNanos(40)).stream()
             .map(ServerStatus::lagMs)

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
+import holdfast.api.TestPayloads;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.util.List;
@@ -40,7 +41,7 @@ final class ServerHealthTest {
     Optional<String> why =
         primary.isPresent() ? Optional.empty() : Optional.of("no primary: start server 1");
     return Optional.of(
-        new OkPayload.Status(List.of(own), primary, 7, 2, 1, false, why, Optional.empty()));
+        TestPayloads.status(List.of(own), primary, 7, 2, 1, false, why, Optional.empty()));
   }
 
   @Test

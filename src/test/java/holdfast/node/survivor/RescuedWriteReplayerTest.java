@@ -11,6 +11,7 @@ import holdfast.chat.ChatMachine;
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.MemoryChatState;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
@@ -96,7 +97,9 @@ final class RescuedWriteReplayerTest {
     loser = new TimelineServer(temp.resolve("loser"));
     for (TimelineServer server : List.of(winner, loser)) {
       server.write(
-          TERM, new Command.Found(1, "c1", new byte[32]), TimelineServer.register("alice", "r"));
+          TERM,
+          TestCommands.bootstrap(1, "c1", new byte[32]),
+          TimelineServer.register("alice", "r"));
     }
   }
 
@@ -109,7 +112,7 @@ final class RescuedWriteReplayerTest {
   // ---- helpers
 
   private static Command.Send note(String text) {
-    return new Command.Send(1, TimelineServer.request(ALICE, text), NOTES, text, Optional.empty());
+    return TestCommands.send(1, TimelineServer.request(ALICE, text), NOTES, text, Optional.empty());
   }
 
   /// The loser accepts these commands alone, then moves to the winner's timeline, which has
@@ -117,7 +120,7 @@ final class RescuedWriteReplayerTest {
   private void lose(Command... commands) throws Exception {
     loser.write(TERM, commands);
     winner.write(TERM + 1, note("here"));
-    winner.write(FIRST, new Command.Members(1, true));
+    winner.write(FIRST, TestCommands.members(1, true));
     loser.moveTo(winner);
     pendingWrites =
         new PendingWrites(
@@ -305,7 +308,7 @@ final class RescuedWriteReplayerTest {
             TERM,
             new Command.CreateRoom(1, TimelineServer.request(ALICE, "hall"), "#hall", "", false));
     lose(
-        new Command.Send(
+        TestCommands.send(
             1,
             TimelineServer.request(ALICE, "in hall"),
             ConversationId.room(hall),
@@ -346,8 +349,8 @@ final class RescuedWriteReplayerTest {
   @Test
   void writeWithAUsedRequestIdIsUnreplayableWithItsReason() throws Exception {
     RequestKey key = new RequestKey(ALICE, Optional.empty(), "q", new Digest(1, 2));
-    winner.write(TERM + 1, new Command.Send(1, key, NOTES, "other", Optional.empty()));
-    lose(new Command.Send(1, TimelineServer.request(ALICE, "q"), NOTES, "mine", Optional.empty()));
+    winner.write(TERM + 1, TestCommands.send(1, key, NOTES, "other", Optional.empty()));
+    lose(TestCommands.send(1, TimelineServer.request(ALICE, "q"), NOTES, "mine", Optional.empty()));
     pass(System.nanoTime());
     assertEquals(List.of(), submittedRequests());
     commit();
@@ -360,7 +363,7 @@ final class RescuedWriteReplayerTest {
     winner.write(TERM + 1, TimelineServer.register("bob", "theirs"));
     long bob = loser.made(TERM, TimelineServer.register("bob", "mine"));
     lose(
-        new Command.Send(
+        TestCommands.send(
             1,
             TimelineServer.request(ALICE, "to bob"),
             ConversationId.direct(ALICE, bob),

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.api.TestPayloads;
 import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import java.time.Instant;
@@ -43,7 +43,7 @@ final class BackupScheduleTest {
         0,
         0,
         "",
-        Optional.of(new ServerStats(0, 1, 1, lastBackup)),
+        Optional.of(TestPayloads.stats(0, 1, 1, lastBackup)),
         Optional.empty(),
         Optional.empty());
   }

@@ -16,6 +16,7 @@ import holdfast.api.RequestHeader;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.SearchQuery;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
@@ -62,7 +63,7 @@ final class QueriesTest {
     try (StoreBench bench = new StoreBench(temp.resolve("data"))) {
       for (String name : List.of("alice", "bob")) {
         RequestKey key = new RequestKey(0, Optional.of(name), "r", Digest.of(new byte[0]));
-        bench.write(new Command.Register(1, key, "hash"));
+        bench.write(TestCommands.register(1, key, "hash"));
       }
       for (int i = 0; i < HISTORY; i += BATCH) {
         bench.write(batch(i));
@@ -96,7 +97,7 @@ final class QueriesTest {
     for (int i = from; i < from + BATCH; i++) {
       RequestKey key = new RequestKey(1, Optional.empty(), "q" + i, Digest.of(new byte[0]));
       String text = (i % RARE == 0 ? "the hotel, " : "the train, ") + i;
-      batch.add(new Command.Send(2, key, ConversationId.direct(1, 2), text, Optional.empty()));
+      batch.add(TestCommands.send(2, key, ConversationId.direct(1, 2), text, Optional.empty()));
     }
     return batch;
   }
@@ -109,11 +110,11 @@ final class QueriesTest {
     try (StoreBench bench = new StoreBench(temp.resolve("data"))) {
       for (String name : List.of("alice", "bob")) {
         RequestKey key = new RequestKey(0, Optional.of(name), "r", Digest.of(new byte[0]));
-        bench.write(new Command.Register(1, key, "hash"));
+        bench.write(TestCommands.register(1, key, "hash"));
       }
       for (int i = 0; i < 40; i++) {
         RequestKey key = new RequestKey(1, Optional.empty(), "q" + i, Digest.of(new byte[0]));
-        bench.write(new Command.Send(2, key, talk, text, Optional.empty()));
+        bench.write(TestCommands.send(2, key, talk, text, Optional.empty()));
       }
       OptionalLong none = OptionalLong.empty();
       Page<ShownMessage> newest = bench.reads().history(2, talk, none, none, 200);

@@ -8,11 +8,11 @@ import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.RoomChangeDetail;
 import holdfast.chat.RoomEvents;
+import holdfast.chat.TestMessages;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
-import holdfast.chat.model.Message;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
@@ -74,7 +74,7 @@ final class MissedEventsScanTest {
     store
         .chat()
         .addMessage(
-            new Message(
+            TestMessages.plain(
                 id, conversation, seq, 1, 1, text, Optional.empty(), Optional.empty(), request));
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.EntryId;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogPosition;
@@ -47,7 +48,7 @@ final class DirectorySeederTest {
   private StoreBench source() {
     StoreBench bench = new StoreBench(temp.resolve("source"));
     StoreBench.save(bench.store, new HardState(StoreBench.TERM, Optional.of(new ServerId(2))));
-    write(bench, new Command.Found(1, "c0ffee", new byte[32]));
+    write(bench, TestCommands.bootstrap(1, "c0ffee", new byte[32]));
     for (int i = 1; i < COMMANDS; i++) {
       write(bench, chat.next());
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Registration;
@@ -23,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Guests of a split cluster. Neither side deletes those who may be at the other one, see
 /// `GuestRegistry`.
 final class GuestsAfterASplitTest {
-  private static final Command FOUND = new Command.Found(1, "c1", new byte[32]);
-  private static final Command ALONE = new Command.Members(1, true);
+  private static final Command FOUND = TestCommands.bootstrap(1, "c1", new byte[32]);
+  private static final Command ALONE = TestCommands.members(1, true);
   private static final long TERM = 3;
   private static final long FIRST = new Timeline(1, 1).firstTerm();
   private static final long ALICE = 2;
@@ -72,7 +73,7 @@ final class GuestsAfterASplitTest {
   }
 
   private Command.Send say(long from, String text) {
-    return new Command.Send(
+    return TestCommands.send(
         1, request(from), ConversationId.room(hall), text, Optional.empty(), false);
   }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.storage.StoreBench;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ final class NewDirectoriesTest {
   private static void found(Path directory, String clusterId) throws Exception {
     Files.createDirectories(directory.getParent());
     try (StoreBench bench = new StoreBench(directory)) {
-      bench.write(new Command.Found(1, clusterId, new byte[32]));
+      bench.write(TestCommands.bootstrap(1, clusterId, new byte[32]));
     }
   }
 

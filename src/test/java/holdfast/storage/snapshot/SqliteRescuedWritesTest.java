@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
@@ -28,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Writes of a lost timeline that are submitted again: their ids, their order, and writes that
 /// cannot be submitted.
 final class SqliteRescuedWritesTest {
-  private static final Command FOUND = new Command.Found(1, "c1", new byte[32]);
-  private static final Command ALONE = new Command.Members(1, true);
+  private static final Command FOUND = TestCommands.bootstrap(1, "c1", new byte[32]);
+  private static final Command ALONE = TestCommands.members(1, true);
   private static final long TERM = 3;
   private static final long FIRST = new Timeline(1, 1).firstTerm();
   private static final long SECOND = new Timeline(2, 2).firstTerm();
@@ -64,7 +65,7 @@ final class SqliteRescuedWritesTest {
   }
 
   private Command.Send send(long from, ConversationId to, String text) {
-    return new Command.Send(1, request(from), to, text, Optional.empty());
+    return TestCommands.send(1, request(from), to, text, Optional.empty());
   }
 
   /// The winner goes on alone, and writes something first, so that ids differ between the sides.
@@ -112,12 +113,12 @@ final class SqliteRescuedWritesTest {
     long typo = loser.made(TERM, send(ALICE, talk, "typo"));
     loser.write(
         TERM,
-        new Command.Send(1, request(ALICE), inHall, "hello, bob", Optional.of(hello)),
+        TestCommands.send(1, request(ALICE), inHall, "hello, bob", Optional.of(hello)),
         new Command.Edit(1, request(ALICE), talk, typo, "type"),
         new Command.React(1, request(ALICE), inHall, hello, "+1", false),
         new Command.MarkRead(1, request(bob), talk, typo),
         new Command.SetRole(1, request(bob), hall, ALICE, RoomRole.OWNER),
-        new Command.LeaveRoom(1, request(bob), hall),
+        TestCommands.leaveRoom(1, request(bob), hall),
         new Command.Block(1, request(bob), ALICE));
     split();
     loser.moveTo(winner);

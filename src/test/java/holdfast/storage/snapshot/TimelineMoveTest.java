@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Timelines;
@@ -37,8 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Servers that move to a later timeline: which of their writes they keep, and what they adopt.
 final class TimelineMoveTest {
-  private static final Command FOUND = new Command.Found(1, "c1", new byte[32]);
-  private static final Command ALONE = new Command.Members(1, true);
+  private static final Command FOUND = TestCommands.bootstrap(1, "c1", new byte[32]);
+  private static final Command ALONE = TestCommands.members(1, true);
   private static final long TERM = 3;
   private static final long FIRST = new Timeline(1, 1).firstTerm();
   private static final long SECOND = new Timeline(2, 2).firstTerm();
@@ -56,7 +57,7 @@ final class TimelineMoveTest {
   /// A note of account 2 to itself.
   private Command.Send note(String text) {
     written++;
-    return new Command.Send(
+    return TestCommands.send(
         1,
         TimelineServer.request(2, "n" + written),
         ConversationId.direct(2, 2),
@@ -411,7 +412,7 @@ final class TimelineMoveTest {
       server.write(TERM, note("before"));
       assertEquals(OptionalLong.empty(), server.store.chat().dedupFreeze().index());
       assertEquals(0, server.store.logBytesSinceHeld());
-      server.write(TERM, new Command.Members(1, true), note("since"));
+      server.write(TERM, TestCommands.members(1, true), note("since"));
       server.write(TERM, note("since"));
       assertEquals(OptionalLong.of(3), server.store.chat().dedupFreeze().index());
       long since = server.store.logBytesSinceHeld();
@@ -424,7 +425,7 @@ final class TimelineMoveTest {
       assertEquals(since, server.store.logBytesSinceHeld(), "the same after a restart");
       server.append(TERM, note("not applied"));
       assertTrue(server.store.logBytesSinceHeld() > since);
-      server.write(TERM, new Command.Members(1, false));
+      server.write(TERM, TestCommands.members(1, false));
       assertEquals(OptionalLong.empty(), server.store.chat().dedupFreeze().index());
       assertEquals(0, server.store.logBytesSinceHeld());
       server.compact(7);
@@ -438,7 +439,7 @@ final class TimelineMoveTest {
     try (TimelineServer source = server("source");
         TimelineServer newcomer = server("newcomer")) {
       source.write(TERM, beginning());
-      source.write(TERM, new Command.Members(7, true));
+      source.write(TERM, TestCommands.members(7, true));
       newcomer.receive(source);
       newcomer.reopen();
       assertEquals(source.store.chat().dedupFreeze(), newcomer.store.chat().dedupFreeze());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestMessages;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Message;
@@ -100,7 +101,7 @@ final class CrashTest {
 
     static Message message(long n) {
       String text = "text " + n + "-".repeat((int) (n % 400));
-      return new Message(
+      return TestMessages.plain(
           n,
           TALK,
           n,

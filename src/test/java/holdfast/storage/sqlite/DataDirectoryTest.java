@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.StoredLog;
@@ -172,7 +173,7 @@ final class DataDirectoryTest {
 
   private void writeThreeFiles(boolean compacts) {
     try (StoreBench bench = new StoreBench(data(), new StoreSettings(64, 10, 0))) {
-      bench.write(new Command.Found(1, "c0ffee", new byte[32]));
+      bench.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
       bench.write(new Command.Noop());
       bench.write(new Command.Noop());
       bench.store.compact(compacts ? 2 : 0, 0);
@@ -290,7 +291,7 @@ final class DataDirectoryTest {
   @Test
   void aDamagedKeySaltInAYoungClusterHasTheFoundingAppliedAgain() throws IOException {
     try (StoreBench bench = new StoreBench(data())) {
-      bench.write(new Command.Found(1, "c0ffee", new byte[32]));
+      bench.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
     }
     change(main(), "UPDATE state SET key_salt = 'c0fgee'");
     try (SqliteStore store = open()) {
@@ -314,7 +315,7 @@ final class DataDirectoryTest {
   @Test
   void aBackupReplacesTheDatabaseIfTheLogReachesBackToIt() throws Exception {
     try (StoreBench bench = new StoreBench(data(), new StoreSettings(64, 10, 0))) {
-      bench.write(new Command.Found(1, "c0ffee", new byte[32]));
+      bench.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
       for (int index = 1; index <= 3; index++) {
         bench.store.snapshots().copyTo(temp.resolve("backup-" + index));
         bench.write(new Command.Noop());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
@@ -30,14 +31,14 @@ final class DiskFullTest {
 
   private Command register(String name) {
     RequestKey request = new RequestKey(0, Optional.of(name), "r", new Digest(1, 1));
-    return new Command.Register(1, request, "hash");
+    return TestCommands.register(1, request, "hash");
   }
 
   private Command longMessage() {
     sent++;
     RequestKey request = new RequestKey(1, Optional.empty(), "q" + sent, new Digest(1, 1));
     String text = "long ".repeat(1_000);
-    return new Command.Send(1, request, ConversationId.direct(1, 2), text, Optional.empty());
+    return TestCommands.send(1, request, ConversationId.direct(1, 2), text, Optional.empty());
   }
 
   private List<ApplyResult> applyToModel(List<Command> batch) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
@@ -42,7 +43,7 @@ final class PurgedSpaceTest {
   void open() {
     bench = new StoreBench(temp.resolve("data"), new StoreSettings(400, 10, 0));
     RequestKey key = new RequestKey(0, Optional.of("alice"), "r", Digest.of(new byte[0]));
-    bench.write(new Command.Register(time, key, "hash"));
+    bench.write(TestCommands.register(time, key, "hash"));
   }
 
   @AfterEach
@@ -57,7 +58,7 @@ final class PurgedSpaceTest {
 
   private Command.Send send(ConversationId conversation, Optional<Long> since) {
     String text = "squid " + "and more ".repeat(100);
-    return new Command.Send(++time, request(since), conversation, text, Optional.empty());
+    return TestCommands.send(++time, request(since), conversation, text, Optional.empty());
   }
 
   /// Fills a room and closes it. Returns the id of its last message.
@@ -71,7 +72,7 @@ final class PurgedSpaceTest {
     for (int i = 0; i < MESSAGES; i++) {
       commands.add(send(ConversationId.room(room), Optional.empty()));
     }
-    commands.add(new Command.LeaveRoom(time, request(Optional.empty()), room));
+    commands.add(TestCommands.leaveRoom(time, request(Optional.empty()), room));
     return bench.write(commands).getLast().outcome().id() - 1;
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
 import holdfast.chat.SearchQuery;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
@@ -47,7 +48,7 @@ final class SearchTest {
     bench = new StoreBench(temp.resolve("data"));
     for (String name : List.of("alice", "bob", "carol")) {
       RequestKey key = new RequestKey(0, Optional.of(name), "r", Digest.of(new byte[0]));
-      bench.write(new Command.Register(time, key, "hash"));
+      bench.write(TestCommands.register(time, key, "hash"));
     }
   }
 
@@ -63,7 +64,7 @@ final class SearchTest {
 
   private long send(ConversationId conversation, String text) {
     return bench
-        .write(new Command.Send(++time, request(ALICE), conversation, text, Optional.empty()))
+        .write(TestCommands.send(++time, request(ALICE), conversation, text, Optional.empty()))
         .outcome()
         .id();
   }
@@ -73,7 +74,7 @@ final class SearchTest {
   }
 
   private void delete(long message) {
-    bench.write(new Command.Delete(++time, request(ALICE), TALK, List.of(message), false));
+    bench.write(TestCommands.delete(++time, request(ALICE), TALK, List.of(message), false));
   }
 
   private SearchPage search(long account, String query, long before, int limit) {

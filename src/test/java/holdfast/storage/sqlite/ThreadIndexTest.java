@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
@@ -45,7 +46,7 @@ final class ThreadIndexTest {
   void open() {
     bench = new StoreBench(temp.resolve("data"));
     for (String name : List.of("alice", "bob")) {
-      bench.write(new Command.Register(1, new RequestKey(0, Optional.of(name), "r", DIGEST), "h"));
+      bench.write(TestCommands.register(1, new RequestKey(0, Optional.of(name), "r", DIGEST), "h"));
     }
     bench.write(new Command.CreateRoom(1, request(ALICE), "#room", "", false));
     bench.write(new Command.JoinRoom(1, request(BOB), ROOM.roomId()));
@@ -63,7 +64,7 @@ final class ThreadIndexTest {
   /// @param parentSeq 0 for a message that is no reply
   private Command send(long sender, long parentSeq) {
     Optional<Long> parent = Optional.of(BEFORE_FIRST + parentSeq).filter(_ -> parentSeq > 0);
-    return new Command.Send(1, request(sender), ROOM, "text", parent);
+    return TestCommands.send(1, request(sender), ROOM, "text", parent);
   }
 
   private void writeRandomThreads(int count) {

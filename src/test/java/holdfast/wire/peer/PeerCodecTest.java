@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.api.TestPayloads;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.StoredFile;
@@ -69,7 +70,7 @@ public class PeerCodecTest {
         3,
         4,
         "0.1.0",
-        Optional.of(new ServerStats(1_790_000_000_000L, 1, BIG, Optional.of(BIG))),
+        Optional.of(TestPayloads.stats(1_790_000_000_000L, 1, BIG, Optional.of(BIG))),
         Optional.empty(),
         Optional.empty());
   }
@@ -137,7 +138,7 @@ public class PeerCodecTest {
             HEARTBEAT, Optional.of(new PeerFrame.ClusterReport(List.of(), 1, 1_795_219_200_000L))),
         new PeerFrame.HeartbeatAck(
             new PeerMessage.HeartbeatAck(7, 100, 43, 42),
-            report(Optional.of(new ServerStats(7, 8, 9, Optional.empty())), Optional.empty())),
+            report(Optional.of(TestPayloads.stats(7, 8, 9, Optional.empty())), Optional.empty())),
         new PeerFrame.HeartbeatAck(
             new PeerMessage.HeartbeatAck(7, 100, 43, 42),
             report(Optional.empty(), Optional.of(new PeerFrame.Rescue(12, 3)))),

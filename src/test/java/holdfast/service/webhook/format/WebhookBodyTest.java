@@ -238,7 +238,8 @@ final class WebhookBodyTest {
       for (String text : List.of(text(all), text("{\"text\":\"" + all + "\"}"))) {
         assertTrue(text.contains("…"), part);
         assertEquals(
-            text, new ClientRequest.PostWebhook(RequestHeader.PLAIN, "a".repeat(32), text).text());
+            text,
+            new ClientRequest.PostWebhook(RequestHeader.PLAIN, "a".repeat(32), text, false).text());
       }
     }
   }

@@ -1,0 +1,143 @@
+package holdfast.api;
+
+import holdfast.api.OkPayload.LastMessage;
+import holdfast.api.OkPayload.RoomOptionsInfo;
+import holdfast.api.OkPayload.Unread;
+import java.util.List;
+import java.util.Optional;
+
+/// Creates response payloads and events for tests. Omitted fields are false, zero or empty.
+public final class TestPayloads {
+  private TestPayloads() {}
+
+  public static OkPayload.Hello hello(
+      int protocol,
+      String cluster,
+      String serverId,
+      String role,
+      long term,
+      Optional<String> primary,
+      List<ServerAddress> servers,
+      boolean solo,
+      Optional<String> index) {
+    return new OkPayload.Hello(
+        protocol,
+        cluster,
+        serverId,
+        role,
+        term,
+        primary,
+        servers,
+        solo,
+        index,
+        false,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public static OkPayload.Status status(
+      List<ServerStatus> servers,
+      Optional<String> primary,
+      long term,
+      int quorum,
+      int failuresTolerated,
+      boolean solo,
+      Optional<String> why,
+      Optional<String> warning) {
+    return new OkPayload.Status(
+        servers,
+        primary,
+        term,
+        quorum,
+        failuresTolerated,
+        solo,
+        why,
+        warning,
+        false,
+        0,
+        Optional.empty());
+  }
+
+  public static OkPayload.LoggedIn loggedIn(
+      String username, String token, String cursor, Unread unread, long lastSeen, boolean reset) {
+    return new OkPayload.LoggedIn(
+        username, token, cursor, unread, lastSeen, reset, Optional.empty(), false, false, false);
+  }
+
+  public static OkPayload.User user(
+      String username, boolean online, long lastSeen, boolean blocked) {
+    return new OkPayload.User(username, online, lastSeen, blocked, false, Optional.empty());
+  }
+
+  public static OkPayload.Conversation conversation(
+      String conversation,
+      long lastSeq,
+      long readSeq,
+      long unread,
+      long mentions,
+      Optional<LastMessage> last) {
+    return new OkPayload.Conversation(
+        conversation,
+        lastSeq,
+        readSeq,
+        unread,
+        mentions,
+        last,
+        Optional.empty(),
+        false,
+        RoomOptionsInfo.NONE,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public static ServerEvent.Room roomEvent(
+      String room,
+      String change,
+      String username,
+      String by,
+      Optional<String> role,
+      Optional<String> topic,
+      String cursor) {
+    return roomEvent(
+        room, change, username, by, role, topic, Optional.empty(), false, Optional.empty(), cursor);
+  }
+
+  public static ServerEvent.Room roomEvent(
+      String room,
+      String change,
+      String username,
+      String by,
+      Optional<String> role,
+      Optional<String> topic,
+      Optional<Long> seq,
+      boolean banned,
+      Optional<Long> time,
+      String cursor) {
+    return new ServerEvent.Room(
+        room,
+        change,
+        username,
+        by,
+        role,
+        topic,
+        Optional.empty(),
+        Optional.empty(),
+        seq,
+        banned,
+        false,
+        false,
+        Optional.empty(),
+        time,
+        cursor);
+  }
+
+  public static ServerStats stats(
+      long upSince, long diskUsed, long diskFree, Optional<Long> lastBackup) {
+    return stats(upSince, diskUsed, diskFree, lastBackup, Optional.empty());
+  }
+
+  public static ServerStats stats(
+      long upSince, long diskUsed, long diskFree, Optional<Long> lastBackup, Optional<String> web) {
+    return new ServerStats(upSince, diskUsed, diskFree, lastBackup, web, Optional.empty());
+  }
+}
