@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
@@ -604,6 +605,7 @@ final class WebPageIT {
                   .forEach(one ->
                       push.add("registrationId", one.getAsJsonObject().get("registrationId"))));
       tools.send("ServiceWorker.enable");
+      AtomicInteger handled = countHandledPushes(tools);
       page.navigate(address(servers, 1));
       assertEquals(true, page.evaluate(WORKER_IS_READY), "no service worker");
       page.waitForCondition(() -> push.has("registrationId"));
@@ -621,11 +623,34 @@ final class WebPageIT {
               List.of(message.formatted(3, ""), "bob in #town|New message|sound|/#/town/3"),
               List.of(message.formatted(3, ""), "bob in #town|New message|silent|/#/town/3"))) {
         push.addProperty("data", step.getFirst());
+        int before = handled.get();
         tools.send("ServiceWorker.deliverPushMessage", push);
-        page.waitForCondition(() -> step.getLast().equals(page.evaluate(NOTIFICATIONS)));
+        // Do not poll the notifications: Chromium's getNotifications() deletes a notification that
+        // it has stored but not yet displayed.
+        page.waitForCondition(() -> handled.get() > before);
+        assertEquals(step.getLast(), page.evaluate(NOTIFICATIONS));
       }
       servers.passed();
     }
+  }
+
+  /// Returns a counter of the push events that the service worker has finished handling.
+  private static AtomicInteger countHandledPushes(CDPSession tools) {
+    AtomicInteger handled = new AtomicInteger();
+    tools.on(
+        "BackgroundService.backgroundServiceEventReceived",
+        received -> {
+          JsonObject event = received.getAsJsonObject("backgroundServiceEvent");
+          if (event.get("eventName").getAsString().equals("Push event completed")) {
+            handled.incrementAndGet();
+          }
+        });
+    JsonObject service = new JsonObject();
+    service.addProperty("service", "pushMessaging");
+    tools.send("BackgroundService.startObserving", service);
+    service.addProperty("shouldRecord", true);
+    tools.send("BackgroundService.setRecording", service);
+    return handled;
   }
 
   @Tag("nightly")
