@@ -21,18 +21,19 @@ public final class BackupFiles {
 
   private BackupFiles() {}
 
-  /// Where the `backup` command puts the files of `backup` unless it is told otherwise.
+  /// Returns the default directory for the files of `backup`, as used by the `backup` command.
   public static FileDirectory beside(Path backup) {
     return new FileDirectory(
         backup.resolveSibling(backup.getFileName() + "." + FileDirectory.NAME));
   }
 
-  /// The folders in which the files of `backup` may be: its own, and that of the daily backups.
+  /// Returns the directories that may hold the files of `backup`: its own, and the one that the
+  /// daily backups share.
   public static List<FileDirectory> placesOf(Path backup) {
     return List.of(beside(backup), FileDirectory.in(backup.toAbsolutePath().getParent()));
   }
 
-  /// Returns those of `files` of which no source has an intact copy. Reads every copy that counts.
+  /// Returns the files that have no intact copy in any source. Reads each file to verify it.
   public static List<StoredFile> missing(List<StoredFile> files, List<FileDirectory> sources)
       throws IOException {
     List<StoredFile> missing = new ArrayList<>();
@@ -48,9 +49,10 @@ public final class BackupFiles {
     return missing;
   }
 
-  /// The files of the messages in a database that no server uses.
+  /// Returns the files that the messages in `database` refer to. No server may be using the
+  /// database.
   public static List<StoredFile> namedBy(Path database) throws IOException {
-    // SQLite would not say why it cannot open the file.
+    // SQLite would not report why it cannot open the file.
     database.getFileSystem().provider().checkAccess(database, AccessMode.READ);
     try (Sqlite sqlite = Sqlite.openUntouched(database, CACHE_KIB)) {
       if (sqlite.number("SELECT count(*) FROM sqlite_master WHERE name = 'file'") == 0) {
@@ -83,10 +85,10 @@ public final class BackupFiles {
     }
   }
 
-  /// Copies those of `files` that `target` lacks, each from the first source with an intact copy.
-  /// Returns the files that no source has.
+  /// Copies the files that `target` lacks, each from the first source with an intact copy. Returns
+  /// the files that no source has.
   ///
-  /// @throws IOException also if a copy would leave less than `reserveBytes` free
+  /// @throws IOException if copying fails, or would leave less than `reserveBytes` free
   public static List<StoredFile> collect(
       List<StoredFile> files, List<FileDirectory> sources, FileDirectory target, long reserveBytes)
       throws IOException {
@@ -108,7 +110,8 @@ public final class BackupFiles {
     return missing;
   }
 
-  /// Deletes the files that none of `backups` names. Deletes nothing if one cannot be read.
+  /// Deletes the files that none of `backups` refers to. Deletes nothing if any backup cannot be
+  /// read.
   public static void prune(FileDirectory directory, List<Path> backups) throws IOException {
     List<String> shards = directory.shards();
     if (shards.isEmpty()) {

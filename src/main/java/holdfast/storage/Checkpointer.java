@@ -13,12 +13,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies the database's write-ahead log (WAL) into the file, on a thread and a connection of its
-/// own, so that no commit waits for it. SQLite syncs the WAL before that.
+/// Copies the database's write-ahead log (WAL) into the database file. It has its own thread and
+/// connection, so that commits do not wait for it. SQLite fsyncs the WAL before each checkpoint.
 ///
-/// Under constant writes these checkpoints never reach the WAL's end, so SQLite could never restart
-/// the WAL. When it has become too long, the writer copies the rest itself between two
-/// transactions. That is little work, because everything before is copied and synced.
+/// Under constant load, these checkpoints never reach the end of the WAL, so SQLite could never
+/// reset it. When the WAL gets too long, the writer therefore copies the remainder between two
+/// transactions. That is fast, because the rest is already copied and on disk.
 final class Checkpointer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
   private static final int CACHE_KIB = 256;
@@ -27,20 +27,20 @@ final class Checkpointer implements AutoCloseable {
   /// system call for each commit.
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
-  /// How often the WAL's length is checked while there is work.
+  /// How often the WAL's length is checked while transactions are being committed.
   private static final Duration COPY_INTERVAL = Duration.ofMillis(50);
 
   /// After this time even a short WAL is copied.
   private static final Duration IDLE = Duration.ofSeconds(5);
 
-  /// The number of waiting pages that make a checkpoint worth its two syncs. Copying much at once
-  /// would delay the syncs of the server's log.
+  /// The minimum number of pending pages for a checkpoint, which costs two fsyncs. Copying much
+  /// more at once would delay the fsyncs of the server's log.
   private static final long COPY_PAGES_MIN = (1L << 20) / Schema.PAGE_BYTES;
 
   /// When the WAL is longer than this, the writer finishes the checkpoint.
   private static final long WAL_PAGES_MAX = (32L << 20) / Schema.PAGE_BYTES;
 
-  /// At most one line about a full disk in this time.
+  /// The minimum interval between two warnings about a full disk.
   private static final Duration FULL_LOG_PAUSE = Duration.ofMinutes(10);
 
   private final LogThrottle fullLog = new LogThrottle(FULL_LOG_PAUSE);
@@ -49,15 +49,16 @@ final class Checkpointer implements AutoCloseable {
   private final Thread thread;
   private long copiedAtNanos = System.nanoTime();
 
-  /// Something was committed since the last round.
+  /// True if a transaction was committed since the last round.
   private volatile boolean isWritten;
 
   private volatile boolean closing;
   private volatile boolean tooLong;
   private volatile Optional<RuntimeException> failure = Optional.empty();
 
-  /// @param file the database. SQLite syncs it only when a checkpoint reaches the end of the WAL,
-  ///   on the writer's thread, which would then wait for everything copied before
+  /// @param file the database file, which this thread fsyncs. SQLite would fsync it only when a
+  ///   checkpoint reaches the end of the WAL, so the writer would have to wait for all pages copied
+  ///   until then
   Checkpointer(Path database, SyncedFile file) {
     this.file = file;
     sqlite = Sqlite.open(database, CACHE_KIB);
@@ -82,7 +83,7 @@ final class Checkpointer implements AutoCloseable {
         logFull(e);
         isCopied = false;
       } catch (RuntimeException e) {
-        log.error("writing to the database failed", e);
+        log.error("database checkpoint failed", e);
         failure = Optional.of(e);
         return;
       }
@@ -98,10 +99,13 @@ final class Checkpointer implements AutoCloseable {
     fullLog
         .next(System.nanoTime())
         .ifPresent(more ->
-            log.warn("the disk is full; the write-ahead log grows: {}{}", e.getMessage(), more));
+            log.warn(
+                "cannot checkpoint the write-ahead log, because the disk is full: {}{}",
+                e.getMessage(),
+                more));
   }
 
-  /// Returns whether the whole WAL is copied.
+  /// Runs a checkpoint if one is due. Returns whether the whole WAL has been copied.
   private boolean round() {
     Sqlite.WalState wal = sqlite.checkpoint(Sqlite.CheckpointMode.NOOP);
     long waiting = wal.pages() - wal.copied();
@@ -110,8 +114,8 @@ final class Checkpointer implements AutoCloseable {
       wal = copy();
     }
     if (wal.pages() > WAL_PAGES_MAX) {
-      // Copies what was written during the first copy, so that little is left to the writer. If a
-      // reader prevents the copying, the writer could not finish it either.
+      // Copy what was written during the first checkpoint, so that little is left for the writer.
+      // If a reader blocks this checkpoint, it would block the writer's, too.
       wal = copy();
       tooLong = wal.pages() > WAL_PAGES_MAX && wal.pages() - wal.copied() < COPY_PAGES_MIN;
     }
@@ -125,15 +129,15 @@ final class Checkpointer implements AutoCloseable {
     return wal;
   }
 
-  /// Called between two transactions of the writer: finishes the checkpoint if the WAL has become
-  /// too long. Throws the exception that ended the thread, if any.
+  /// Finishes the checkpoint if the WAL has become too long. The writer calls this between two
+  /// transactions. Rethrows the exception that terminated the checkpoint thread, if any.
   void afterCommit(Sqlite writer) {
     isWritten = true;
     if (failure.isPresent()) {
       throw failure.get();
     }
     if (tooLong) {
-      // Once per round: a reader may prevent the copying for a while.
+      // Try only once per round, because a reader may block the checkpoint for a while.
       tooLong = false;
       try {
         writer.checkpoint(Sqlite.CheckpointMode.PASSIVE);
@@ -143,7 +147,7 @@ final class Checkpointer implements AutoCloseable {
     }
   }
 
-  /// Waits for the thread to finish its round and end.
+  /// Stops the thread, and waits for it to finish its current round.
   @Override
   public void close() {
     closing = true;

@@ -20,15 +20,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Checks the tables of a data directory while its server runs, through connections of its own:
-/// SQLite's integrity check, the checksums of the log, and whether the indexes agree with the rows.
-/// Damage to an index is reported to those who rebuild it. Also computes a digest of each table, so
-/// that servers can be compared. Tables that are only appended to are read in small steps; see
-/// `Pacer`. Needs a platform thread of its own.
+/// Checks a data directory while its server is running, using separate connections. It runs
+/// SQLite's integrity check, verifies the log's checksums, and compares the indexes with the rows.
+/// Index corruption is reported to `IndexCorruption`. It also computes a digest of each table, so
+/// that servers can be compared.
+///
+/// Append-only tables are read in small steps; see `Pacer`. Must run on a dedicated platform
+/// thread.
 public final class DatabaseCheck {
   private static final int CACHE_KIB = 4 * 1024;
 
-  /// While people write, a pause lasts this many times as long as the step before it.
+  /// The length of a pause while clients are writing, as a multiple of the preceding step.
   private static final int PAUSE_FACTOR = 1;
 
   /// The maximum number of faults reported for one table.
@@ -50,13 +52,14 @@ public final class DatabaseCheck {
 
   /// The result for one table.
   ///
-  /// @param logIndex the rows are those of commands up to this index
-  /// @param digest SHA-256 over all columns but texts that versions word differently, hex
+  /// @param logIndex the digest covers the rows written by commands up to this index
+  /// @param digest SHA-256 in hex, over all columns except error messages, whose wording differs
+  ///   between versions
   public record Table(String name, long logIndex, long rows, String digest) {}
 
   /// The result for all tables.
   ///
-  /// @param faults sentences; empty if no fault was found
+  /// @param faults a description of each fault that was found
   public record Result(List<Table> tables, List<String> faults) {
     public Result {
       tables = List.copyOf(tables);
@@ -97,7 +100,7 @@ public final class DatabaseCheck {
 
   private void searchIndex(Sqlite sqlite, Pacer pacer) throws InterruptedException {
     if (Files.notExists(search)) {
-      faults.add(search + " was damaged: the next start rebuilds it");
+      faults.add(search + " was corrupt and will be rebuilt at the next startup");
       return;
     }
     try (Sqlite words = Sqlite.openToRead(search, CACHE_KIB);
@@ -109,16 +112,18 @@ public final class DatabaseCheck {
     }
   }
 
-  /// Runs a part that needs one long read transaction.
+  /// Runs a part of the check that needs one long read transaction. Records a fault if it is
+  /// aborted.
   private void unlessTooLong(LongRead longRead, String what, Runnable part) {
     if (!longRead.run(part)) {
       faults.add(
-          "%s: not checked to the end, because too much was written at the same time; repeat the check when fewer people write"
+          "%s: check aborted because of too many concurrent writes; run it again when the load is lower"
               .formatted(what));
     }
   }
 
-  /// Checks table by table, so that no read transaction lasts for the whole file.
+  /// Runs SQLite's integrity check table by table, so that no read transaction spans the whole
+  /// file.
   private void soundness(Sqlite sqlite, LongRead longRead, Pacer pacer)
       throws InterruptedException {
     List<String> names =
@@ -149,7 +154,7 @@ public final class DatabaseCheck {
 
   // ---- digests
 
-  /// Opens a connection for digests alone, which the caller closes.
+  /// Opens a connection for computing digests. The caller must close it.
   public TableDigests digests() {
     return new TableDigests(Sqlite.openToRead(main, CACHE_KIB));
   }
@@ -172,13 +177,13 @@ public final class DatabaseCheck {
     tables.add(new Table(table, asOf, all.rows(), all.digest()));
   }
 
-  /// The log index of the last command that changed a message. Older message rows may have been
-  /// changed by it.
+  /// Returns the log index of the last command that changed a message. That command may have
+  /// modified older rows.
   private static long lastChange(Sqlite sqlite) {
     return EntryId.indexOf(sqlite.number("SELECT coalesce(max(id), 0) FROM message_change"));
   }
 
-  /// Reads all these tables in one snapshot.
+  /// Computes the digests of the mutable tables, in one read transaction.
   private void changed(Sqlite sqlite) {
     TableDigests digests = new TableDigests(sqlite);
     long applied = digests.begin();
@@ -191,7 +196,7 @@ public final class DatabaseCheck {
     digests.end();
   }
 
-  // ---- what must agree
+  // ---- consistency
 
   private void rooms(Sqlite sqlite) {
     sqlite
@@ -201,7 +206,7 @@ public final class DatabaseCheck {
                 + FAULTS_MAX)
         .visit(row ->
             faults.add(
-                "%s: room %s has %d members in its row, but %d member rows"
+                "%s: room %s has a member count of %d, but %d member rows"
                     .formatted(main, row.getString(1), row.getLong(2), row.getLong(3))));
   }
 

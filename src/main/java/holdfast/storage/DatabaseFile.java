@@ -29,17 +29,18 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks `holdfast.db` at the start. If only pages of derived data are damaged, it is rebuilt from
-/// its rows. A database that is missing, otherwise damaged or older than the log is replaced by an
-/// empty one: the log fills it again if it has all entries, or else a snapshot does.
+/// Checks and recovers `holdfast.db` at startup. If only derived data is corrupt, the database is
+/// rebuilt from its rows. If it is otherwise corrupt, missing, or older than the log, it is
+/// replaced with an empty one. The log then fills it again if it still has all entries; otherwise a
+/// snapshot does.
 public final class DatabaseFile {
   private static final Logger log = LoggerFactory.getLogger(DatabaseFile.class);
   private static final int CACHE_KIB = 1024;
 
-  /// A database that was rebuilt completely, and is about to take the place of the damaged one.
+  /// A completely rebuilt database that is about to replace the corrupt one.
   private static final String REBUILT = "rebuilt.db";
 
-  /// A file with this suffix says that a running server found its database damaged.
+  /// The suffix of the marker file that a running server writes when it finds its database corrupt.
   private static final String CONDEMNED = "-damaged";
 
   // The database header: sqlite.org/fileformat.html, §1.3.
@@ -51,8 +52,8 @@ public final class DatabaseFile {
 
   private DatabaseFile() {}
 
-  /// Has the next start put the database aside, if `failure` says that it is damaged. Returns
-  /// whether it will.
+  /// If `failure` reports that the database is corrupt, marks it so that the next startup rebuilds
+  /// or replaces it. Returns whether it was marked.
   public static boolean condemnIfDamaged(DiskFailedException failure) {
     Path file = failure.damagedFile().orElse(Path.of(""));
     if (!file.endsWith(DataDirectory.MAIN)) {
@@ -67,13 +68,14 @@ public final class DatabaseFile {
     }
   }
 
-  /// Refuses a database without a log: its server has lost its votes.
+  /// Checks that a directory without a log has no database either. If it has one, the server has
+  /// lost its votes, and must not start.
   static void requireNone(DataDirectory data) throws IOException, StoreException {
     if (Files.exists(data.main()) && Files.size(data.main()) > 0) {
       try (Sqlite main = Sqlite.openUntouched(data.main(), CACHE_KIB)) {
         Schema.MAIN.verifyKnown(main, data.main());
       } catch (DiskFailedException e) {
-        log.debug("the database is damaged, too", e);
+        log.debug("the database is corrupt, too", e);
       }
     } else if (!Files.exists(DataDirectory.besides(data.main(), "-wal"))) {
       return;
@@ -103,7 +105,7 @@ public final class DatabaseFile {
   static void prepare(DataDirectory data, MembershipReader memberships)
       throws IOException, StoreException {
     switch (chooseRecovery(data)) {
-      case INSTALL_REBUILT -> installRebuilt(data, "is damaged");
+      case INSTALL_REBUILT -> installRebuilt(data, "is corrupt");
       case CREATE_EMPTY -> replace(data, "is missing");
       case REBUILD_OR_REPLACE -> rebuildOrReplace(data, memberships);
       case REBUILD_OR_KEEP -> rebuildOrKeep(data);
@@ -141,7 +143,7 @@ public final class DatabaseFile {
     boolean isOnlyCopy = isAlone(data, memberships);
     boolean isRebuilt = fault.isPresent() && rebuild(data, fault.get(), isOnlyCopy);
     if (!isRebuilt) {
-      replace(data, "is damaged (%s)".formatted(Files.readString(corruptionMarker(data))));
+      replace(data, "is corrupt (%s)".formatted(Files.readString(corruptionMarker(data))));
     }
   }
 
@@ -152,7 +154,7 @@ public final class DatabaseFile {
     }
   }
 
-  /// Runs the check of every startup. A database that fails it is rebuilt, or else replaced.
+  /// Checks the database, as every startup does. If the check fails, rebuilds or replaces it.
   private static void checkAndRepair(DataDirectory data, MembershipReader memberships)
       throws IOException, StoreException {
     Optional<String> fault = faultOf(data, false);
@@ -165,8 +167,8 @@ public final class DatabaseFile {
     createOrCheck(data, false);
   }
 
-  /// Whether the log names no other member, which could send a snapshot. The log is not repaired
-  /// yet, so an unreadable one counts as naming none.
+  /// Returns whether the log lists no other member that could send a snapshot. The log has not been
+  /// repaired yet, so this also returns true if it is unreadable.
   private static boolean isAlone(DataDirectory data, MembershipReader memberships)
       throws IOException {
     try {
@@ -180,7 +182,8 @@ public final class DatabaseFile {
     }
   }
 
-  /// Says how the structure of the database is damaged, if it is.
+  /// Checks the structure of the database. Returns a description of the corruption, or empty if
+  /// there is none.
   private static Optional<String> faultOf(DataDirectory data, boolean readsAll)
       throws IOException, StoreException {
     try {
@@ -191,22 +194,23 @@ public final class DatabaseFile {
         throw e;
       }
       return Optional.of(
-          "is damaged (%s)".formatted(e.getMessage().replace(data.main() + ": ", "")));
+          "is corrupt (%s)".formatted(e.getMessage().replace(data.main() + ": ", "")));
     }
   }
 
-  /// Replaces a damaged database by a copy of its rows, if all are intact. Returns whether they
-  /// are.
+  /// Replaces a corrupt database with a copy of its rows. Returns false, and changes nothing,
+  /// unless all rows can be copied.
   ///
-  /// @param isAtStake whether a failure would cost the cluster its only database
-  /// @throws StoreException if the database is at stake, and the disk has no room for the copy
+  /// @param isOnlyCopy whether giving up would discard the cluster's only database
+  /// @throws StoreException if it is the only copy, and there is not enough disk space to rebuild
+  ///   it
   private static boolean rebuild(DataDirectory data, String reason, boolean isAtStake)
       throws IOException, StoreException {
     Path draft = data.file(REBUILT + ".draft");
     try {
       List<String> losses = Salvage.run(data.main(), draft);
       if (!losses.isEmpty()) {
-        log.warn("{} cannot be rebuilt from its rows: {}", data.main(), losses.getFirst());
+        log.warn("cannot rebuild {} from its rows: {}", data.main(), losses.getFirst());
         return false;
       }
       Files.move(draft, data.file(REBUILT), StandardCopyOption.ATOMIC_MOVE);
@@ -214,7 +218,7 @@ public final class DatabaseFile {
       if (isAtStake && e.kind() == StoreException.Kind.DISK) {
         throw e;
       }
-      log.warn("{} cannot be rebuilt from its rows: {}", data.main(), e.getMessage());
+      log.warn("cannot rebuild {} from its rows: {}", data.main(), e.getMessage());
       return false;
     } finally {
       DataDirectory.delete(draft);
@@ -226,16 +230,17 @@ public final class DatabaseFile {
   private static void installRebuilt(DataDirectory data, String reason) throws IOException {
     data.sync();
     putAside(data, reason);
-    // After a crash the mark must not condemn the rebuilt database.
+    // Delete the marker first. Otherwise, after a crash, it would apply to the rebuilt database.
     Files.deleteIfExists(corruptionMarker(data));
     data.sync();
     Files.move(data.file(REBUILT), data.main(), StandardCopyOption.ATOMIC_MOVE);
     data.sync();
-    log.warn("{}: only derived data was damaged, and is rebuilt; check the disk", data.main());
+    log.warn(
+        "{}: only derived data was corrupt, and has been rebuilt; check the disk", data.main());
   }
 
-  /// Opens the index of conversations. First rebuilds all indexes if that is due; afterwards
-  /// compares them with the rows if the database is small or suspected.
+  /// Opens the conversation index. First rebuilds all indexes if that was scheduled. Then compares
+  /// them with the rows if the database is small, was reindexed, or is suspected of corruption.
   static ConversationIndex openIndex(Sqlite main, int weightMax) throws IOException {
     IndexDamage marks = new IndexDamage(main.file());
     boolean isChecked =
@@ -256,7 +261,8 @@ public final class DatabaseFile {
     return index;
   }
 
-  /// A large database with an unreadable page is still better than none.
+  /// Returns the first index fault. An unreadable page is returned as a fault instead of being
+  /// thrown, because a large database with one bad page is still better than none.
   private static Optional<String> indexFault(Sqlite main) {
     try {
       return IndexCheck.faults(main).stream().findFirst();
@@ -268,7 +274,10 @@ public final class DatabaseFile {
     }
   }
 
-  /// @param readsAll whether to read all pages of a large database, too
+  /// Creates the tables if the file is empty. Then checks the database, and upgrades it to the base
+  /// schema version.
+  ///
+  /// @param checkAllPages whether to check every page even if the database is large
   private static void createOrCheck(DataDirectory data, boolean readsAll)
       throws IOException, StoreException {
     checkHeader(data.main());
@@ -283,7 +292,8 @@ public final class DatabaseFile {
         });
       }
       Schema.MAIN.verifyKnown(main, data.main());
-      // Before the upgrade, which a wrong bit in the version would repeat.
+      // Check before upgrading, because a bit flip in the version number would repeat an upgrade
+      // step.
       Schema.MAIN.checkDefinitions(main);
       Schema.MAIN.upgrade(main, data.main());
       if (readsAll || Files.size(data.main()) <= Sqlite.CHECKED_BYTES_MAX) {
@@ -297,7 +307,8 @@ public final class DatabaseFile {
     }
   }
 
-  /// SQLite reports damage to these fields as a read-only file or an unsupported format.
+  /// Checks two header fields whose corruption SQLite would report as a read-only file or an
+  /// unsupported format.
   private static void checkHeader(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       ByteBuffer header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(HEADER_BYTES), HEADER_BYTES));
@@ -308,7 +319,7 @@ public final class DatabaseFile {
     }
   }
 
-  /// What the prepared database has applied.
+  /// Returns the cluster and the applied position of the database. Call `prepare` first.
   static LogRepair.Applied applied(DataDirectory data) {
     try (Sqlite main = Sqlite.openToRead(data.main(), CACHE_KIB)) {
       SnapshotState state = SnapshotState.of(main);
@@ -344,12 +355,11 @@ public final class DatabaseFile {
       case EMPTY -> {}
       case OTHER_CLUSTER -> recreate(data, "belongs to another cluster");
       case OLDER_THAN_LOG -> recreate(data, "is older than the log");
-      case CORRUPT_CLUSTER_ID ->
-          recreate(data, "is damaged (the id of its cluster and the salt of its keys differ)");
+      case CORRUPT_CLUSTER_ID -> recreate(data, "is corrupt (its cluster id and key salt differ)");
       case AHEAD_OF_LOG ->
           throw DataDirectory.damaged(
               data.file(DataDirectory.LOG),
-              "it lacks entry %s, which the database has".formatted(state.position()));
+              "it lacks entry %s, which the database has applied".formatted(state.position()));
       case CONSISTENT -> correctSalt(entries.cluster(), state, data);
     }
   }
@@ -377,15 +387,16 @@ public final class DatabaseFile {
     createOrCheck(data, false);
   }
 
-  /// A log that does not name its cluster yet still has the founding entry, which makes id and salt
-  /// equal.
+  /// Returns whether the cluster id and the key salt differ although they must be equal. They must
+  /// be if the log has not recorded its cluster yet and still contains the bootstrap entry.
   private static boolean hasWrongFounding(LogFiles entries, SnapshotState state) {
     return entries.cluster().equals(LogFiles.Cluster.UNKNOWN)
         && entries.start().index() == 0
         && !state.keySalt().equals(state.clusterId());
   }
 
-  /// With a wrong salt, no login succeeds or clients see another certificate.
+  /// Restores the key salt from the log. With a wrong salt, every sign-in fails, or clients see a
+  /// different certificate.
   private static void correctSalt(LogFiles.Cluster known, SnapshotState state, DataDirectory data) {
     if (known.equals(LogFiles.Cluster.UNKNOWN) || known.keySalt().equals(state.keySalt())) {
       return;
@@ -394,7 +405,8 @@ public final class DatabaseFile {
       main.prepare("UPDATE state SET key_salt = ?").set(1, known.keySalt()).update();
     }
     log.warn(
-        "{}: the key salt was damaged, and is taken from the log; check the disk", data.main());
+        "{}: the key salt was corrupt, and has been restored from the log; check the disk",
+        data.main());
   }
 
   private static void putAside(DataDirectory data, String reason) throws IOException {
@@ -410,7 +422,7 @@ public final class DatabaseFile {
     new IndexDamage(data.main()).clearMarks();
   }
 
-  /// Puts what is left of the database aside, and creates an empty file.
+  /// Quarantines what is left of the database, and creates an empty file.
   private static void replace(DataDirectory data, String reason) throws IOException {
     putAside(data, reason);
     DataDirectory.delete(data.search());

@@ -24,24 +24,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A directory of uploaded files, in a data directory or beside a backup. A file is `ab/KEY`, where
-/// the *shard* `ab` is the beginning of its id. The key contains size and SHA-256, so a copy can be
-/// verified without a database. A file gets its name only when it is complete and synced, and never
-/// changes. The directory is created with the first file. Thread-safe. Not for virtual threads: a
-/// disk that hangs would block their carriers.
+/// A directory of uploaded files, in a data directory or next to a backup. A file's path is
+/// `ab/KEY`, where the *shard* `ab` is the beginning of its id. The key contains the size and
+/// SHA-256, so a copy can be verified without a database. A file gets its name only when it is
+/// complete and on disk, and never changes afterwards. The directory is created with the first
+/// file.
+///
+/// Thread-safe. Virtual threads must not use it, because a hung disk would block their carrier
+/// threads.
 public final class FileDirectory {
-  /// Its name in a data directory, and in the folder of the daily backups.
+  /// The name of this directory within a data directory, or within the directory of the daily
+  /// backups.
   public static final String NAME = "files";
 
   private static final String DRAFTS = "partial";
 
-  /// Appended to the name of a copy that failed verification. It may be the last one, so it stays
-  /// until it is replaced or its message is deleted.
+  /// The suffix of a copy that failed verification. It may be the last copy, so it is kept until it
+  /// is replaced or its message is deleted.
   private static final String DAMAGED = ".damaged";
 
   private static final int SHARD_CHARACTERS = 2;
 
-  /// A draft is synced in steps of this size: one large sync would delay those of the log.
+  /// A partial file is fsynced in steps of this size, because one large fsync would delay those of
+  /// the log.
   private static final long SYNC_BYTES = 1L << 20;
 
   /// Bytes read at a time.
@@ -53,7 +58,7 @@ public final class FileDirectory {
     this.folder = folder.toAbsolutePath();
   }
 
-  /// The files of a data directory, or of a folder of daily backups.
+  /// Returns the file directory inside a data directory, or inside a directory of daily backups.
   public static FileDirectory in(Path parent) {
     return new FileDirectory(parent.resolve(NAME));
   }
@@ -84,13 +89,13 @@ public final class FileDirectory {
     return Files.newInputStream(path(file));
   }
 
-  /// Whether there is a copy of the right size.
+  /// Returns whether there is a copy of the expected size.
   public boolean has(StoredFile file) {
     checkThread();
     return path(file).toFile().length() == file.size();
   }
 
-  /// Whether there is a copy with the right SHA-256. Reads all of it.
+  /// Returns whether there is a copy with the expected SHA-256. Reads the whole file.
   public boolean isIntact(StoredFile file) throws IOException {
     MessageDigest sha = Digest.sha256();
     try (InputStream in = open(file)) {
@@ -101,7 +106,7 @@ public final class FileDirectory {
     } catch (NoSuchFileException e) {
       return false;
     } catch (FileSystemException | ClosedByInterruptException e) {
-      // Missing permissions or file descriptors say nothing about the copy.
+      // A lack of permissions or file descriptors does not mean that the copy is corrupt.
       throw e;
     } catch (IOException e) {
       // The copy opens but cannot be read, as with a bad sector.
@@ -118,13 +123,13 @@ public final class FileDirectory {
     }
   }
 
-  /// When the copy was written.
+  /// Returns the time when the copy was written.
   public Instant written(StoredFile file) {
     checkThread();
     return Instant.ofEpochMilli(path(file).toFile().lastModified());
   }
 
-  /// Makes the name of a copy durable, with the directories that lead to it.
+  /// Makes the directory entry of a copy durable, as well as those of its parent directories.
   public void sync(StoredFile file) throws IOException {
     checkThread();
     DataDirectory.sync(path(file).getParent());
@@ -132,12 +137,12 @@ public final class FileDirectory {
     DataDirectory.sync(folder.getParent());
   }
 
-  /// The shards that exist.
+  /// Returns the names of the existing shards.
   public List<String> shards() throws IOException {
     return names(folder, "").stream().filter(name -> name.length() == SHARD_CHARACTERS).toList();
   }
 
-  /// The files of a shard, including damaged ones.
+  /// Returns the files of a shard, including corrupt ones.
   public List<StoredFile> list(String shard) throws IOException {
     return names(folder.resolve(shard), "").stream()
         .flatMap(name -> StoredFile.ofKey(name.replace(DAMAGED, "")).stream())
@@ -145,7 +150,7 @@ public final class FileDirectory {
         .toList();
   }
 
-  /// The complete file that `account` has uploaded under `id`.
+  /// Returns the complete file that `account` has uploaded under `id`, if any.
   public Optional<StoredFile> find(String id, long account) throws IOException {
     String prefix = id + "-" + account + "-";
     return names(folder.resolve(shardOf(id)), prefix).stream()
@@ -173,7 +178,7 @@ public final class FileDirectory {
     Files.deleteIfExists(damagedPath(file));
   }
 
-  /// Renames a damaged copy, so that it no longer counts. Returns false if there is no copy.
+  /// Renames a corrupt copy, so that it is no longer found. Returns false if there is no copy.
   public boolean markDamaged(StoredFile file) throws IOException {
     try {
       Files.move(path(file), damagedPath(file), StandardCopyOption.ATOMIC_MOVE);
@@ -183,8 +188,8 @@ public final class FileDirectory {
     }
   }
 
-  /// Takes a file over from `source`: as a hard link if possible, otherwise as a copy. Returns
-  /// false if `source` has no intact copy.
+  /// Copies a file from `source`, as a hard link if possible. Returns false if `source` has no
+  /// intact copy.
   public boolean copyFrom(FileDirectory source, StoredFile file) throws IOException {
     if (!source.isIntact(file)) {
       return false;
@@ -194,7 +199,7 @@ public final class FileDirectory {
       Files.createLink(path(file), source.path(file));
       return true;
     } catch (UnsupportedOperationException | IOException e) {
-      // Another file system, or one without links.
+      // The source is on another file system, or hard links are not supported.
       Draft draft = draft();
       try {
         for (long at = 0; at < file.size(); at += COPY_BYTES) {
@@ -207,8 +212,8 @@ public final class FileDirectory {
     }
   }
 
-  /// Makes the names of all files durable, and gives what root has created to the owner of the
-  /// parent directory.
+  /// Makes the directory entries of all files durable. Files that were created by root are assigned
+  /// to the owner of the parent directory.
   public void syncAll() throws IOException {
     if (Files.isDirectory(folder)) {
       FileOwner.inherit(folder);
@@ -220,14 +225,14 @@ public final class FileDirectory {
     }
   }
 
-  /// Begins a file.
+  /// Creates an empty partial file.
   public Draft draft() throws IOException {
     checkThread();
     Path drafts = OwnerOnly.createDirectories(folder.resolve(DRAFTS));
     return new Draft(Files.createTempFile(drafts, "", "", OwnerOnly.fileAttributes(drafts)));
   }
 
-  /// Deletes the drafts that an earlier process has left.
+  /// Deletes the partial files that an earlier process has left behind.
   public void deleteDrafts() throws IOException {
     for (String name : names(folder.resolve(DRAFTS), "")) {
       Files.deleteIfExists(folder.resolve(DRAFTS).resolve(name));
@@ -265,7 +270,7 @@ public final class FileDirectory {
       length += bytes.length;
     }
 
-    /// The SHA-256 of the content, hex. Nothing may be appended afterwards.
+    /// Returns the SHA-256 of the content, in hex. Nothing may be appended afterwards.
     public String sha256Hex() {
       if (digest.isEmpty()) {
         digest = Optional.of(HexFormat.of().formatHex(sha.digest()));
@@ -273,7 +278,7 @@ public final class FileDirectory {
       return digest.get();
     }
 
-    /// Makes the draft the durable copy of `file`. Returns false if it has another content.
+    /// Makes this the durable copy of `file`. Returns false if its size or SHA-256 does not match.
     public boolean complete(StoredFile file) throws IOException {
       if (length != file.size() || !sha256Hex().equals(file.sha256())) {
         return false;
@@ -288,7 +293,8 @@ public final class FileDirectory {
       return true;
     }
 
-    /// Deletes the draft, unless it is complete. If that fails, the next start does it.
+    /// Deletes this partial file, unless it was completed. If that fails, it is deleted at the next
+    /// startup.
     public void discard() {
       boolean _ = path.toFile().delete();
     }

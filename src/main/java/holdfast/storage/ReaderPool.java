@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
-/// A few platform threads that read, with a bounded queue. Virtual threads do not read themselves,
-/// because native calls would pin their carrier threads.
+/// A small pool of platform threads for database reads, with a bounded queue. Virtual threads must
+/// not read directly, because native calls would pin their carrier threads.
 final class ReaderPool implements AutoCloseable {
   static final int THREADS = 2;
 
@@ -48,8 +48,10 @@ final class ReaderPool implements AutoCloseable {
     }
   }
 
-  /// Runs `work` on a reading thread and waits for it. Throws what it throws, or
-  /// RejectedReadException.
+  /// Runs `work` on a reader thread and waits for the result. Rethrows any exception of `work`.
+  ///
+  /// @throws RejectedReadException if the queue is full, the pool is closing, or the caller is
+  ///   interrupted
   <T> T read(Function<Reads.Connections, T> work) {
     Job<T> job = new Job<>(work, new CompletableFuture<>());
     if (closing || !queue.offer(job)) {

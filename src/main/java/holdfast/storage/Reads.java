@@ -58,15 +58,16 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Reads of applied and committed data, for any thread. A small pool of threads does the work; the
-/// caller, usually a virtual thread, waits.
+/// Reads applied and committed data. Any thread may call it: a small thread pool does the work
+/// while the caller, usually a virtual thread, waits.
 ///
-/// A read sees at least everything up to the `appliedId` of the moment it started, and everything
-/// announced. A command's outcome can be announced while the transaction that applies it is still
-/// open. A read then has that transaction committed and waits for it, but for no later write.
+/// A read sees at least all commands up to the `appliedId` at the time it started, and all
+/// *announced* commands. A command is announced if its outcome may be sent while the transaction
+/// that applies it is still open. A read then requests the commit of that transaction and waits for
+/// it, but not for any later write.
 ///
-/// Every read may throw RejectedReadException (busy: try again) or DiskFailedException. The caller
-/// checks permissions.
+/// Every read may throw DiskFailedException, or RejectedReadException if it should be retried
+/// later. The caller must check permissions.
 public final class Reads {
   /// The maximum number of items on one page.
   public static final int LIMIT_MAX = 1_000;
@@ -84,8 +85,8 @@ public final class Reads {
   private volatile Timelines timelines;
   private volatile String clusterId;
 
-  /// Asks the replica thread to commit the open transaction. Does nothing until `onWaiting` is
-  /// called.
+  /// Asks the replica thread to commit the open transaction. Does nothing until `onWaiting` has set
+  /// it.
   private volatile Runnable hurry = () -> {};
 
   private volatile Consumer<DiskFailedException> onFailure = _ -> {};
@@ -106,25 +107,26 @@ public final class Reads {
     this.timelines = timelines;
   }
 
-  /// Sets who is told when a read fails on the disk.
+  /// Sets the listener that is notified when a read fails with a disk error.
   public void onFailure(Consumer<DiskFailedException> listener) {
     onFailure = listener;
   }
 
-  /// Sets how a waiting read asks for the open transaction to be committed. `hurry` must return at
-  /// once.
+  /// Sets the callback with which a waiting read requests the commit of the open transaction. The
+  /// callback must not block.
   public void onWaiting(Runnable hurry) {
     this.hurry = hurry;
   }
 
-  /// Everything up to `id` is applied in the open transaction, and its outcome may be sent before
-  /// the commit.
+  /// Records that all commands up to `id` are applied in the open transaction. Their outcomes may
+  /// be sent before the commit.
   void announced(String cluster, long id) {
     clusterId = cluster;
     announcedId = id;
   }
 
-  /// Everything up to `id` is committed. Anything announced beyond it was rolled back.
+  /// Records that all commands up to `id` are committed. Any later announced commands were rolled
+  /// back.
   void published(long id, Timelines throughTimelines) {
     lock.lock();
     try {
@@ -137,13 +139,13 @@ public final class Reads {
     }
   }
 
-  /// Runs `work`, each of whose statements has a snapshot of its own.
+  /// Runs `work` outside a transaction, so each of its statements sees its own snapshot.
   private <T> T read(Function<Sqlite, T> work) {
     awaitAnnounced();
     return onReader(reader -> work.apply(reader.main));
   }
 
-  /// Runs `work` on a reading thread. Reports a failure of the disk to `onFailure`. An invalid row
+  /// Runs `work` on a reader thread, and reports a disk failure to `onFailure`. An invalid row
   /// fails only this read.
   private <T> T onReader(Function<Connections, T> work) {
     try {
@@ -165,8 +167,10 @@ public final class Reads {
     return read(main -> index.read(main, rows -> work.apply(main, rows)));
   }
 
-  /// Waits until everything announced is committed, as every read does. Throws
-  /// RejectedReadException if it was rolled back: then its outcome was sent but cannot be read yet.
+  /// Waits until all announced commands are committed, as every read does.
+  ///
+  /// @throws RejectedReadException if they were rolled back, so that their outcomes were sent but
+  ///   cannot be read yet
   public void awaitAnnounced() {
     long wanted = announcedId;
     if (appliedId >= wanted) {
@@ -186,8 +190,9 @@ public final class Reads {
     }
   }
 
-  /// Waits until reads see the command `id`, whose outcome the caller knows. Throws
-  /// RejectedReadException if a full disk had it rolled back.
+  /// Waits until reads see the command `id`, whose outcome the caller already knows.
+  ///
+  /// @throws RejectedReadException if the command was rolled back because of a full disk
   public void awaitTold(long id) {
     awaitAnnounced();
     if (appliedId < id) {
@@ -200,23 +205,23 @@ public final class Reads {
         "disk full: the latest messages cannot be read until space is freed", true);
   }
 
-  /// The id of the last command that reads see; 0 at first. Does not wait.
+  /// Returns the id of the last command that reads see, or 0 if there is none. Does not block.
   public long appliedId() {
     return appliedId;
   }
 
-  /// The id of the cluster; empty until this server has applied the entry that founds it. Does not
-  /// wait.
+  /// Returns the cluster id, or an empty string until this server has applied the bootstrap entry.
+  /// Does not block.
   public String clusterId() {
     return clusterId;
   }
 
-  /// The timelines of the data that reads see. Does not wait.
+  /// Returns the timelines of the data that reads see. Does not block.
   public Timelines timelines() {
     return timelines;
   }
 
-  /// The number of accounts.
+  /// Returns the number of accounts.
   public long accounts() {
     return read(main -> main.query("SELECT count(*) FROM account").number());
   }
@@ -229,17 +234,17 @@ public final class Reads {
     return read(main -> new ChatRows(main).accountNamed(username));
   }
 
-  /// The account that signs in as `identity`.
+  /// Returns the account that signs in as `identity`.
   public Optional<Account> accountOf(Identity identity) {
     return read(main -> main.inSnapshot(() -> new ChatRows(main).accountOf(identity)));
   }
 
-  /// The room with this id, open or closed.
+  /// Returns the room with this id, whether it is open or closed.
   public Optional<Room> room(long id) {
     return read(main -> new ChatRows(main).room(id));
   }
 
-  /// The open room with this name, which begins with `#`.
+  /// Returns the open room with this name, which begins with `#`.
   public Optional<Room> roomNamed(String name) {
     return read(main -> new ChatRows(main).roomNamed(name));
   }
@@ -248,7 +253,7 @@ public final class Reads {
     return read(main -> new ChatRows(main).verifiedMember(room, account));
   }
 
-  /// The rooms of `account`, ascending.
+  /// Returns the ids of the rooms of `account`, in ascending order.
   public List<Long> roomsOf(long account) {
     return read(main -> new ChatRows(main).roomsOf(account));
   }
@@ -260,19 +265,20 @@ public final class Reads {
             .list(row -> row.getLong(1)));
   }
 
-  /// The login sessions of `account` that have not ended, the last used first.
+  /// Returns the login sessions of `account` that have not ended, most recently used first.
   public List<LoginSession> sessions(long account) {
     return read(main -> new ChatRows(main).sessions(account));
   }
 
-  /// Whether `account` is a member of the room, or one of the two of a direct conversation.
+  /// Returns whether `account` is a member of the room, or a participant of the direct
+  /// conversation.
   public boolean isParty(long account, ConversationId conversation) {
     return conversation.isRoom()
         ? member(conversation.roomId(), account).isPresent()
         : conversation.isDirectOf(account);
   }
 
-  /// Whether the login session `session` of `account` has been ended.
+  /// Returns whether the given login session of `account` has ended.
   public boolean isSessionEnded(long account, long session) {
     return read(main ->
         main.query("SELECT count(*) FROM login_session WHERE account = ? AND id = ? AND ended <> 0")
@@ -281,7 +287,7 @@ public final class Reads {
             > 0);
   }
 
-  /// The ids below `before` of the messages that `account` has saved, descending.
+  /// Returns the ids below `before` of the messages that `account` has saved, in descending order.
   public List<Long> saved(long account, long before, int limit) {
     return read(main ->
         main.query(
@@ -294,7 +300,7 @@ public final class Reads {
     return indexed((main, rows) -> new VerifiedMessages(main, rows).withId(id));
   }
 
-  /// The message that the file `id` was sent with; a tombstone if it is deleted.
+  /// Returns the message that the file `id` is attached to, or its tombstone if it was deleted.
   public Optional<Message> messageWithFile(String id) {
     return indexed((main, rows) ->
         new FileRows(main).message(id).filter(new VerifiedMessages(main, rows)::isConfirmed));
@@ -305,7 +311,8 @@ public final class Reads {
     return indexed((main, rows) -> work.apply(new ImportReads(main, rows)));
   }
 
-  /// See `PushReads.after`. `upToId` is at most `appliedId`, so this hurries no transaction.
+  /// See `PushReads.after`. `upToId` must not exceed `appliedId`, so this never forces an early
+  /// commit.
   public PushReads.Slice pushReceivers(long afterId, long upToId) {
     return onReader(reader -> new PushReads(reader.main).after(afterId, upToId));
   }
@@ -315,7 +322,7 @@ public final class Reads {
     return onReader(reader -> new PushReads(reader.main).lastBefore(time, upToId));
   }
 
-  /// The account's preferences, ordered by name.
+  /// Returns the account's preferences, ordered by name.
   public Map<String, String> preferences(long account) {
     Map<String, String> found = new LinkedHashMap<>();
     read(main ->
@@ -326,7 +333,7 @@ public final class Reads {
     return found;
   }
 
-  /// Up to `limit` accounts that `account` has a direct conversation with, other than itself.
+  /// Returns up to `limit` other accounts with which `account` has a direct conversation.
   public List<Long> talksWith(long account, int limit) {
     Check.that(limit >= 1, "limit %d", limit);
     return indexed((_, rows) -> rows.directs(account, limit)).stream()
@@ -336,7 +343,7 @@ public final class Reads {
         .toList();
   }
 
-  /// The seq of the conversation's last message; 0 if there is none.
+  /// Returns the seq of the conversation's last message, or 0 if there is none.
   public long lastSeq(ConversationId conversation) {
     return indexed((_, rows) -> rows.lastSeq(conversation));
   }
@@ -345,14 +352,15 @@ public final class Reads {
     return indexed((_, rows) -> rows.readSeq(account, conversation));
   }
 
-  /// The rooms closed and accounts deleted after `after` and before the time `before`, in the order
-  /// of these times, with the conversations that nobody can read since.
+  /// Returns the rooms that were closed and the accounts that were deleted after `after` and before
+  /// the time `before`, in chronological order. Each comes with the conversations that it made
+  /// unreadable.
   public List<ConversationReads.Ended> ended(
       ConversationReads.Ended after, long before, int limit) {
     return indexed((main, rows) -> new ConversationReads(main, rows).ended(after, before, limit));
   }
 
-  /// The ids of the first messages of a conversation that are not purged.
+  /// Returns the ids of the oldest messages of a conversation that have not been purged.
   public List<Long> oldest(ConversationId conversation, int limit) {
     return indexed((main, rows) -> new ConversationReads(main, rows).oldest(conversation, limit));
   }
@@ -376,8 +384,8 @@ public final class Reads {
         new ConversationReads(main, rows).history(account, conversation, before, after, limit));
   }
 
-  /// As `history`, but in a room without the replies that are no broadcasts. The search for others
-  /// is limited, so a page may be short or empty and still have `more`.
+  /// Returns messages like `history`, but omits a room's thread replies unless they are broadcasts.
+  /// It scans a limited number of messages, so a page may be short or empty and still have `more`.
   public ConversationReads.TimelinePage timeline(
       long account,
       ConversationId conversation,
@@ -390,8 +398,8 @@ public final class Reads {
         new ConversationReads(main, rows).timeline(account, conversation, before, after, limit));
   }
 
-  /// Returns a page of the thread that has the message `seq`, with the replies chosen as by
-  /// `history`. Empty if there is no such message.
+  /// Returns a page of the thread that contains the message `seq`, or empty if there is no such
+  /// message. Replies are paged as in `history`.
   public Optional<ThreadReads.ThreadPage> thread(
       long account,
       ConversationId conversation,
@@ -458,15 +466,16 @@ public final class Reads {
     });
   }
 
-  /// The conversations of `account`, newest first: by the last message, or by the time of joining
-  /// for a room without messages. `after` is the last one of the previous page; if it is no longer
-  /// in the list, the page is empty.
+  /// Returns the conversations of `account`, most recent first. They are ordered by their last
+  /// message, or by the time of joining for a room without messages. `after` is the last
+  /// conversation of the previous page; if it is no longer in the list, the page is empty.
   public Page<ConversationRow> conversations(
       long account, Optional<ConversationId> after, int limit) {
     return conversations(account, after, limit, Optional.empty());
   }
 
-  /// With a filter, each row describes the conversation's timeline, and the page may end early.
+  /// Returns the conversations of `account`. If `filter` is present, each row describes the
+  /// conversation's timeline, and the page may be shorter than `limit`.
   public Page<ConversationRow> conversations(
       long account,
       Optional<ConversationId> after,
@@ -481,45 +490,47 @@ public final class Reads {
     return indexed((main, rows) -> new ConversationReads(main, rows).unread(account));
   }
 
-  /// Existing accounts whose names match `pattern`, in which `*` matches any text, ordered by name.
+  /// Returns the existing accounts whose names match `pattern`, ordered by name. A `*` matches any
+  /// text.
   public Page<Account> users(String pattern, Optional<String> after, int limit) {
     return users(pattern, "", after, limit);
   }
 
-  /// Those of `users` whose real name contains `folded` (see `Profile.folded`); empty: all.
+  /// Returns the accounts whose names match `pattern` and whose real name contains `folded` (see
+  /// `Profile.folded`). An empty `folded` matches all.
   public Page<Account> users(String pattern, String folded, Optional<String> after, int limit) {
     checkLimit(limit);
     return read(main -> new ListReads(main).users(pattern, folded, after, limit));
   }
 
-  /// The profiles of those accounts that have one. Leaves out disabled accounts, and those that
-  /// `viewer` blocks.
+  /// Returns the profiles of the given accounts. Omits accounts that have no profile, are disabled,
+  /// or are blocked by `viewer`.
   public List<ProfileRow> profiles(long viewer, List<String> usernames, boolean withFaces) {
     return read(main -> new ListReads(main).profiles(viewer, usernames, withFaces));
   }
 
-  /// Open rooms whose names (with `#`) match `pattern`, ordered by name: public ones, and those
-  /// that `account` is in or invited to.
+  /// Returns the open rooms whose names (with `#`) match `pattern`, ordered by name. A private room
+  /// is included only if `account` is a member or is invited.
   public Page<RoomRow> rooms(long account, String pattern, Optional<String> after, int limit) {
     checkLimit(limit);
     return read(main -> new ListReads(main).rooms(account, pattern, after, limit));
   }
 
-  /// The members of a room, ordered by name.
+  /// Returns the members of a room, ordered by name.
   public Page<MemberRow> members(long room, Optional<String> afterUsername, int limit) {
     checkLimit(limit);
     return read(main -> new ListReads(main).members(room, afterUsername, limit));
   }
 
-  /// The accounts that are banned from a room, ordered by name.
+  /// Returns the accounts that are banned from a room, ordered by name.
   public Page<BanRow> bans(long room, Optional<String> afterUsername, int limit) {
     checkLimit(limit);
     return read(main -> new ListReads(main).bans(room, afterUsername, limit));
   }
 
-  /// The valid invite codes of a room, or all there are, ordered by id.
+  /// Returns the valid invite codes of `room`, or of all rooms if it is empty, ordered by id.
   ///
-  /// @param after an id
+  /// @param after the last id of the previous page
   public Page<InviteCodeRow> inviteCodes(OptionalLong room, Optional<String> after, int limit) {
     checkLimit(limit);
     return read(main -> new ListReads(main).inviteCodes(room, after, limit));
@@ -529,7 +540,7 @@ public final class Reads {
     return read(main -> new ChatRows(main).inviteCode(code));
   }
 
-  /// The webhook, working or not.
+  /// Returns the webhook with this secret, even if it no longer works.
   public Optional<Webhook> webhook(Digest secret) {
     return read(main -> new ChatRows(main).webhook(secret));
   }
@@ -552,12 +563,13 @@ public final class Reads {
             > 0);
   }
 
-  /// The titles of the rooms of `account`, by room name; empty for a room without one.
+  /// Returns the titles of the rooms of `account`, by room name. A room without a title maps to an
+  /// empty string.
   public Map<String, String> roomTitlesOf(long account) {
     return read(main -> new ListReads(main).roomTitlesOf(account));
   }
 
-  /// The names of the rooms that `account` is invited to.
+  /// Returns the names of the rooms that `account` is invited to.
   public List<String> invitations(long account) {
     return read(main -> new ListReads(main).invitations(account));
   }
@@ -570,22 +582,23 @@ public final class Reads {
             > 0);
   }
 
-  /// The newest `limit` announcements after `time`, oldest first.
+  /// Returns the newest `limit` announcements after `time`, oldest first.
   public List<ChatEvent.Announced> announcementsSince(long time, int limit) {
     return read(main -> new ListReads(main).announcementsSince(time, limit));
   }
 
-  /// Returns messages after the id `afterId` in log order: those that `account` sent anywhere, its
-  /// direct conversations, and the rooms that it is in, since it joined. What it sent in other
-  /// rooms comes without the others' reactions. A call looks at a limited number of messages, so a
-  /// page may be empty and still have `more`.
+  /// Returns the messages for the export of `account`, after the id `afterId` and in log order.
+  /// They are its own messages, its direct conversations, and the messages in its current rooms
+  /// since it joined. Its messages in other rooms come without other users' reactions. A call scans
+  /// a limited number of messages, so a page may be empty and still have `more`.
   public ExportPage exported(long account, long afterId, int limit) {
     checkLimit(limit);
     return indexed((main, rows) -> new ExportReads(main, rows).exported(account, afterId, limit));
   }
 
-  /// Returns the events that `account` has missed after the position (`afterId`, `afterPart`) up to
-  /// the command `upToId`, which must be applied, in log order: those that `EventFilter` accepts.
+  /// Returns the events that `account` has missed and that `EventFilter` accepts, in log order. The
+  /// range begins after (`afterId`, `afterPart`) and ends with the command `upToId`, which must be
+  /// applied.
   public MissedEvents missed(long account, long afterId, int afterPart, long upToId, int limit) {
     checkLimit(limit);
     awaitAnnounced();
@@ -618,7 +631,7 @@ public final class Reads {
     Check.that(limit >= 1 && limit <= LIMIT_MAX, "limit %d is not in 1..%d", limit, LIMIT_MAX);
   }
 
-  /// The read-only connections of one reading thread.
+  /// The read-only connections of one reader thread.
   record Connections(Sqlite main, Sqlite search) implements AutoCloseable {
     private static final int CACHE_KIB = 8 * 1024;
 

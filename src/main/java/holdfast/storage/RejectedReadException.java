@@ -1,7 +1,7 @@
 package holdfast.storage;
 
-/// A read was not started: too many reads are waiting, the store is closing, the caller was
-/// interrupted, or a full disk delays data that the read must see. The same read may succeed later.
+/// Thrown when a read cannot run now: too many reads are waiting, the store is closing, the caller
+/// was interrupted, or a full disk delays data that the read must see. A retry may succeed.
 public final class RejectedReadException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -12,8 +12,8 @@ public final class RejectedReadException extends RuntimeException {
     this.behind = behind;
   }
 
-  /// Whether this server lacks data that the read must see, so that only another server can answer
-  /// soon.
+  /// Returns whether this server lacks data that the read must see. If so, the client should try
+  /// another server.
   public boolean isBehind() {
     return behind;
   }

@@ -46,13 +46,14 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A server's data directory:
+/// The [Store] of a server, backed by its data directory:
 ///
-/// - `log/` has what belongs to this server: identity, term, vote and entries.
-/// - `holdfast.db` has what is the same on all servers, up to its applied index.
-/// - `search.db` has the full-text index. It may be deleted.
+/// - `log/` holds what is specific to this server: identity, term, vote and entries.
+/// - `holdfast.db` holds the replicated state, up to its applied index.
+/// - `search.db` holds the full-text index. It may be deleted.
 ///
-/// All methods but `reads`, `check`, `trust` and `syncTimes` belong to the replica thread.
+/// Only the replica thread may call its methods, except for `reads`, `check`, `trust`, `syncTimes`
+/// and those marked as thread-safe.
 public final class SqliteStore implements Store, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SqliteStore.class);
   private static final int MAIN_CACHE_KIB = 16 * 1024;
@@ -75,23 +76,24 @@ public final class SqliteStore implements Store, AutoCloseable {
   private final DiskCondition disk;
   private final long commitDelayNanos;
 
-  /// Everything that is open, the last one first.
+  /// The resources to close, most recently opened first.
   private final Deque<AutoCloseable> opened;
 
-  /// Since when a transaction is open.
+  /// When the open transaction began, or empty if there is none.
   private OptionalLong openSinceNanos = OptionalLong.empty();
 
-  /// The last commit failed because the disk was full. Until one succeeds, every transaction is due
-  /// at once, because only a commit shows whether there is space again.
+  /// True if the last commit failed because the disk was full. Until a commit succeeds, every
+  /// transaction is due immediately, because only a commit shows whether there is space again.
   private boolean commitFailed;
 
-  /// The freeze for which `heldBytesBefore` was measured: the size of the log up to its index.
+  /// The freeze for which `bytesBeforeFreeze`, the size of the log up to the freeze's index, was
+  /// measured.
   private DedupFreeze heldMeasured = DedupFreeze.NONE;
 
   private long heldBytesBefore;
 
-  /// Opens the directory, or creates it if it is missing, and installs a snapshot that waits there.
-  /// After a restore, indexing takes a few seconds per million messages.
+  /// Opens the directory, creating it if necessary, and installs a pending snapshot. After a
+  /// restore, indexing takes a few seconds per million messages.
   public static SqliteStore open(
       Path directory, StoreSettings settings, MembershipReader memberships, WriteCodec writes)
       throws StoreException {
@@ -115,7 +117,7 @@ public final class SqliteStore implements Store, AutoCloseable {
         if (!Ballast.drop(directory)) {
           throw new StoreException(
               Kind.DISK,
-              "the disk of data directory %s is full: make room, and start the server again (%s)"
+              "the disk of data directory %s is full: free some space and restart the server (%s)"
                   .formatted(directory, e.getMessage()),
               e);
         }
@@ -125,7 +127,8 @@ public final class SqliteStore implements Store, AutoCloseable {
     }
   }
 
-  /// Whether the directory could not be opened because its disk, or a quota, is full.
+  /// Returns whether the directory could not be opened because its disk is full or a quota is
+  /// exhausted.
   static boolean isFull(Path directory, Throwable failure) {
     Throwable cause = failure instanceof StoreException ? failure.getCause() : failure;
     return cause instanceof DiskFullException
@@ -133,7 +136,7 @@ public final class SqliteStore implements Store, AutoCloseable {
   }
 
   private static StoreException unusable(Path directory, Exception cause) {
-    return StoreException.disk("data directory %s cannot be used".formatted(directory), cause);
+    return StoreException.disk("cannot use data directory %s".formatted(directory), cause);
   }
 
   private SqliteStore(
@@ -160,13 +163,14 @@ public final class SqliteStore implements Store, AutoCloseable {
     SyncedFile mainFile = closedLater(new SyncedFile(data.main()));
     main = closedLater(Sqlite.open(data.main(), MAIN_CACHE_KIB, "journal_mode=WAL"));
     main.run("PRAGMA synchronous=NORMAL");
-    // What is deleted is overwritten with zeros.
+    // Overwrite deleted content with zeros.
     main.run("PRAGMA secure_delete=ON");
     SnapshotInstall.dropCopiedLog(main);
     main.checkpoint(Sqlite.CheckpointMode.TRUNCATE);
     data.reserveLog(settings.walBytesReserved());
     writeAheadLog = closedLater(new SyncedFile(DataDirectory.besides(data.main(), "-wal")));
-    // Its thread may still sync the write-ahead log.
+    // The log's background thread may still fsync the write-ahead log, so wait for it before
+    // closing that.
     opened.push(logFiles::awaitBackground);
     state = new AppliedState(main);
     hasState = state.appliedIndex() >= logFiles.start().index();
@@ -193,12 +197,13 @@ public final class SqliteStore implements Store, AutoCloseable {
     trust = new DatabaseTrust(data);
   }
 
-  /// Whether the database is confirmed by other servers, or known to be damaged.
+  /// Returns what is known about the database's integrity: whether it is confirmed, or marked as
+  /// corrupt.
   public DatabaseTrust trust() {
     return trust;
   }
 
-  /// Repairs the log if it is damaged, installs a snapshot that waits, and opens the log.
+  /// Repairs the log if it is corrupt, installs a pending snapshot, and opens the log.
   private LogFiles openLog(
       LogFiles.Settings settings, MembershipReader memberships, WriteCodec writes)
       throws IOException {
@@ -216,7 +221,8 @@ public final class SqliteStore implements Store, AutoCloseable {
     return part;
   }
 
-  /// The log names the cluster, too, so that a server without its database is still a member.
+  /// Records the cluster in the log as well, so that a server that loses its database remains a
+  /// member.
   private void recordCluster() {
     state
         .clusterId()
@@ -240,7 +246,7 @@ public final class SqliteStore implements Store, AutoCloseable {
   public void save(Optional<HardState> hardState, List<LogEntry> entries, long commitIndex) {
     Check.that(
         entries.isEmpty() || entries.getFirst().index() > state.committedIndex(),
-        "entries would replace what is applied, up to %d",
+        "entries would replace applied ones; applied index %d",
         state.committedIndex());
     disk.timed(() -> logFiles.append(hardState.orElse(logFiles.hardState()), entries, commitIndex));
   }
@@ -300,8 +306,8 @@ public final class SqliteStore implements Store, AutoCloseable {
     logFiles.endDoubt();
   }
 
-  /// Returns whether a restart can recover from `failure`, and prepares that. The next start drops
-  /// a damaged database, and a damaged log file whose entries the database lacks.
+  /// Prepares recovery from `failure`, and returns whether a restart will recover. The next startup
+  /// drops a corrupt database, or a corrupt log file whose entries the database has not applied.
   public boolean discardDamaged(DiskFailedException failure) {
     if (DatabaseFile.condemnIfDamaged(failure)) {
       return true;
@@ -314,15 +320,15 @@ public final class SqliteStore implements Store, AutoCloseable {
     return true;
   }
 
-  /// Discards the database if an index is known to disagree with its rows: then a broken invariant
-  /// or a violated constraint is the result of that, and would return after each start. Returns
-  /// whether it did.
+  /// Marks the database as corrupt if an index is known to disagree with its rows, and returns
+  /// whether it did. The index is then the likely cause of `failure`, a broken invariant or a
+  /// constraint violation, which would recur after every restart.
   public boolean discardSuspected(RuntimeException failure) {
     boolean isOfDisk = failure instanceof DiskFailedException && !Sqlite.isViolation(failure);
     if (isOfDisk || index.damage().fault().isEmpty()) {
       return false;
     }
-    log.warn("a command cannot be applied to the damaged database", failure);
+    log.warn("cannot apply a command to the corrupt database", failure);
     return DatabaseFile.condemnIfDamaged(new DiskFailedException(data.main(), failure.toString()));
   }
 
@@ -354,7 +360,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     return disk.syncMs();
   }
 
-  /// How long each sync of the log took, for any thread.
+  /// Returns the histogram of the log's fsync durations. Thread-safe.
   public Histogram syncTimes() {
     return disk.syncTimes();
   }
@@ -442,7 +448,8 @@ public final class SqliteStore implements Store, AutoCloseable {
     checkpointer.afterCommit(main);
   }
 
-  /// A new timeline is committed at once, because readers must know all of them.
+  /// A transaction that adds a timeline is due immediately, because readers must know all
+  /// timelines.
   @Override
   public OptionalLong commitDueNanos() {
     if (openSinceNanos.isEmpty()) {
@@ -469,7 +476,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     reads.published(state.appliedId(), state.timelines());
   }
 
-  /// Reads for any thread.
+  /// Returns the read interface, which any thread may use.
   public Reads reads() {
     return reads;
   }
@@ -484,22 +491,22 @@ public final class SqliteStore implements Store, AutoCloseable {
     return rescuedWrites;
   }
 
-  /// What is known about damage to the indexes of the database, for any thread.
+  /// Returns what is known about corruption of the database's indexes. Thread-safe.
   public IndexDamage indexDamage() {
     return index.damage();
   }
 
-  /// Whether `search.db` was found damaged and deleted since the start, for any thread.
+  /// Returns whether `search.db` was found corrupt and deleted since startup. Thread-safe.
   public boolean isSearchIndexLost() {
     return Files.notExists(data.search());
   }
 
-  /// A check for another thread, which must end before `close`.
+  /// Creates a check to run on another thread. The check must finish before this store is closed.
   public DatabaseCheck check() {
     return new DatabaseCheck(data, index.damage(), logFiles);
   }
 
-  /// Undoes an open transaction, stops the store's threads and unlocks the directory.
+  /// Rolls back any open transaction, stops the store's threads and unlocks the directory.
   @Override
   public void close() {
     if (opened.isEmpty()) {
@@ -511,7 +518,7 @@ public final class SqliteStore implements Store, AutoCloseable {
       logFiles.append(logFiles.hardState(), List.of(), state.committedIndex());
       index.mergeAll();
     } catch (DiskFullException | DiskFailedException e) {
-      log.warn("the store was not closed in order: {}", e.getMessage());
+      log.warn("the store was not closed cleanly: {}", e.getMessage());
     } finally {
       closeAll(opened);
     }
@@ -522,8 +529,8 @@ public final class SqliteStore implements Store, AutoCloseable {
       try {
         opened.pop().close();
       } catch (Exception e) {
-        // The others must still be closed, the lock last.
-        log.warn("failed to close a part of the data directory", e);
+        // Close the remaining resources anyway. The directory lock comes last.
+        log.warn("failed to close a resource of the data directory", e);
       }
     }
   }

@@ -15,112 +15,121 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /// A server's log and database, as used by the replica thread. The log is on disk when `save`
-/// returns. The database follows in transactions that several steps share; readers see what was
-/// applied once it is committed. After a crash it may be a little older than the log.
+/// returns. Commands are applied to the database in transactions that span several steps, and
+/// readers see them after the commit. After a crash, the database may lag slightly behind the log.
 ///
-/// Methods that change something may throw DiskFullException. Then `rollback` must follow. They may
-/// also throw DiskFailedException, after which the server must exit: it may have lost a vote.
+/// Methods that write may throw DiskFullException, after which the caller must call `rollback`.
+/// They may also throw DiskFailedException, after which the server must exit, because it may have
+/// lost a vote.
 public interface Store extends LogReader {
-  /// The identity of this directory: 128 random bits, hex. It is durable before anything else is
-  /// written.
+  /// Returns the identity of this directory: 128 random bits, in hex. It is durable before anything
+  /// else is written.
   String memberKey();
 
-  /// The id of the cluster, once its founding entry is applied.
+  /// Returns the cluster id, or empty until the bootstrap entry is applied.
   Optional<String> clusterId();
 
-  /// The key that signs the cluster's login tokens.
+  /// Returns the key that signs the cluster's login tokens.
   Optional<byte[]> tokenKey();
 
-  /// The salt of all keys that are derived from the cluster's secret: the random id that the
-  /// cluster was founded with. A restored cluster has another id and the same salt, so that clients
-  /// know it again.
+  /// Returns the salt of all keys that are derived from the cluster secret. It is the random id
+  /// that the cluster got at bootstrap. A restored cluster has a new id but the same salt, so that
+  /// clients still recognize it.
   Optional<String> keySalt();
 
-  /// The state that the replication core starts from.
+  /// Returns the state that the replication core starts from.
   StoredLog storedLog(Membership configured);
 
-  /// See `StoredLog.hasState`. Without state the chat tables are empty and must not be used.
+  /// See `StoredLog.hasState`. If this returns false, the chat tables are empty and must not be
+  /// used.
   boolean hasState();
 
   long appliedIndex();
 
-  /// The id of the last applied command; 0 at first.
+  /// Returns the id of the last applied command, or 0 if there is none.
   long appliedId();
 
   byte[] runningDigest();
 
-  /// The chat tables, including the changes of the open transaction.
+  /// Returns the chat tables, including the changes of the open transaction.
   ChatState chat();
 
-  /// Clients' writes from a timeline that this server has left.
+  /// Returns the client writes that were rescued from a timeline that this server has left.
   RescuedWrites rescue();
 
-  /// Snapshots, for the threads that send and receive them.
+  /// Returns the snapshot store, for the threads that send and receive snapshots.
   SnapshotStore snapshots();
 
-  /// Saves one step of the core with one sync.
+  /// Saves one step of the core, and waits until it is on disk.
   ///
-  /// @param hardState empty: unchanged
-  /// @param entries consecutive; they replace all entries from their first index on
-  /// @param commitIndex what a start will apply
+  /// @param hardState the new term and vote, or empty if they are unchanged
+  /// @param entries consecutive entries, which replace all entries from their first index on
+  /// @param commitIndex the index up to which entries are applied after a restart
   void save(Optional<HardState> hardState, List<LogEntry> entries, long commitIndex);
 
-  /// The commit index that was saved last.
+  /// Returns the most recently saved commit index.
   long savedCommitIndex();
 
   /// Opens a transaction for applying commands, unless one is open.
   void begin();
 
-  /// Records that everything up to the log's `index`, whose command has this `id`, is applied.
+  /// Records that the log is applied up to `index`, whose command has the given `id`.
   void setApplied(long index, long id, byte[] runningDigest);
 
-  /// Allows replies about applied commands before their transaction is committed. Later reads wait
-  /// for the commit, or for a rollback, after which the commands are applied again. Only commands
-  /// committed by the cluster may be announced.
+  /// Allows responses to the applied commands before their transaction is committed. Later reads
+  /// wait for the commit, or for a rollback, after which the commands are applied again. Only
+  /// commands that the cluster has committed may be announced.
   void announceApplied();
 
-  /// Commits the open transaction, if any, and shows its changes to readers. The entries that it
-  /// applied must have been saved.
+  /// Commits the open transaction, if any, and makes its changes visible to readers. The entries
+  /// that it applied must have been saved.
   void commit();
 
-  /// The time until the open transaction should be committed; empty if there is none.
+  /// Returns the time until the open transaction should be committed, or empty if none is open.
   OptionalLong commitDueNanos();
 
-  /// The last log index that is applied and committed to the database.
+  /// Returns the last log index that is applied and committed to the database.
   long committedIndex();
 
   /// Undoes everything applied since the last commit. If a `ChatMachine` has applied commands since
-  /// then, a new one must be created.
+  /// then, it must be replaced with a new one.
   void rollback();
 
-  /// Deletes the oldest log files, as far as their entries end at `upToIndex`, which must be
-  /// committed to the database, and at least `keepBytes` remain. Nothing is deleted while a member
-  /// is outside, because its own writes can only be found by comparing it with the common log. Only
-  /// damaged files go even then. Returns the new start of the log, if it has moved.
+  /// Deletes the oldest log files, as long as they contain no entry after `upToIndex` and at least
+  /// `keepBytes` remain. `upToIndex` must be committed to the database. Returns the new start of
+  /// the log, or empty if nothing was deleted.
+  ///
+  /// While a member is outside the voter list (survivor rule 8), only corrupt files are deleted.
+  /// That member's own writes can only be found by comparing its log with this one.
   Optional<LogPosition> compact(long upToIndex, long keepBytes);
 
-  /// The index up to which the log must be compacted, because a read has found damage.
+  /// Returns the index up to which the log must be compacted to drop a corrupt file, if one was
+  /// found.
   OptionalLong damagedUpTo();
 
-  /// As `read`, but returns nothing if the log is damaged where the database has the entries.
+  /// Reads like `read`, but returns an empty list if the entries are corrupt and already applied to
+  /// the database.
   List<LogEntry> readIfIntact(long fromIndex, int entriesMax, long bytesMax);
 
-  /// The folder with damaged parts of the log, until an operator deletes it.
+  /// Returns the directory with the quarantined parts of the log, or empty if it does not exist.
+  /// Only an operator deletes it.
   Optional<Path> logEvidence();
 
-  /// Sets `StoredLog.doubtTerm` to 0. Costs nothing if it is.
+  /// Resets `StoredLog.lostTailTerm` to 0. Does no I/O if it is already 0.
   void endDoubt();
 
-  /// The index of the last log entry.
+  /// Returns the index of the last log entry.
   long lastIndex();
 
-  /// The size of the log in bytes.
+  /// Returns the size of the log in bytes.
   long logBytes();
 
-  /// The size of the log since a member went outside, roughly; 0 if none is outside.
+  /// Returns roughly how much the log has grown since a member left the voter list (survivor rule
+  /// 8), or 0 if no member is outside it.
   long logBytesSinceHeld();
 
-  /// How long the log's syncs take, in ms: the fastest of the last few; 0 if there were fewer.
+  /// Returns the log's fsync latency in ms, as the minimum of the last few, or 0 if there have been
+  /// too few.
   long syncMs();
 
   /// Returns whether there is enough space to write again after a DiskFullException.

@@ -5,16 +5,19 @@ import holdfast.util.Check;
 import java.time.Duration;
 import java.time.InstantSource;
 
-/// Limits and times of the store.
+/// The limits and timing of the store.
 ///
-/// @param indexTailMax messages and read marks that are indexed in memory. The first ones of a
-///   conversation count as several (`Memtable.weight`). A transaction may exceed it by its own rows
-/// @param readsWaitingMax reads that may wait for a free reader; more are rejected
-/// @param walBytesReserved the initial size of the database's write-ahead log, because syncing a
-///   growing file delays every other sync of the disk. 0: it grows
-/// @param commitDelayNanos how long a database transaction may stay open over several steps
-/// @param rowsPerConversation the number of message rows that can be read in the time of one
-///   look-up in a conversation (0.1 ms). Missed events are searched in the cheaper of two ways
+/// @param indexTailMax the number of messages and read marks that are indexed in memory. The first
+///   ones of a conversation count as several (`Memtable.weight`). A transaction may exceed the
+///   limit by its own rows
+/// @param readsWaitingMax the number of reads that may wait for a reader thread; further reads are
+///   rejected
+/// @param walBytesReserved the size to preallocate for the database's write-ahead log, or 0 for
+///   none. An fsync of a growing file delays all other fsyncs on the disk
+/// @param commitDelayNanos how long a database transaction may stay open across steps
+/// @param rowsPerConversation the number of message rows that can be scanned in the time of one
+///   index lookup for a conversation (0.1 ms). It decides whether missed events are found by scan
+///   or by lookup
 public record StoreSettings(
     int indexTailMax,
     int readsWaitingMax,
@@ -32,7 +35,7 @@ public record StoreSettings(
     Check.that(rowsPerConversation >= 0, "rowsPerConversation %d", rowsPerConversation);
   }
 
-  /// Settings for few writes: every transaction is due at once.
+  /// Creates settings for a low write rate, with which every transaction is committed immediately.
   public StoreSettings(int indexTailMax, int readsWaitingMax, int logFileBytes) {
     this(
         indexTailMax,
@@ -47,25 +50,25 @@ public record StoreSettings(
     return new StoreSettings(65_536, 1_024, LOG_FILE_BYTES);
   }
 
-  /// These settings with a reserved write-ahead log.
+  /// Returns a copy that preallocates the write-ahead log.
   public StoreSettings reserving(long walBytes) {
     return with(log, walBytes, commitDelayNanos, rowsPerConversation);
   }
 
-  /// These settings with another commit delay.
+  /// Returns a copy with the given commit delay.
   public StoreSettings settling(Duration after) {
     return with(log, walBytesReserved, after.toNanos(), rowsPerConversation);
   }
 
-  /// These settings with another cost of a look-up in a conversation.
+  /// Returns a copy with the given `rowsPerConversation`.
   StoreSettings lookingFor(int rows) {
     return with(log, walBytesReserved, commitDelayNanos, rows);
   }
 
-  /// These settings with another clock.
+  /// Returns a copy with the given clock.
   ///
-  /// @param background whether threads of the store write. Without them equal calls leave equal
-  ///   files
+  /// @param background whether the store writes on background threads. Without them, the same calls
+  ///   always produce the same files
   public StoreSettings running(InstantSource clock, boolean background) {
     LogFiles.Settings timed = new LogFiles.Settings(log.fileBytes(), clock, background);
     return with(timed, walBytesReserved, commitDelayNanos, rowsPerConversation);

@@ -15,16 +15,17 @@ import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 
 /// Hashes slices of the replicated tables, so that servers can be compared. A slice is a range of
-/// the first column of the primary key, which is an integer in every table. For one thread at a
-/// time.
+/// the first primary key column, which is an integer in every table. Not thread-safe.
 ///
-/// A column that a migration has added counts only where it differs from its default. Adding it
-/// therefore changes no digest, and servers on either side of the migration can compare messages.
+/// A column that a migration has added is hashed only where it differs from its default. Adding a
+/// column therefore changes no digest, and a migrated server can compare its messages with an
+/// unmigrated one.
 public final class TableDigests implements AutoCloseable {
   /// A slice ends at the next key after this many bytes: about 2,000 messages.
   static final long SLICE_BYTES = 1L << 20;
 
-  /// What a value counts beyond its length, so that short values bound a slice, too.
+  /// The overhead that each value adds to the size of a slice, so that a slice of short values is
+  /// bounded, too.
   private static final int VALUE_BYTES = 16;
 
   private static final int PENDING_BYTES = 8 << 10;
@@ -33,10 +34,10 @@ public final class TableDigests implements AutoCloseable {
 
   /// A hashed range of rows.
   ///
-  /// @param digest SHA-256 over the rows and `next`, hex
-  /// @param next the key at which the next slice begins; empty at the end of the table
+  /// @param digest SHA-256 over the rows and `next`, in hex
+  /// @param next the key at which the next slice begins, or empty at the end of the table
   public record Slice(long rows, String digest, OptionalLong next) {
-    /// Joins this slice and the one after it.
+    /// Combines this slice with the one that follows it.
     Slice then(Slice after) {
       byte[] both = HexFormat.of().parseHex(digest + after.digest);
       return new Slice(
@@ -65,7 +66,8 @@ public final class TableDigests implements AutoCloseable {
     return read(table, from, SLICE_BYTES, _ -> false);
   }
 
-  /// @param isEnd whether the table is taken to end before a key
+  /// @param isEnd returns true for the first key that is to be treated as beyond the end of the
+  ///   table
   Slice read(String table, long from, long bytesMax, LongPredicate isEnd) {
     // The columns are looked up each time, because this connection may outlive a migration.
     List<String> key = keyColumns(table);
@@ -89,7 +91,8 @@ public final class TableDigests implements AutoCloseable {
     return hasher.slice();
   }
 
-  /// An SQL expression with the name and value of a column; NULL if it has the default.
+  /// Returns an SQL expression that yields the name and value of a column, or NULL if the value is
+  /// the default.
   private static String unlessDefault(String column, String defaultValue) {
     return "iif(%1$s IS %2$s, NULL, concat('%1$s=', %1$s))".formatted(column, defaultValue);
   }
@@ -102,7 +105,8 @@ public final class TableDigests implements AutoCloseable {
     return columns(table, "pk > 0 ORDER BY pk");
   }
 
-  /// All columns but the text of refusals, which versions word differently.
+  /// Returns all columns except the message of a rejected request, whose wording differs between
+  /// versions.
   List<String> hashedColumns(String table) {
     return columns(table, "NOT (?1 = 'request' AND name = 'message') ORDER BY cid");
   }
@@ -119,14 +123,15 @@ public final class TableDigests implements AutoCloseable {
     sqlite.close();
   }
 
-  /// The digest of one slice while it is read.
+  /// Computes the digest of one slice while it is read.
   private static final class Hasher {
     private final MessageDigest sha = Digest.sha256();
 
-    /// Collects short values, for each of which a call of `sha` would cost more than hashing it.
+    /// Buffers short values, because calling `sha` for each would cost more than the hashing
+    /// itself.
     private final ByteBuffer pending = ByteBuffer.allocate(PENDING_BYTES);
 
-    /// The number of the first selected column that a migration has added.
+    /// The position of the first selected column that a migration has added.
     private final int firstAdded;
 
     private long bytesLeft;

@@ -10,10 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Reads the rows behind a digest as text, so that an operator can see how servers differ. Uses the
-/// connection and the transaction of a `TableDigests`.
+/// Reads the rows that a digest covers as text, so that an operator can see how servers differ.
+/// Uses the connection and the transaction of a `TableDigests`.
 public final class TableRows {
-  /// A page ends with the row that exceeds this many characters.
+  /// A page ends with the row that brings it to this many characters.
   private static final int PAGE_CHARS = 32 << 10;
 
   private final TableDigests digests;
@@ -21,14 +21,15 @@ public final class TableRows {
   /// A row, with the columns that its digest covers.
   ///
   /// @param key the values of the primary key
-  /// @param values by column
+  /// @param values the values by column name
   public record Row(List<String> key, Map<String, String> values) {}
 
   public TableRows(TableDigests digests) {
     this.digests = digests;
   }
 
-  /// A page of the first `count` rows from the key `from` on, after `skip` of them.
+  /// Returns one page of the `count` rows that begin at the key `from`. The page begins after the
+  /// first `skip` of those rows.
   public List<Row> page(String table, long from, long skip, long count) {
     List<String> key = digests.keyColumns(table);
     List<String> columns = digests.hashedColumns(table);
@@ -62,8 +63,8 @@ public final class TableRows {
     };
   }
 
-  /// Damage may leave invalid UTF-8, which decoding would hide. Then all bytes beyond ASCII are
-  /// escaped.
+  /// Returns the decoded text, or, if the bytes are not valid UTF-8, the bytes with all non-ASCII
+  /// ones escaped. Decoding would hide such corruption.
   private static String exact(String decoded, byte[] bytes) {
     if (bytes == null || Arrays.equals(bytes, decoded.getBytes(StandardCharsets.UTF_8))) {
       return decoded;

@@ -1,8 +1,9 @@
-/// The store of one server: [SqliteStore] writes on the replica thread, [Reads] reads on any
-/// thread. [DatabaseFile] checks the database at the start, [TableDigests] hashes it for
-/// comparisons, [Checkpointer] empties its write-ahead log, and [FileDirectory] holds uploaded
-/// files.
+/// The persistent state of one server. [SqliteStore] writes on the replica thread, and [Reads]
+/// reads on any thread. [DatabaseFile] checks and recovers the database at startup, [TableDigests]
+/// hashes it for comparison with other servers, [Checkpointer] checkpoints its write-ahead log, and
+/// [FileDirectory] holds uploaded files.
 ///
-/// The sub-packages hold its parts: `sqlite` (connections, files, schema), `log` (what belongs to
-/// this server), `chat` (tables), `index` (what is derived from them), `snapshot`.
+/// The subpackages are `sqlite` (connections, files, schema), `log` (identity, term, vote and
+/// entries), `chat` (tables), `index` (data derived from the tables) and `snapshot` (copies of the
+/// whole state).
 package holdfast.storage;

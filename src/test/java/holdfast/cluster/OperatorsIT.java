@@ -145,7 +145,7 @@ final class OperatorsIT {
         Path moved = Files.move(log, servers.folder().resolve("moved-log"));
         Commands.Said refused = Commands.run(servers, left.toArray(String[]::new));
         assertEquals(4, refused.status(), refused.text());
-        assertTrue(refused.text().contains("is missing or damaged"), refused.text());
+        assertTrue(refused.text().contains("is missing or corrupt"), refused.text());
         Files.move(moved, log);
         Commands.Said asked = Commands.run(servers, left.toArray(String[]::new));
         assertEquals(1, asked.status(), asked.text());

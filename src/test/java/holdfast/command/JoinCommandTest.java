@@ -142,7 +142,7 @@ final class JoinCommandTest {
       servers.primary();
       data = ServerConfig.load(file(), Map.of(), List.of()).directory(new ServerId(1));
       assertEquals(3, join(GIVEN.line()), printed::toString);
-      assertTrue(printed.toString().contains("a server runs in "), printed::toString);
+      assertTrue(printed.toString().contains("a server is running in "), printed::toString);
     }
     assertEquals(0, join(GIVEN.line()), printed::toString);
     assertFalse(Files.exists(data));

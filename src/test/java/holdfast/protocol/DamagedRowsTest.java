@@ -152,7 +152,7 @@ final class DamagedRowsTest {
     try (LogLines log = new LogLines(DatabaseFile.class)) {
       servers.restart(1);
       // The log could have filled an empty database, too.
-      assertTrue(log.take().toString().contains("is rebuilt"));
+      assertTrue(log.take().toString().contains("has been rebuilt"));
     }
     servers.awaitPrimary();
     assertEquals(texts(before), texts(seenBy(bob) + seenBy(ann)));

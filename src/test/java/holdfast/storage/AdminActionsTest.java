@@ -23,7 +23,8 @@ final class AdminActionsTest {
 
   @TempDir Path folder;
 
-  /// Stores a permanent action, and then `EXCESS` more than the newest that are always kept.
+  /// Stores a permanent action, followed by `EXCESS` more actions than the number that is always
+  /// kept.
   private StoreBench flooded(int version) {
     StoreBench bench = new StoreBench(folder);
     bench.write(new Command.Members(START_MS, false, version));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Checkpoints of the write-ahead log, and the syncs of what they copied.
+/// Checkpoints of the write-ahead log, and the fsyncs of the database file.
 final class CheckpointerTest {
   private static final int CACHE_KIB = 100;
   private static final int MIB = 1 << 20;
@@ -82,7 +82,7 @@ final class CheckpointerTest {
   }
 
   @Test
-  void theWriterLearnsThatTheFileCannotBeSynced() throws Exception {
+  void aFailedFsyncIsRethrownToTheWriter() throws Exception {
     DiskFailedException failure = new DiskFailedException("failed", new SQLException());
     doThrow(failure).when(file).sync();
     write(2 * MIB);

@@ -21,8 +21,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Reads while the writer writes and the index is merged: there is never a gap or a step back, and
-/// a read sees everything that was applied before it began.
+/// Reads that run concurrently with writes and index merges. They never see a gap or go back in
+/// time, and they see everything that was applied before they began.
 final class ConcurrentReadsTest {
   private static final int CONVERSATIONS = 5;
   private static final int MESSAGES = 6_000;
@@ -40,7 +40,7 @@ final class ConcurrentReadsTest {
     return (n - 1) / CONVERSATIONS + 1;
   }
 
-  /// The seq of the last of the first `n` messages that went to the conversation.
+  /// Returns the conversation's last seq after the first `n` messages have been written.
   private static long lastSeqAt(long n, ConversationId conversation) {
     for (long m = n; m > 0; m--) {
       if (conversationOf(m).equals(conversation)) {
@@ -127,7 +127,7 @@ final class ConcurrentReadsTest {
     assertTrue(reads.readSeq(1, conversation) >= lastSeq);
   }
 
-  /// The messages are consecutive and end between these seqs.
+  /// Asserts that the messages are consecutive, and that the last seq is in the given range.
   private static void checkRun(List<ShownMessage> messages, long lastMin, long lastMax) {
     for (int i = 1; i < messages.size(); i++) {
       assertEquals(messages.get(i - 1).message().seq() + 1, messages.get(i).message().seq());

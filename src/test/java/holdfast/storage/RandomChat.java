@@ -18,17 +18,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/// Random commands of every kind that concern few accounts and rooms, so that they interact; most
-/// succeed.
+/// Generates random commands of every kind. They use only a few accounts and rooms, so that they
+/// interact. Most of them succeed.
 public final class RandomChat {
   private static final List<RoomRole> ROLES = List.of(RoomRole.values());
   static final List<String> WORDS =
       List.of("octopus", "Octopuses", "über", "don't", "東京", "a-b", "long-lived", "octo");
 
-  /// From this time on members are sometimes outside, and requests are kept for longer.
+  /// From this time on, members are sometimes outside the voter list, so that requests are retained
+  /// longer.
   private static final long HELD_FROM_MS = 150_000;
 
-  /// Now and then nobody writes for so long that all requests are forgotten.
+  /// The length of an occasional idle period, after which all remembered requests have expired.
   private static final long SILENCE_MS = StoreBench.LIMITS.requestAgeMs() + 1;
 
   private final RandomGenerator random;
@@ -103,7 +104,7 @@ public final class RandomChat {
     };
   }
 
-  /// A reply as either version logs it.
+  /// Returns a reply in the form of either command version.
   private Command reply(RequestKey request, ConversationId conversation) {
     Audience audience =
         new Audience(
@@ -127,13 +128,14 @@ public final class RandomChat {
         : new Command.MuteThread(time, request, conversation, message, random.nextInt(3) == 0);
   }
 
-  /// Now and then all members have a made-up next version.
+  /// Returns a membership command, which occasionally raises the command version to a fictitious
+  /// next one.
   private Command members() {
     int version = CommandCodec.VERSION + (random.nextInt(4) > 0 ? 0 : random.nextInt(2));
     return new Command.Members(time, time >= HELD_FROM_MS && random.nextInt(3) == 0, version);
   }
 
-  /// Sets a preference or, now and then, the profile.
+  /// Sets a preference or, occasionally, the profile.
   private Command preference(RequestKey request) {
     int which = random.nextInt(5);
     Optional<String> value =
@@ -151,7 +153,7 @@ public final class RandomChat {
     return random.nextBoolean() ? Optional.of("spam") : Optional.empty();
   }
 
-  /// Usually of a conversation that nobody can read any more.
+  /// Returns a purge, usually of a conversation that is no longer readable.
   private Command purge() {
     List<ConversationId> all = model.conversations();
     List<ConversationId> ended = all.stream().filter(model::isEnded).toList();
@@ -206,7 +208,7 @@ public final class RandomChat {
         time, request, conversation, messages, random.nextInt(3) > 0, reason());
   }
 
-  /// A few words out of few, and sometimes a name.
+  /// Returns a few words from a small vocabulary, and sometimes a username.
   private String text() {
     StringBuilder text = new StringBuilder("text " + requests);
     for (int i = random.nextInt(4); i > 0; i--) {
@@ -253,7 +255,7 @@ public final class RandomChat {
       case 3 -> new Command.SetInviteCode(time, request, code(), random.nextInt(2) * room(), 2, 1);
       case 4 -> {
         Registration[] all = Registration.values();
-        // Mostly open, so that there are accounts.
+        // Registration is usually open, so that accounts get created.
         yield new Command.SetRegistration(
             time, request, all[random.nextInt(12) % 4 * random.nextInt(2)]);
       }
@@ -291,16 +293,17 @@ public final class RandomChat {
         random.nextInt(4) > 0);
   }
 
-  /// The digest of one of few codes.
+  /// Returns the digest of a code from a small set.
   private Digest code() {
     return digest("code " + random.nextInt(6));
   }
 
   private RequestKey request(long actor) {
-    // Sometimes a repeat, and sometimes an id outside the Basic Multilingual Plane.
+    // The request id is sometimes a duplicate, and sometimes has a character outside the Basic
+    // Multilingual Plane.
     long number = random.nextInt(12) == 0 ? random.nextLong(requests) : requests;
     String id = number % 7 == 0 ? "\ud83d\ude00-" + number : "id-" + number;
-    // Now and then the client has not heard of anything for long.
+    // Occasionally, the client is far behind.
     long since = Math.max(0, model.lastId() - random.nextInt(random.nextInt(6) == 0 ? 600 : 60));
     return new RequestKey(
         actor,
@@ -317,14 +320,14 @@ public final class RandomChat {
         : ConversationId.room(pick(rooms));
   }
 
-  /// Usually the digest of the account's password.
+  /// Returns the digest of a password, usually the account's correct one.
   private Digest passwordOf(long account) {
     return random.nextInt(6) == 0
         ? digest("another")
         : model.state().account(account).orElseThrow().passwordDigest();
   }
 
-  /// Usually one of its rooms.
+  /// Returns a room, usually one that the account is a member of.
   private long roomOf(long account) {
     List<Long> rooms = model.state().roomsOf(account);
     return rooms.isEmpty() || random.nextInt(8) == 0 ? room() : pick(rooms);
@@ -334,7 +337,7 @@ public final class RandomChat {
     return model.roomIds().isEmpty() ? 1 : pick(model.roomIds());
   }
 
-  /// A message of the conversation; 0 if it has none.
+  /// Returns a message of the conversation, or 0 if it has none.
   private long messageIn(ConversationId conversation) {
     List<Message> messages = model.messagesOf(conversation);
     return messages.isEmpty() ? 0 : messages.get(random.nextInt(messages.size())).id();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The queue in front of the reading threads, and closing it.
+/// The queue of the reader pool, and its shutdown.
 final class ReaderPoolTest {
   private static final int WAITING_MAX = 2;
 
@@ -30,7 +30,7 @@ final class ReaderPoolTest {
   private ReaderPool pool;
 
   private void open() throws StoreException {
-    // Creates the files, then opens a reader of its own.
+    // Create the files, then open a separate reader.
     StoreBench.open(temp.resolve("data"), StoreSettings.defaults()).close();
     DataDirectory data = DataDirectory.lock(temp.resolve("data"));
     reader = Connections.open(data);
@@ -45,7 +45,7 @@ final class ReaderPoolTest {
     reader.close();
   }
 
-  /// A caller whose read blocks the only reader until `release`.
+  /// Starts a read that blocks the only reader thread until `release`.
   private FutureTask<Integer> blockReader() throws InterruptedException {
     FutureTask<Integer> task =
         new FutureTask<>(() ->
@@ -59,7 +59,7 @@ final class ReaderPoolTest {
     return task;
   }
 
-  /// A caller that waits in the queue.
+  /// Starts a read that waits in the queue.
   private FutureTask<Integer> waiting(int result) {
     FutureTask<Integer> task = new FutureTask<>(() -> pool.read(_ -> result));
     Thread caller = new Thread(task);
@@ -83,7 +83,7 @@ final class ReaderPoolTest {
   }
 
   @Test
-  void aReadBeyondTheQueueIsRejectedAndTheOthersAreServed() throws Exception {
+  void aReadIsRejectedWhenTheQueueIsFullAndTheOthersAreServed() throws Exception {
     open();
     List<FutureTask<Integer>> served = new ArrayList<>(List.of(blockReader()));
     served.add(waiting(2));
@@ -98,7 +98,7 @@ final class ReaderPoolTest {
   }
 
   @Test
-  void anExceptionOfAReadReachesItsCallerAndTheReaderGoesOn() throws Exception {
+  void anExceptionReachesTheCallerAndTheReaderThreadContinues() throws Exception {
     open();
     IllegalStateException thrown = new IllegalStateException("mine");
     assertSame(
@@ -141,7 +141,7 @@ final class ReaderPoolTest {
     Thread caller = new Thread(task);
     caller.start();
     caller.interrupt();
-    assertTrue(task.get(), "the interruption is kept");
+    assertTrue(task.get(), "the interrupt flag is preserved");
     release.countDown();
     assertEquals(1, first.get());
   }

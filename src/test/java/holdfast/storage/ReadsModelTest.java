@@ -58,7 +58,8 @@ final class ReadsModelTest {
           "\"long lived\" text",
           "user1");
 
-  /// The costs that make the search for missed events use conversations, either way, or the log.
+  /// Values of `rowsPerConversation` that make the search for missed events use index lookups, a
+  /// mix, or a scan.
   private static final List<Integer> LOOKS = List.of(0, 20, 1_000_000);
 
   @TempDir Path directory;
@@ -73,7 +74,7 @@ final class ReadsModelTest {
     for (long seed = 0; seed < SEEDS; seed++) {
       random = new SplittableRandom(seed);
       model = new ChatModel();
-      // A short limit causes constant merges, a long one none.
+      // A low limit causes constant merges, and a high one causes none.
       StoreSettings settings =
           new StoreSettings(seed % 2 == 0 ? 16 : 400, 10, 0)
               .lookingFor(LOOKS.get((int) seed % LOOKS.size()));
@@ -233,7 +234,7 @@ final class ReadsModelTest {
     assertEquals(model.mentions(account, unseenOnly), found, where);
   }
 
-  /// The full-text index may have any part of the messages at this point.
+  /// At this point, the full-text index may cover any subset of the messages.
   private void checkSearch(Reads reads) {
     for (int i = 0; i < 6; i++) {
       long account = model.readers().get(random.nextInt(model.readers().size()));
@@ -373,7 +374,7 @@ final class ReadsModelTest {
     }
   }
 
-  /// The state as the writer sees it, which the machine uses.
+  /// Checks the state as the writer and the state machine see it.
   private void checkState() {
     for (ConversationId conversation : model.readable()) {
       assertEquals(
@@ -394,7 +395,7 @@ final class ReadsModelTest {
     }
   }
 
-  /// The requests, and the id of the one before them.
+  /// Returns the newest requests, and the id of the request before them.
   private static List<Object> newestRequests(ChatState state, long since, int limit) {
     List<Object> found = new ArrayList<>();
     found.add(state.newestRequests(since, limit, found::add));
@@ -405,7 +406,8 @@ final class ReadsModelTest {
     return 1 + random.nextInt(5);
   }
 
-  /// All items, page by page, each page after the last item's key.
+  /// Reads all items, page by page. Each page starts after the key of the previous page's last
+  /// item.
   private <T, K> List<T> pages(Function<Optional<K>, Page<T>> read, Function<T, K> keyOf) {
     List<T> all = new ArrayList<>();
     Page<T> page = read.apply(Optional.empty());

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Carries snapshots between stores, as the servers do.
+/// Transfers snapshots between stores, as the servers do.
 public final class SnapshotCourier {
   private SnapshotCourier() {}
 
-  /// All parts of a snapshot of this moment, without the log.
+  /// Returns all parts of a snapshot of the current state, without the log.
   public static List<SnapshotPart> snapshotOf(SqliteStore store) {
     return snapshotOf(store, false);
   }
@@ -34,9 +34,11 @@ public final class SnapshotCourier {
     return parts;
   }
 
-  /// Simulates a crash during a snapshot install. `steps` is the number of completed steps, 0 to 4.
+  /// Simulates a crash during a snapshot installation.
   ///
-  /// @param start opens and closes a copy of the directory, from which the results are taken
+  /// @param steps the number of completed steps, 0 to 4
+  /// @param start opens and closes a copy of the directory, which supplies the results of those
+  ///   steps
   public static void interruptInstall(Path directory, int steps, Consumer<Path> start)
       throws IOException {
     Path done = directory.resolveSibling("done-" + directory.getFileName());
@@ -47,7 +49,7 @@ public final class SnapshotCourier {
     }
     start.accept(done);
     if (Files.exists(done.resolve("rescued.db"))) {
-      // Only a start that gets further forgets the move.
+      // The record of the move is deleted only by a startup that gets further.
       try (Sqlite main = Sqlite.openUntouched(done.resolve("holdfast.db"), 100);
           Sqlite rescued = Sqlite.open(done.resolve("rescued.db"), 100)) {
         rescued.run(
@@ -66,7 +68,7 @@ public final class SnapshotCourier {
     }
   }
 
-  /// Receives all parts and prepares the snapshot for the next start.
+  /// Receives all parts, and schedules the snapshot for installation at the next startup.
   public static LogPosition receive(SqliteStore store, List<SnapshotPart> parts) throws Exception {
     for (SnapshotPart part : parts) {
       store.snapshots().add(part);

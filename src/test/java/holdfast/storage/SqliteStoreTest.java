@@ -73,7 +73,7 @@ final class SqliteStoreTest {
     open();
   }
 
-  /// A synced transaction with entries up to `index`, all applied.
+  /// Appends the entries up to `index`, and applies them together with `change` in one transaction.
   private void apply(long index, Runnable change) {
     store.begin();
     for (long next = store.storedLog(CONFIGURED).last().index() + 1; next <= index; next++) {
@@ -97,9 +97,9 @@ final class SqliteStoreTest {
         new RequestKey(sender, Optional.empty(), requestId, DIGEST));
   }
 
-  /// To open a data directory takes some room, which is then made.
+  /// If opening fails because of a quota, the store must treat that as a full disk, and free space.
   @Test
-  void aUsedUpQuotaIsAFullDisk() {
+  void anExhaustedQuotaCountsAsAFullDisk() {
     IOException quota = new IOException("Disk quota exceeded");
     IOException other = new IOException("Input/output error");
     assertTrue(SqliteStore.isFull(temp, StoreException.disk("lock", quota)));
@@ -121,7 +121,7 @@ final class SqliteStoreTest {
   }
 
   @Test
-  void theMemberKeyIsUniqueAndStays() {
+  void theMemberKeyIsUniqueAndSurvivesARestart() {
     String key = store.memberKey();
     reopen();
     assertEquals(key, store.memberKey());
@@ -165,7 +165,7 @@ final class SqliteStoreTest {
   }
 
   @Test
-  void theFoundingSurvivesARestart() {
+  void theBootstrapValuesSurviveARestart() {
     byte[] key = {1, 0, -1};
     apply(1, () -> store.chat().setClusterIdentity("c1", key));
     reopen();
@@ -173,9 +173,9 @@ final class SqliteStoreTest {
     assertArrayEquals(key, store.tokenKey().orElseThrow());
   }
 
-  /// Servers of two versions have applied the same command.
+  /// Servers of two versions have applied the same command, with different error messages.
   @Test
-  void theCheckSeesNoDifferenceInTheWordingOfARefusal() throws Exception {
+  void theCheckIgnoresTheWordingOfARejection() throws Exception {
     DedupEntry refused = new DedupEntry(1, 51, 1, DIGEST, new Digest(3, 4));
     apply(
         1,
@@ -295,7 +295,7 @@ final class SqliteStoreTest {
         Optional.of(new Account(2, "bob", "", 0, 10, 10, 99)), store.chat().accountNamed("bob"));
     assertEquals(0, store.chat().invitationCount(3));
     assertEquals(0, store.chat().preferenceCount(2));
-    assertTrue(store.chat().isBlocked(1, 2), "the rows of those who block it are theirs");
+    assertTrue(store.chat().isBlocked(1, 2), "blocks by other accounts remain");
   }
 
   @Test
@@ -388,7 +388,7 @@ final class SqliteStoreTest {
     assertEquals(2, store.reads().appliedId());
   }
 
-  /// Starts a read on a thread of its own, and returns once it waits or has ended.
+  /// Starts a read on a new thread, and returns once the read is blocked or has finished.
   private FutureTask<Long> readBegun() {
     FutureTask<Long> read = new FutureTask<>(() -> store.reads().lastSeq(TALK));
     Thread reader = Thread.ofPlatform().start(read);
@@ -406,7 +406,7 @@ final class SqliteStoreTest {
   @Test
   void readsWaitForAnnouncedCommandsToBeCommitted() throws Exception {
     applyFirstMessage();
-    assertEquals(0, store.reads().lastSeq(TALK), "nobody was told of it yet");
+    assertEquals(0, store.reads().lastSeq(TALK), "the message is not announced yet");
     store.announceApplied();
     FutureTask<Long> read = readBegun();
     assertFalse(read.isDone(), "it waits for the commit");
@@ -420,14 +420,14 @@ final class SqliteStoreTest {
     store.announceApplied();
     FutureTask<Long> read = readBegun();
     store.rollback();
-    // The reader knows of the message, so it must not be told that there is none.
+    // The client knows about the message, so the read must fail rather than miss it.
     assertInstanceOf(
         RejectedReadException.class, assertThrows(ExecutionException.class, read::get).getCause());
     assertEquals(0, store.reads().lastSeq(TALK));
   }
 
   @Test
-  void aReservedWriteAheadLogCountsAsEmpty() throws IOException {
+  void aPreallocatedWriteAheadLogCountsAsEmpty() throws IOException {
     Path data = temp.resolve("reserved");
     Path wal = data.resolve("holdfast.db-wal");
     StoreSettings settings = StoreSettings.defaults().reserving(1 << 20);
@@ -439,7 +439,7 @@ final class SqliteStoreTest {
         StoreBench.append(reserved, List.of(StoreBench.entry(start, 1, "x")));
         reserved.setApplied(start, start, new byte[32]);
         reserved.commit();
-        assertEquals(1 << 20, Files.size(wal), "it is written over, not made longer");
+        assertEquals(1 << 20, Files.size(wal), "the file is overwritten, not extended");
       }
     }
   }
@@ -512,7 +512,7 @@ final class SqliteStoreTest {
   }
 
   @Test
-  void aStartFindsTheSavedCommitIndexButNoOpenTransaction() {
+  void aRestartRecoversTheSavedCommitIndexButNotTheOpenTransaction() {
     store.save(Optional.empty(), List.of(StoreBench.entry(1, 1, "x")), 1);
     store.begin();
     store.setApplied(1, 1, new byte[32]);
@@ -522,7 +522,7 @@ final class SqliteStoreTest {
   }
 
   @Test
-  void theAppliedIndexNeverFallsOrPassesTheLog() {
+  void theAppliedIndexNeverDecreasesOrPassesTheLog() {
     apply(2, () -> {});
     store.begin();
     assertThrows(Check.InvariantException.class, () -> store.setApplied(1, 1, new byte[32]));

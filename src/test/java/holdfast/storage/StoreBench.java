@@ -23,13 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A store in its own directory with a chat machine, used in the way of the replica loop. An
-/// entry's command is its text, and this class keeps the commands to apply them.
+/// A test fixture: a store in its own directory with a chat machine, driven as the replica loop
+/// would drive it. Log entries contain only placeholder text; this class keeps the real commands in
+/// memory to apply them.
 public final class StoreBench implements AutoCloseable {
   public static final ChatLimits LIMITS = new ChatLimits(50_000, 300, 6, 4, 2, 2, 2, 3);
   public static final long TERM = 3;
 
-  /// The command of a membership entry is `members` and the number of the last server.
+  /// Parses membership entries, whose command is `members` followed by the highest server id.
   public static final MembershipReader MEMBERSHIPS =
       entry -> {
         String text = new String(entry.command(), StandardCharsets.UTF_8);
@@ -38,7 +39,7 @@ public final class StoreBench implements AutoCloseable {
             : Optional.empty();
       };
 
-  /// No entry is recognized as a client's write.
+  /// A codec that recognizes no entry as a client write.
   public static final WriteCodec WRITES =
       new WriteCodec() {
         @Override
@@ -58,7 +59,7 @@ public final class StoreBench implements AutoCloseable {
   public SqliteStore store;
   private ChatMachine machine;
 
-  /// The term of further commands.
+  /// The term of subsequent commands.
   public long term = TERM;
 
   public StoreBench(Path directory, StoreSettings settings) {
@@ -76,7 +77,7 @@ public final class StoreBench implements AutoCloseable {
     try {
       return SqliteStore.open(directory, settings, MEMBERSHIPS, WRITES);
     } catch (StoreException e) {
-      return fail("the store does not open", e);
+      return fail("cannot open the store", e);
     }
   }
 
@@ -112,7 +113,7 @@ public final class StoreBench implements AutoCloseable {
     machine = new ChatMachine(store.chat(), LIMITS);
   }
 
-  /// The result of an earlier request.
+  /// Returns the result of an earlier request.
   public Optional<ChatMachine.EarlierRequest> remembered(RequestKey key) {
     return machine.findEarlier(key);
   }

@@ -56,7 +56,7 @@ final class TimelineReadsTest {
 
   @Tag("slow")
   @Test
-  void oneReadSkipsThousandsOfRepliesAndSaysWhereToContinueBeyondItsLimit(@TempDir Path directory) {
+  void oneReadSkipsThousandsOfRepliesAndReturnsACursorAtItsLimit(@TempDir Path directory) {
     try (StoreBench bench = new StoreBench(directory)) {
       bench.write(TestCommands.register(1, key(0, Optional.of("alice")), "hash"));
       bench.write(new Command.CreateRoom(1, key(ALICE, Optional.empty()), "#r", "", false));

@@ -34,7 +34,6 @@ import java.util.Optional;
 /// A server's store with real commands in its log. The test sets their terms, so that servers can
 /// write in different timelines and move between them.
 public final class TimelineServer implements AutoCloseable {
-  /// All servers get one founding entry, so that they belong to one cluster.
   private static final CommandCodec CODEC = new CommandCodec();
 
   public final Path directory;
@@ -51,12 +50,12 @@ public final class TimelineServer implements AutoCloseable {
     open();
   }
 
-  /// Each step gets a log file of its own.
+  /// Opens the store with settings that give each step its own log file.
   private void open() {
     try {
       store = SqliteStore.open(directory, new StoreSettings(64, 10, 0), CODEC, CODEC);
     } catch (StoreException e) {
-      fail("the store does not open", e);
+      fail("cannot open the store", e);
     }
     machine = new ChatMachine(store.chat(), StoreBench.LIMITS);
   }
@@ -96,8 +95,8 @@ public final class TimelineServer implements AutoCloseable {
     return store.lastIndex();
   }
 
-  /// Appends commands in one step that also takes over the term, as after an election. Does not
-  /// apply them.
+  /// Appends commands in one step that also adopts the term, as after an election. Does not apply
+  /// them.
   public void append(long term, Command... commands) {
     List<LogEntry> entries = new ArrayList<>();
     for (Command command : commands) {
@@ -139,8 +138,8 @@ public final class TimelineServer implements AutoCloseable {
     return applied;
   }
 
-  /// Copies the primary's newer log entries, as a backup does, and applies as much as the primary
-  /// has applied; in the open transaction.
+  /// Copies the primary's newer log entries, as a backup does, and applies them up to the primary's
+  /// applied index, in the open transaction.
   public List<ApplyResult> follow(TimelineServer primary) {
     if (lastIndex() < primary.lastIndex()) {
       StoreBench.append(store, primary.log(lastIndex() + 1));
@@ -168,8 +167,8 @@ public final class TimelineServer implements AutoCloseable {
     store.compact(index, 0);
   }
 
-  /// Receives a copy of the other server's state, which then waits for installation. Returns the
-  /// position of its last command.
+  /// Receives a snapshot of the other server, and schedules it for installation. Returns its
+  /// position.
   public LogPosition receive(TimelineServer from) throws Exception {
     return receive(SnapshotCourier.snapshotOf(from.store, true));
   }
@@ -178,13 +177,13 @@ public final class TimelineServer implements AutoCloseable {
     return SnapshotCourier.receive(store, snapshot);
   }
 
-  /// Receives a copy and restarts with it.
+  /// Receives a snapshot, and restarts to install it.
   public void moveTo(TimelineServer winner) throws Exception {
     receive(winner);
     reopen();
   }
 
-  /// The rescued writes that still must be submitted, in order.
+  /// Returns the rescued writes that are waiting to be resubmitted, in order.
   public List<RescuedCommand> waiting() {
     if (store.rescue().waiting() == 0) {
       return List.of();

@@ -4,37 +4,36 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/// Determines how long the search indexer pauses. The more messages arrive, the longer it pauses,
-/// because on a small machine it competes with them for the processors. All servers of a cluster
-/// have this work at the same time, since they have the same messages.
+/// Determines how long the search indexer pauses. The higher the message rate, the longer the
+/// pauses, because on a small machine indexing competes with writes for the CPU. All servers of a
+/// cluster index at the same time, since they receive the same messages.
 ///
-/// Work is done in pieces of 0.2 ms with a pause after each. A thread that wakes up must wait for
-/// the running one, and Linux lets that one continue for up to about 3 ms. Shorter pieces would
-/// cost more in wake-ups and cold caches.
+/// Work is done in slices of 0.2 ms, with a pause after each. A thread that wakes up must wait for
+/// the running one, which Linux lets continue for up to about 3 ms. Shorter slices would cost more
+/// in wake-ups and cold caches.
 ///
-/// For one thread.
+/// Not thread-safe.
 final class BackgroundThrottle {
-  /// Pauses last this many times as long as the work before them: on a server with hardly any
-  /// writes,
+  /// The length of a pause on a nearly idle server, as a multiple of the preceding work.
   static final int CALM = 1;
 
-  /// on one with some writes,
+  /// The pause factor on a server with moderate write load.
   static final int WRITING = 25;
 
-  /// and on one with very many writes.
+  /// The pause factor on a server with heavy write load.
   static final int FLOODED = 40;
 
-  /// From this number of new rows per second a server counts as writing.
+  /// The number of new rows per second at which the load counts as moderate.
   static final int WRITING_ROWS = 100;
 
-  /// From this number of new rows per second a server counts as flooded.
+  /// The number of new rows per second at which the load counts as heavy.
   static final int FLOODED_ROWS = 4_000;
 
-  /// The length of one piece of work, where the work can be interrupted.
+  /// The length of one time slice, if the work can be interrupted that often.
   static final long PIECE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
-  /// No more of a piece counts as work. If it took longer, the process was paused, or the disk
-  /// hung.
+  /// The most that one slice counts as work. If it took longer, the process was suspended or the
+  /// disk hung.
   static final long WORK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// How often the rate of new rows is measured.
@@ -50,9 +49,9 @@ final class BackgroundThrottle {
   private long lookedAtNanos;
   private long pieceBegunNanos;
 
-  /// @param rowsEver a number that grows by one with each new row
+  /// @param rowCounter a counter that increases by one with each new row
   /// @param nanoTime the clock
-  /// @param rest waits for this many nanoseconds
+  /// @param sleep sleeps for the given number of nanoseconds
   BackgroundThrottle(LongSupplier rowsEver, LongSupplier nanoTime, LongConsumer rest) {
     this.rowsEver = rowsEver;
     this.nanoTime = nanoTime;
@@ -62,13 +61,12 @@ final class BackgroundThrottle {
     pieceBegunNanos = lookedAtNanos;
   }
 
-  /// Begins a piece of work. The time since the last pause does not count.
+  /// Begins a time slice. The time since the last pause does not count as work.
   void begin() {
     pieceBegunNanos = nanoTime.getAsLong();
   }
 
-  /// Pauses if the piece of work has lasted long enough. Call it wherever the work can be
-  /// interrupted.
+  /// Pauses if the time slice is used up. Call it wherever the work can be interrupted.
   void breathe() {
     if (nanoTime.getAsLong() - pieceBegunNanos >= PIECE_NANOS) {
       rest.accept(restNanos());
@@ -76,7 +74,7 @@ final class BackgroundThrottle {
     }
   }
 
-  /// How long to pause after the piece of work that has just ended.
+  /// Returns how long to pause after the time slice that has just ended.
   long restNanos() {
     long now = nanoTime.getAsLong();
     if (now - lookedAtNanos >= LOOK_NANOS) {

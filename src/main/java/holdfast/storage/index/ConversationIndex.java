@@ -14,16 +14,17 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds messages by conversation and seq, and knows read positions. An SQL index would change a
-/// random page for each message. Instead, new rows are collected in a memtable. When it is full,
-/// the next one starts filling, and each row added to that merges a few rows of the full one into
-/// the database, in the writer's own transaction. So the work per message and the memory are
-/// bounded, and nobody waits for a merge.
+/// Finds messages by conversation and seq, and stores read positions. An SQL index would write a
+/// random page for each message. Instead, new rows are collected in a memtable. When it is full, a
+/// second one starts filling. Each row added to the second merges a few rows of the full one into
+/// the database, in the writer's own transaction. This bounds both memory and the work per message,
+/// and nothing has to wait for a merge.
 ///
-/// The database has everything up to its merge point, and perhaps a part of the next memtable. A
-/// start adds the messages and read marks after the merge point again: none after an orderly stop.
+/// The database contains everything up to its merge point, and possibly part of the next memtable.
+/// At startup, the messages and read marks after the merge point are indexed again. After a clean
+/// shutdown there are none.
 ///
-/// All methods but `read` belong to the thread that writes.
+/// Only the writer thread may call its methods, except for `read` and `corruption`.
 public final class ConversationIndex {
   private static final Logger log = LoggerFactory.getLogger(ConversationIndex.class);
 
@@ -31,19 +32,20 @@ public final class ConversationIndex {
   public static final List<String> TABLES =
       List.of("message_index", "read_position", "account_conversation", "reply", "merge_point");
 
-  /// The full memtable is merged by the time the next one has this fraction of its weight: 1/2.
+  /// The full memtable is completely merged by the time the next one reaches 1/`MERGE_PACE` of its
+  /// maximum weight.
   private static final int MERGE_PACE = 2;
 
-  /// The weight of both memtables while a copy gets its index.
+  /// The combined weight limit of both memtables while `build` runs.
   private static final int BUILD_WEIGHT_MAX = 524_288;
 
-  /// The number of messages and read marks in one transaction of a start.
+  /// The number of messages and read marks that are indexed per transaction at startup.
   private static final int LOAD_ROWS = 8_192;
 
-  /// A start reports its progress after this many transactions.
+  /// Indexing at startup logs its progress after this many transactions.
   private static final int LOAD_REPORT_STEPS = 128;
 
-  /// A start copies the write-ahead log into the file when it is longer than this.
+  /// Indexing at startup runs a checkpoint when the write-ahead log is longer than this.
   private static final long LOAD_WAL_PAGES_MAX = (16L << 20) / Schema.PAGE_BYTES;
 
   private final Sqlite main;
@@ -75,19 +77,20 @@ public final class ConversationIndex {
     damage = new IndexDamage(main.file());
   }
 
-  /// Completes the index from its merge point. That is all messages in a restored database.
+  /// Opens the index, and adds the rows after its merge point. In a restored database, those are
+  /// all messages.
   ///
-  /// @param main the connection that writes, with no open transaction
-  /// @param weightMax the limit of both memtables together (see `Memtable.weight`)
+  /// @param main the write connection, with no open transaction
+  /// @param weightMax the combined weight limit of both memtables (see `Memtable.weight`)
   public static ConversationIndex open(Sqlite main, int weightMax) {
     ConversationIndex index = new ConversationIndex(main, weightMax);
     index.load(() -> {});
     return index;
   }
 
-  /// Builds the index of a copy from nothing, so that a start need not.
+  /// Builds the index of a database copy from scratch, so that this need not happen at startup.
   ///
-  /// @param beforeStep called regularly; an exception ends the work
+  /// @param beforeStep called regularly; it may throw an exception to abort the build
   public static void build(Sqlite copy, Runnable beforeStep) {
     copy.inTransaction(() -> {
       TABLES.forEach(table -> copy.run("DELETE FROM " + table));
@@ -104,7 +107,8 @@ public final class ConversationIndex {
       long lastId = rows.getLast().id;
       if (lastId > appliedId) {
         throw new DiskFailedException(
-            main.file(), "row %d is stored, but only %d is applied".formatted(lastId, appliedId));
+            main.file(),
+            "row %d exists, but the last applied id is %d".formatted(lastId, appliedId));
       }
       beforeStep.run();
       main.inTransaction(() -> added.forEach(this::addAgain));
@@ -117,15 +121,16 @@ public final class ConversationIndex {
       }
       rows = storedAfter(lastId);
     }
-    // Otherwise each start of a quiet server would read the same rows again.
+    // Otherwise an idle server would read the same rows again at every startup.
     if (memtables.filling.weight() > LOAD_ROWS) {
       beforeStep.run();
       mergeAll();
     }
   }
 
-  /// Writes both memtables to the database; no transaction may be open. What is written is a second
-  /// record of where each message belongs, while what a start derives trusts the rows.
+  /// Writes both memtables to the database. No transaction may be open. The stored index is an
+  /// independent record of where each message belongs, so it can reveal a corrupt row. An index
+  /// that is rebuilt at startup cannot.
   public void mergeAll() {
     if (memtables.older.weight() + memtables.filling.weight() == 0) {
       return;
@@ -161,8 +166,8 @@ public final class ConversationIndex {
                 row.getBoolean(8)));
   }
 
-  /// Adds a row that may be merged already, or follow messages that were purged since. Any other
-  /// seq than the next one is damage, and the index must not take it over.
+  /// Indexes a row at startup. The row may already be merged, or may follow messages that have
+  /// since been purged. Any other unexpected seq is corruption, which must not get into the index.
   private void addAgain(Stored row) {
     ConversationId conversation = row.conversation;
     new ReplyIndex(main).add(conversation, row.seq, row.replyToSeq, row.account, row.broadcast);
@@ -187,8 +192,8 @@ public final class ConversationIndex {
     addMessage(row.id, row.account, conversation, row.seq);
   }
 
-  /// Whether the first messages of a conversation may be purged: its room is closed, or both
-  /// accounts are deleted.
+  /// Returns whether the first messages of a conversation may have been purged: its room is closed,
+  /// or both accounts are deleted.
   public static boolean hasEnded(Sqlite main, long low, long high) {
     return main.query(
                 """
@@ -260,15 +265,15 @@ public final class ConversationIndex {
     }
   }
 
-  /// Forgets the messages before `seq`, which are purged. Some stay, because ids are packed or
-  /// still in memory.
+  /// Removes the purged messages before `seq` from the index. Some may remain, because they share a
+  /// row with later ids or are still in a memtable.
   public void dropBefore(ConversationId conversation, long seq) {
     main.query("DELETE FROM message_index WHERE low = ? AND high = ? AND last_seq < ?")
         .with(conversation.low(), conversation.high(), seq)
         .update();
   }
 
-  /// The open transaction was committed.
+  /// Called after the open transaction has been committed.
   public void committed() {
     merged.clear();
     Memtable filling = memtables.filling;
@@ -278,25 +283,26 @@ public final class ConversationIndex {
     }
   }
 
-  /// The open transaction was rolled back.
+  /// Called after the open transaction has been rolled back.
   public void rolledBack() {
     memtables.older.unmerged.addAll(merged);
     merged.clear();
     memtables.filling.rolledBack();
   }
 
-  /// The index as the writer sees it, with its open transaction.
+  /// Returns the index as the writer sees it, including its open transaction.
   public IndexRows rows() {
     return new IndexRows(main, memtables.older, memtables.filling, Long.MAX_VALUE, damage);
   }
 
-  /// What is known about damage to the indexes of this database, for any thread.
+  /// Returns what is known about corruption of this database's indexes. Thread-safe.
   public IndexDamage damage() {
     return damage;
   }
 
-  /// Runs `work` in one snapshot of `reader`, for any thread. If the memtables were replaced while
-  /// the snapshot began, rows could be in neither, so it begins again.
+  /// Runs `work` in one read transaction of `reader`. Thread-safe. Retries if the memtables were
+  /// replaced while the transaction began, because rows could then be missing from both the
+  /// memtables and the snapshot.
   public <T> T read(Sqlite reader, Function<IndexRows, T> work) {
     Optional<T> done = Optional.empty();
     while (done.isEmpty()) {

@@ -12,8 +12,8 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Reads the newest remembered requests from their rows: stored messages, and the rows of other
-/// requests. Both tables are in log order, so SQLite merges them without sorting.
+/// Loads the newest entries of the request deduplication table from the tables `message` and
+/// `request`. Both are in log order, so SQLite merges them without sorting.
 public final class DedupTableLoader {
   private DedupTableLoader() {}
 
@@ -42,15 +42,15 @@ public final class DedupTableLoader {
     return newest(main, 0, from - 1, 0);
   }
 
-  /// Passes requests on with ascending ids and times, as the table requires. One wrong bit in a row
-  /// would otherwise end every start.
+  /// Forces ids and times to ascend, as the deduplication table requires. Otherwise one bit flip in
+  /// a row would make every startup fail.
   private static final class InOrder implements Consumer<DedupEntry> {
     private final long timeMax;
     private final Consumer<DedupEntry> into;
     private long lastId;
     private long lastTime;
 
-    /// @param clusterTime the time of the last command; 0: unknown
+    /// @param clusterTime the time of the last command, or 0 if it is unknown
     InOrder(long clusterTime, Consumer<DedupEntry> into) {
       this.timeMax = clusterTime > 0 ? clusterTime : Long.MAX_VALUE;
       this.into = into;
@@ -68,7 +68,7 @@ public final class DedupTableLoader {
     }
   }
 
-  /// The lowest id from which on every row of the table has a time of at least `since`.
+  /// Returns the lowest id from which all rows of the table have a time of at least `since`.
   private static long firstSince(Sqlite main, String table, long since) {
     PreparedQuery timeFrom =
         main.query("SELECT time FROM " + table + " WHERE id >= ? ORDER BY id LIMIT 1");
@@ -85,7 +85,7 @@ public final class DedupTableLoader {
     return from;
   }
 
-  /// The lowest id of a request from `fromId` on; 0 if there is none.
+  /// Returns the lowest request id that is at least `fromId`, or 0 if there is none.
   private static long oldest(Sqlite main, long fromId) {
     return main.query(
             """
@@ -97,7 +97,8 @@ public final class DedupTableLoader {
         .orElse(0L);
   }
 
-  /// The highest id of a request in this range after skipping `skipped`; 0 if there is none.
+  /// Returns the highest request id in the range after skipping the `skipped` highest, or 0 if
+  /// there is none.
   private static long newest(Sqlite main, long fromId, long toId, int skipped) {
     return main.query(
             """

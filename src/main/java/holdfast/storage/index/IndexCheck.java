@@ -10,13 +10,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Compares all indexes of a database with its rows: SQLite's, and the tables of
-/// `ConversationIndex`. Reads the messages once, and keeps a few numbers per conversation and
+/// Compares all indexes of a database with its rows: SQLite's own indexes, and the tables of
+/// `ConversationIndex`. Reads the messages once, and keeps only a few numbers per conversation and
 /// reader.
 public final class IndexCheck {
   private static final int FAULTS_MAX = 10;
 
-  /// Odd, so that a change of any bit of an id changes a hash.
+  /// An odd multiplier, so that flipping any bit of an id changes the hash.
   private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
 
   private final Sqlite main;
@@ -36,18 +36,19 @@ public final class IndexCheck {
     }
   }
 
-  /// What the rows say about one conversation.
+  /// The state of one conversation, as derived from the rows.
   private static final class Conversation {
-    /// More than 1 after a purge, which the index need not have followed.
+    /// Greater than 1 after a purge. The index may still list the purged messages.
     long firstSeq;
 
     long lastSeq;
 
-    /// Over the seqs and ids up to the merge point: those of the rows, minus those of the index.
+    /// The sum of the hashes of seq and id up to the merge point: added for the rows, and
+    /// subtracted for the index. It ends up 0 if they agree.
     long hash;
 
-    /// The read positions by account, up to the merge point and up to the end. The index may be
-    /// anywhere between them.
+    /// The read positions by account, as of the merge point (`readMerged`) and as of the last row
+    /// (`read`). The index may hold any value in between.
     final Map<Long, Long> readMerged = new HashMap<>();
 
     final Map<Long, Long> read = new HashMap<>();
@@ -58,8 +59,8 @@ public final class IndexCheck {
     mergePoint = main.query("SELECT id FROM merge_point").first(row -> row.getLong(1)).orElse(-1L);
   }
 
-  /// Returns the first faults as sentences; none if all indexes agree with the rows. Takes one read
-  /// transaction.
+  /// Returns descriptions of the first faults, or an empty list if all indexes agree with the rows.
+  /// Runs in one read transaction.
   public static List<String> faults(Sqlite main) {
     main.run("BEGIN");
     try {
@@ -133,7 +134,8 @@ public final class IndexCheck {
         });
   }
 
-  /// A backup has no index until its first start, and a purge removes the parents of replies.
+  /// Checks the index entry of a reply. It may be missing, because a backup has no index until its
+  /// first startup. It may also differ if a purge has removed the parent.
   private void reply(
       Key key, long id, long seq, ReplyIndex.Entry expected, String broadcastColumn) {
     boolean agrees =
@@ -211,7 +213,8 @@ public final class IndexCheck {
         });
   }
 
-  /// A backup has no index until its first start.
+  /// Returns whether the index has any message of the conversation. A backup has no index until its
+  /// first startup.
   private boolean isMerged(Key key) {
     return main.query("SELECT EXISTS (SELECT 1 FROM message_index WHERE low = ? AND high = ?)")
             .with(key.low, key.high)

@@ -9,14 +9,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records that an index of a database cannot be read, or disagrees with the rows. The wrong bit
-/// may be in either, so the indexes are rebuilt only from rows that other servers have confirmed.
-/// Two empty files beside the database tell the next start what to do. Thread-safe.
+/// Records that an index of a database is unreadable, or disagrees with the rows. Either side may
+/// be the corrupt one, so the indexes are rebuilt only after other servers have confirmed the rows.
+/// Two empty marker files next to the database tell the next startup what to do. Thread-safe.
 public final class IndexDamage {
-  /// The next start checks the whole database, whatever its size.
+  /// The suffix of the marker that makes the next startup check the whole database, regardless of
+  /// its size.
   private static final String SUSPECTED = "-suspected";
 
-  /// The next start rebuilds all indexes.
+  /// The suffix of the marker that makes the next startup rebuild all indexes.
   private static final String REINDEX = "-reindex";
 
   private static final Logger log = LoggerFactory.getLogger(IndexDamage.class);
@@ -31,12 +32,13 @@ public final class IndexDamage {
   /// Records a fault. Only the first one is logged and kept.
   public void report(String fault) {
     if (first.compareAndSet(null, fault)) {
-      log.warn("{} is damaged: {}", database, fault);
+      log.warn("{} is corrupt: {}", database, fault);
       mark(SUSPECTED);
     }
   }
 
-  /// Reports that a row and the index of conversations disagree about a message. Returns the fault.
+  /// Reports that a row and the conversation index disagree about a message. Returns the
+  /// description of the fault.
   public String reportDisagreement(long low, long high, long seq) {
     String fault =
         "row and index disagree about message %d of conversation (%d, %d)"
@@ -45,27 +47,28 @@ public final class IndexDamage {
     return fault;
   }
 
-  /// The first fault that was reported since the start.
+  /// Returns the first fault that was reported since startup.
   public Optional<String> fault() {
     return Optional.ofNullable(first.get());
   }
 
-  /// Whether a fault was reported, perhaps before this start.
+  /// Returns whether a fault was reported, possibly before the last restart.
   public boolean isSuspected() {
     return Files.exists(DataDirectory.besides(database, SUSPECTED));
   }
 
-  /// Has the next start rebuild all indexes from the rows. Returns whether it will.
+  /// Schedules a rebuild of all indexes for the next startup. Returns false if the marker cannot be
+  /// written.
   public boolean reindexAtNextStart() {
     return mark(REINDEX);
   }
 
-  /// Whether other servers have confirmed the rows, and the indexes are yet to be rebuilt.
+  /// Returns whether other servers have confirmed the rows, and the indexes have yet to be rebuilt.
   public boolean isReindexDue() {
     return Files.exists(DataDirectory.besides(database, REINDEX));
   }
 
-  /// Deletes the marks, which the start has dealt with.
+  /// Deletes the marker files, after startup has acted on them.
   public void clearMarks() throws IOException {
     Files.deleteIfExists(DataDirectory.besides(database, REINDEX));
     Files.deleteIfExists(DataDirectory.besides(database, SUSPECTED));

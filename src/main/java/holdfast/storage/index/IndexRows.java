@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Look-ups in the index of conversations, as one transaction sees it: in the memtables up to the
-/// transaction's applied id, and in the database for what is older.
+/// Lookups in the conversation index, as one transaction sees it. It consults the memtables up to
+/// the transaction's applied id, and the database for older entries.
 public final class IndexRows {
   private final Sqlite main;
   private final Memtable older;
@@ -28,7 +28,7 @@ public final class IndexRows {
     this.damage = damage;
   }
 
-  /// Where to report that a look-up disagrees with the rows.
+  /// Returns the object to notify if a lookup disagrees with the rows.
   public IndexDamage damage() {
     return damage;
   }
@@ -49,12 +49,12 @@ public final class IndexRows {
         .first(row -> new Head(row.getLong(1), ByteBuffer.wrap(row.getBytes(2)).getLong()));
   }
 
-  /// The seq of the conversation's last message; 0 if there is none.
+  /// Returns the seq of the conversation's last message, or 0 if there is none.
   public long lastSeq(ConversationId conversation) {
     return head(conversation).map(Head::lastSeq).orElse(0L);
   }
 
-  /// The read position; 0 if there is none.
+  /// Returns the account's read position, or 0 if there is none.
   public long readSeq(long account, ConversationId conversation) {
     long seq = filling.readSeq(account, conversation, upToId);
     seq = seq > 0 ? seq : older.readSeq(account, conversation, upToId);
@@ -66,8 +66,8 @@ public final class IndexRows {
             .orElse(0L);
   }
 
-  /// The ids of the messages `from` to `to` (seqs, inclusive), ascending. Purged ones may be
-  /// missing.
+  /// Returns the ids of the messages with seqs `from` to `to` inclusive, in ascending order. Purged
+  /// messages may be missing.
   public List<Long> ids(ConversationId conversation, long from, long to) {
     List<Run> runs = new ArrayList<>();
     older.run(conversation, upToId).ifPresent(runs::add);
@@ -101,7 +101,8 @@ public final class IndexRows {
     return found;
   }
 
-  /// Up to `limit` direct conversations of the account. A damaged entry cannot name one of others.
+  /// Returns up to `limit` direct conversations of the account. The query also checks the
+  /// participants, so that a corrupt entry cannot reveal a conversation of other users.
   public List<ConversationId> directs(long account, int limit) {
     return main.query(
             "SELECT low, high FROM account_conversation WHERE account = ?1"

@@ -9,22 +9,23 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The index rows of a range of the log, in memory. The writer adds to it before its transaction
-/// commits, so readers name the id up to which they see. They may call `run` and `readSeq` only.
+/// The in-memory index rows for a range of the log. The writer adds rows before its transaction
+/// commits, so readers pass the id of the last command that they may see. Readers may call only
+/// `run` and `readSeq`.
 final class Memtable {
   /// The maximum number of ids in one row of `message_index`. With more, a row would need an
   /// overflow page.
   static final int ROW_IDS_MAX = 120;
 
-  /// What a row of the index weighs in addition to its messages and read marks, which weigh 1 each.
-  /// It takes about 150 bytes, an id 8 to 16.
+  /// The weight of an index row, in addition to its messages and read marks, which weigh 1 each. A
+  /// row takes about 150 bytes, and an id 8 to 16.
   private static final int ROW_WEIGHT = 2;
 
   private final Map<ConversationId, Run> runs = new ConcurrentHashMap<>();
   private final Map<Row, Position> positions = new ConcurrentHashMap<>();
 
-  /// The rows to write, in the order of the database, so that neighbors share a page. After a
-  /// rollback some may have no content.
+  /// The rows that remain to be merged, in key order, so that consecutive writes go to the same
+  /// page. After a rollback, some may be empty.
   final NavigableSet<Row> unmerged = new TreeSet<>();
 
   private long weight;
@@ -32,8 +33,8 @@ final class Memtable {
   private long committedWeight;
   private long committedId;
 
-  /// A row of the index: the read position of `account`, or, if that is 0, the ids of a run from
-  /// `offset` on.
+  /// The key of an index row. It stands for the read position of `account`, or, if `account` is 0,
+  /// for the ids of a run from `offset` on.
   record Row(ConversationId conversation, long account, int offset) implements Comparable<Row> {
     @Override
     public int compareTo(Row other) {
@@ -42,7 +43,7 @@ final class Memtable {
       return order != 0 ? order : Integer.compare(offset, other.offset);
     }
 
-    /// The generated hash would let small ids of accounts collide.
+    /// Mixes the bits, because the default hash code would collide for small account ids.
     @Override
     public int hashCode() {
       long mix = 0x9E3779B97F4A7C15L;
@@ -73,8 +74,8 @@ final class Memtable {
     }
   }
 
-  /// A read position that the command `id` has set. `before` is the one that was committed then; 0
-  /// if this table had none.
+  /// A read position that was set by the command `id`. `before` is the last committed position at
+  /// that time, or 0 if this memtable had none.
   private record Position(long id, long seq, long before) {
     long upTo(long lastId) {
       return id <= lastId ? seq : before;
@@ -110,25 +111,26 @@ final class Memtable {
     weight += ROW_WEIGHT;
   }
 
-  /// The messages of a conversation with ids up to `upToId`, if there are any.
+  /// Returns the messages of a conversation with ids up to `upToId`, if there are any.
   Optional<Run> run(ConversationId conversation, long upToId) {
     return Optional.ofNullable(runs.get(conversation))
         .map(run -> run.upTo(upToId))
         .filter(run -> run.count > 0);
   }
 
-  /// The read position after the command `upToId`, or a later committed one; 0 if there is none.
+  /// Returns the read position as of the command `upToId`, or 0 if there is none. It may be a later
+  /// position if that is already committed.
   long readSeq(long account, ConversationId conversation, long upToId) {
     Position position = positions.get(new Row(conversation, account, 0));
     return position == null ? 0 : position.upTo(upToId);
   }
 
-  /// A measure of the memory used.
+  /// Returns a measure of the memory used.
   long weight() {
     return weight;
   }
 
-  /// The id of the last message or read mark.
+  /// Returns the id of the last message or read mark.
   long lastId() {
     return lastId;
   }

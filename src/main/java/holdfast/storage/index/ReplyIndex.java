@@ -6,14 +6,14 @@ import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 import java.util.Optional;
 
-/// The table `reply`, which finds the replies of a thread. Each server derives it from the
-/// `reply_to_seq` of its messages, so it is neither copied nor compared, and no rule may depend on
-/// it. Other messages have no row.
+/// The table `reply`, which finds the replies of a thread. It has one row per reply. Each server
+/// derives it from the `reply_to_seq` of its messages, so it is neither copied nor compared, and no
+/// rule of the state machine may depend on it.
 public final class ReplyIndex {
   private static final String OF_THREAD =
       " FROM reply WHERE low = ?1 AND high = ?2 AND root_seq = ?3";
 
-  /// Leaves out what the account `?4` has hidden; kind 2 is HIDDEN.
+  /// Excludes the messages that the account `?4` has hidden; kind 2 is HIDDEN.
   private static final String SHOWN =
       " AND NOT EXISTS (SELECT 1 FROM message_change c WHERE kind = 2 AND account = ?4"
           + " AND c.low = ?1 AND c.high = ?2 AND c.seq = reply.seq)";
@@ -33,12 +33,13 @@ public final class ReplyIndex {
     return hasBroadcasts(main) ? "broadcast" : "0";
   }
 
-  /// Whether the database can store broadcasts, which it can once all servers know them.
+  /// Returns whether the database can store broadcasts, which it can once all servers support them.
   public static boolean hasBroadcasts(Sqlite main) {
     return Schema.isAtLeast(main, Schema.VERSION_1_2);
   }
 
-  /// Whether a message with this `reply_to_seq` has a row. Only damage makes it point forward.
+  /// Returns whether a message with this `reply_to_seq` is a reply. A value that points forward is
+  /// corrupt.
   static boolean isReply(long seq, long replyToSeq) {
     return replyToSeq > 0 && replyToSeq < seq;
   }
@@ -66,7 +67,7 @@ public final class ReplyIndex {
         .update();
   }
 
-  /// @param broadcastColumn from the method of that name
+  /// @param broadcastColumn the result of [#broadcastColumn]
   Optional<Entry> entry(long low, long high, long seq, String broadcastColumn) {
     return main.query(
             "SELECT root_seq, sender, "
@@ -76,7 +77,7 @@ public final class ReplyIndex {
         .first(row -> new Entry(row.getLong(1), row.getLong(2), row.getBoolean(3)));
   }
 
-  /// Returns the seqs of the replies from `first` to `last` that are no broadcasts.
+  /// Returns the seqs of the replies from `first` to `last` that are not broadcasts.
   public List<Long> onlyInThreads(ConversationId conversation, long first, long last) {
     return main.query(
             "SELECT seq FROM reply WHERE low = ? AND high = ? AND seq BETWEEN ? AND ? AND NOT "
@@ -85,7 +86,8 @@ public final class ReplyIndex {
         .list(row -> row.getLong(1));
   }
 
-  /// Returns the seq of the root of the message's thread; `seq` itself if it is no reply.
+  /// Returns the seq of the root of the message's thread, or `seq` itself if the message is not a
+  /// reply.
   public long rootOf(ConversationId conversation, long seq) {
     return rootOf(conversation.low(), conversation.high(), seq);
   }
@@ -104,7 +106,8 @@ public final class ReplyIndex {
         .number();
   }
 
-  /// Returns the seq of each sender's last reply among the thread's newest `among`, descending.
+  /// Returns the seq of each sender's last reply, in descending order. Considers only the thread's
+  /// newest `window` replies.
   public List<Long> lastOfEachSender(
       ConversationId conversation, long root, int among, int sendersMax) {
     return main.query(

@@ -12,36 +12,36 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Compares the words in the full-text index with the texts of the messages. That takes about as
-/// long as indexing them, so it is done only for a small index.
+/// Compares the words in the full-text index with the message texts. That takes about as long as
+/// indexing them, so a large index is not checked.
 public final class SearchCheck {
   private static final int CACHE_KIB = 4 * 1024;
 
-  /// The messages that are compared in one read transaction.
+  /// The number of messages that are compared in one read transaction.
   private static final int STEP_ROWS = 512;
 
-  /// A message, and the sum over the terms of its text.
+  /// A message id, and the sum of the hash codes of its terms.
   private record Indexed(long id, int sum) {}
 
   private SearchCheck() {}
 
-  /// Checks the index in `file` against the database of `main`.
+  /// Checks the index in `file` against the database `main`.
   ///
-  /// @throws DiskFailedException if the index is damaged
+  /// @throws DiskFailedException if the index is corrupt
   public static void run(Sqlite main, Path file, Pacer pacer) throws InterruptedException {
     if (file.toFile().length() > Sqlite.CHECKED_BYTES_MAX) {
       return;
     }
     try (Sqlite words = Sqlite.open(file, CACHE_KIB)) {
       if (words.number("PRAGMA user_version") != Schema.SEARCH.version()) {
-        // The next start rebuilds it.
+        // The next startup rebuilds it.
         return;
       }
       long begunNanos = System.nanoTime();
       words.run("CREATE VIRTUAL TABLE temp.terms USING fts5vocab(main, message_words, instance)");
       words.run("BEGIN");
       long searched = words.number("SELECT id FROM searched");
-      // The sum over the terms of each message.
+      // The sum of the hash codes of each message's terms.
       Map<Long, Integer> sums = new HashMap<>();
       words
           .prepare("SELECT doc, term FROM terms")
@@ -59,7 +59,7 @@ public final class SearchCheck {
         for (Indexed row : rows) {
           if (row.sum() != sums.getOrDefault(row.id(), 0)) {
             throw new DiskFailedException(
-                file, "it disagrees with the message with id " + row.id());
+                file, "the search index does not match the message with id " + row.id());
           }
           after = Math.max(after, row.id());
         }
@@ -68,9 +68,9 @@ public final class SearchCheck {
     }
   }
 
-  /// The next messages that the index must have.
+  /// Returns the next messages that the index must contain.
   private static List<Indexed> indexedAfter(Sqlite main, long after, long searched) {
-    // Later edits are not indexed yet. Kinds 0 and 1: see MessageRows.
+    // Skip messages whose edit or deletion is not indexed yet (kinds 0 and 1; see MessageRows).
     return main.query(
             """
             SELECT id, low, high, text, files FROM message WHERE id <= ?1 AND id > ?2 AND text <> ''

@@ -13,27 +13,28 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The writing connection to `search.db`, the full-text index. The file may be deleted while the
-/// server is stopped. Its commits are not synced: what a power failure takes is indexed again.
+/// The write connection to `search.db`, the full-text index. The file may be deleted while the
+/// server is stopped. Its commits are not fsynced: anything lost in a power failure is indexed
+/// again.
 public final class SearchFile implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SearchFile.class);
   private static final int CACHE_KIB = 16 * 1024;
 
-  /// The write-ahead log is copied into the file when it is longer than this. It is copied in one
-  /// piece, which occupies a processor for that time.
+  /// A checkpoint runs when the write-ahead log is longer than this. The limit is low because a
+  /// checkpoint cannot be throttled.
   private static final long WAL_PAGES_MAX = (2L << 20) / Schema.PAGE_BYTES;
 
-  /// The approximate number of pages that one merge of words writes. It is more if the list of a
-  /// single word is longer, because a list is not split.
+  /// The approximate number of pages that one segment merge writes. It writes more if the posting
+  /// list of a single word is longer, because a list is never split.
   private static final int WORDS_PAGES = 2;
 
   /// The number of segments of similar size that are merged into one. With more, searches read more
   /// segments; with fewer, words are written more often (FTS5, `usermerge`).
   private static final int WORDS_SEGMENTS = 8;
 
-  /// From this number of segments on, FTS5 merges all of them at once, regardless of waiting
-  /// threads. That never happens if merging keeps up, because the size with the most segments is
-  /// merged next (FTS5, `crisismerge`).
+  /// At this number of segments, FTS5 merges all of them at once, without throttling (FTS5,
+  /// `crisismerge`). That never happens if merging keeps up, because the level with the most
+  /// segments is merged first.
   private static final int WORDS_SEGMENTS_MAX = 32;
 
   /// If a merge changed fewer rows than this, there was nothing to merge (FTS5, `merge`).
@@ -45,15 +46,17 @@ public final class SearchFile implements AutoCloseable {
     this.sqlite = sqlite;
   }
 
-  /// Opens the file of the directory `memberKey`, whose database has applied everything up to
-  /// `appliedId`. Replaces it by an empty one if it is missing or damaged, or belongs to another
-  /// program, version or directory.
+  /// Opens the search index. Replaces it with an empty one if it is missing or corrupt, or belongs
+  /// to another program, version or data directory.
+  ///
+  /// @param memberKey the identity of the data directory
+  /// @param appliedId the id of the last command that the main database has applied
   public static SearchFile open(Path file, String memberKey, long appliedId) throws IOException {
     if (Files.exists(file)) {
       try {
         return openExisting(file, memberKey, appliedId);
       } catch (StoreException | DiskFailedException e) {
-        // If the disk is at fault, creating the new one will fail, too.
+        // If the disk has failed, creating the new file will fail, too.
         log.warn("rebuilding the search index: {}", e.getMessage());
       }
     }
@@ -85,7 +88,8 @@ public final class SearchFile implements AutoCloseable {
       if (file.toFile().length() <= Sqlite.CHECKED_BYTES_MAX) {
         sqlite.checkPages();
       }
-      // Messages that a power failure took come again, possibly with other content.
+      // Messages that the main database lost in a power failure are applied again, possibly with
+      // different content.
       sqlite.query("UPDATE searched SET id = ?1 WHERE id > ?1").with(appliedId).update();
       return new SearchFile(sqlite);
     } catch (StoreException | RuntimeException e) {
@@ -97,8 +101,8 @@ public final class SearchFile implements AutoCloseable {
   private static void create(Sqlite sqlite, String memberKey) {
     Schema.SEARCH.create(sqlite);
     sqlite.query("INSERT INTO searched VALUES (1, 0, ?)").set(1, memberKey).update();
-    // FTS5 would merge whenever words are added, as much as it considers right. Here it merges a
-    // little at a time.
+    // By default, FTS5 merges whenever words are added, for as long as it sees fit. The indexer
+    // merges in small steps instead.
     command(sqlite, "automerge", 0);
     command(sqlite, "usermerge", WORDS_SEGMENTS);
     command(sqlite, "crisismerge", WORDS_SEGMENTS_MAX);
@@ -120,7 +124,7 @@ public final class SearchFile implements AutoCloseable {
     return sqlite.file();
   }
 
-  /// Everything up to this id is in the full-text index.
+  /// Returns the id up to which all commands are indexed.
   long searchedId() {
     return sqlite.query("SELECT id FROM searched").number();
   }
@@ -138,8 +142,8 @@ public final class SearchFile implements AutoCloseable {
     }
   }
 
-  /// Moves the point up to which all messages are searchable. Called at the end of the transaction
-  /// that adds their words, because FTS5 then writes the collected words as a new segment.
+  /// Advances the id up to which all messages are searchable. Call it last in the transaction that
+  /// adds their words, because it makes FTS5 flush the buffered words as a new segment.
   void moveSearchedId(long upToId) {
     sqlite.query("UPDATE searched SET id = ?").with(upToId).update();
   }
@@ -157,8 +161,8 @@ public final class SearchFile implements AutoCloseable {
     sqlite.inTransaction(work);
   }
 
-  /// Copies the write-ahead log into the file if it is long, and returns whether it was. This is
-  /// the only writer, so SQLite then reuses the log from its beginning.
+  /// Runs a checkpoint if the write-ahead log is long, and returns whether it did. This is the only
+  /// writer, so SQLite then resets the log.
   boolean checkpointIfLong() {
     Sqlite.WalState wal = sqlite.checkpoint(Sqlite.CheckpointMode.NOOP);
     boolean isLong = wal.pages() > WAL_PAGES_MAX;
@@ -168,15 +172,16 @@ public final class SearchFile implements AutoCloseable {
     return isLong;
   }
 
-  /// If `failure` reports that the index at `file` is damaged, deletes the file, so that the next
-  /// start rebuilds it. Open connections continue to use it until then.
+  /// Deletes the index at `file` if `failure` reports it as corrupt, so that the next startup
+  /// rebuilds it. Open connections continue to use it until then.
   public static void condemnIfDamaged(Path file, DiskFailedException failure) {
     if (failure.damagedFile().equals(Optional.of(file))) {
       try {
         DataDirectory.delete(file);
-        log.warn("{} is damaged: the next start will rebuild it", file);
+        log.warn("{} is corrupt and will be rebuilt at the next startup", file);
       } catch (IOException e) {
-        log.error("{} is damaged and cannot be deleted: delete it before the next start", file, e);
+        log.error(
+            "{} is corrupt and cannot be deleted: delete it manually before restarting", file, e);
       }
     }
   }

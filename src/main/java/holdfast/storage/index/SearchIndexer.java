@@ -22,13 +22,13 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Adds messages to the full-text index in the background: a limited number at a time, read from
-/// the main file, with pauses in between (see `BackgroundThrottle`). Searches read messages that
-/// are not indexed yet row by row, so a delay only makes searches slower. A full disk delays the
-/// thread; any other failure of the disk ends it until the next start.
+/// Adds messages to the full-text index in the background. It reads them from the main database in
+/// small batches, and pauses in between (see `BackgroundThrottle`). Searches scan the messages that
+/// are not indexed yet, so a backlog only makes them slower. A full disk suspends indexing; any
+/// other disk failure stops it until the next restart.
 ///
-/// The messages read are committed by the cluster. If this server's disk loses them in a power
-/// failure, they come again under the same ids; words without their message do no harm.
+/// The messages that it reads are committed by the cluster. If this server loses them in a power
+/// failure, they are applied again with the same ids. Index entries without a message are harmless.
 public final class SearchIndexer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SearchIndexer.class);
 
@@ -42,13 +42,13 @@ public final class SearchIndexer implements AutoCloseable {
   /// The maximum number of merges in one step: about twice what the words added in one step need.
   private static final int MERGES_MAX = 256;
 
-  /// After a step with nothing to do, the next one follows after this time.
+  /// The polling interval while there is nothing to do.
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// After a start, indexing begins after this time if there is more than one step to do.
+  /// The delay after startup before indexing begins, if there is a backlog of more than one step.
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /// At most one line about a full disk in this time.
+  /// The minimum interval between two warnings about a full disk.
   private static final Duration FULL_LOG_PAUSE = Duration.ofMinutes(10);
 
   private final LogThrottle fullLog = new LogThrottle(FULL_LOG_PAUSE);
@@ -64,8 +64,11 @@ public final class SearchIndexer implements AutoCloseable {
 
   private record Change(long id, long message) {}
 
-  /// The result of one read: messages by id, with empty values for deleted ones; the id up to which
-  /// it is complete; and whether there are more.
+  /// The result of one read.
+  ///
+  /// @param rows the messages by id, with empty values for deleted ones
+  /// @param upTo the id up to which the batch is complete
+  /// @param more whether more messages follow
   private record Found(SortedMap<Long, Optional<Row>> rows, long upTo, boolean more) {}
 
   /// @param main a connection for this thread only
@@ -87,12 +90,12 @@ public final class SearchIndexer implements AutoCloseable {
         LockSupport.parkNanos(stepUnlessFull());
       }
     } catch (DiskFailedException e) {
-      log.error("new messages are not indexed for searches until the next start", e);
+      log.error("search indexing has stopped until the next restart", e);
       SearchFile.condemnIfDamaged(index.file(), e);
     }
   }
 
-  /// Returns how long to rest, in nanoseconds.
+  /// Runs one step, and returns how long to pause afterwards, in nanoseconds.
   private long stepUnlessFull() {
     try {
       step();
@@ -102,12 +105,15 @@ public final class SearchIndexer implements AutoCloseable {
       fullLog
           .next(System.nanoTime())
           .ifPresent(more ->
-              log.warn("the disk is full; the search index waits: {}{}", e.getMessage(), more));
+              log.warn(
+                  "search indexing is suspended, because the disk is full: {}{}",
+                  e.getMessage(),
+                  more));
       return IDLE_NANOS;
     }
   }
 
-  /// Ends the thread after its current transaction.
+  /// Stops the thread after its current transaction.
   @Override
   public void close() {
     thread.interrupt();
@@ -137,19 +143,20 @@ public final class SearchIndexer implements AutoCloseable {
     }
   }
 
-  /// Time spent waiting for the disk does not count as work.
+  /// Runs a checkpoint if one is due. Its time does not count as work, because it mostly waits for
+  /// the disk.
   private void checkpoint() {
     if (index.checkpointIfLong()) {
       throttle.begin();
     }
   }
 
-  /// Whether there is more than one step to do.
+  /// Returns whether the backlog is larger than one step.
   private boolean isBehind() {
     return appliedId() - index.searchedId() > STEP_ROWS;
   }
 
-  /// Indexes the messages found and the following ones, up to the limit of a step.
+  /// Indexes `first` and the following batches, up to the limit of one step.
   private void put(Found first) {
     Found found = first;
     int rows = putWords(found);

@@ -9,14 +9,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The terms in the full-text index, and the query expressions for it. A message is indexed with
-/// its words and those of its files' names, with the first characters of longer words (so that
-/// prefix searches need not read the lists of all matching words), and with its room or its two
-/// accounts (so that a search only reads messages that its account may see). Words have only
-/// letters and digits, so user input cannot contain query syntax.
+/// Builds the terms of the full-text index, and the query expressions for it. A message is indexed
+/// under:
+///
+/// - its words, and those of its file names;
+/// - the prefixes of those words, so that a prefix search need not read the posting list of every
+///   matching word;
+/// - its room or its two accounts, so that a search reads only messages that the user may see.
+///
+/// Words consist only of letters and digits, so user input cannot contain query syntax.
 public final class SearchTerms {
-  /// The length of the indexed prefixes. Matches of a longer prefix are checked in the text; a
-  /// shorter one is not looked up in the index.
+  /// The length of the indexed prefixes. Matches for a longer prefix are verified against the text.
+  /// A shorter prefix is not looked up in the index.
   static final int BEGINNING_CHARACTERS = 3;
 
   /// The maximum number of rooms named in a query. For an account in more rooms, messages of all
@@ -30,7 +34,7 @@ public final class SearchTerms {
 
   private SearchTerms() {}
 
-  /// The indexed text of a message. Repeated words are repeated here, too, which FTS5 ignores.
+  /// Returns the text to index for a message. It may contain duplicate words, which FTS5 ignores.
   static String documentOf(ConversationId conversation, String text, List<Attachment> files) {
     StringBuilder document = new StringBuilder(text.length() * 2);
     for (String found : SearchWords.of(Message.searchedText(text, files))) {
@@ -53,8 +57,8 @@ public final class SearchTerms {
     return document.toString();
   }
 
-  /// An expression that matches every message that fits the query and that the account may see, and
-  /// possibly others. Empty if the index cannot narrow the search.
+  /// Returns an expression that matches at least all messages that fit the query and are visible to
+  /// the account. Returns empty if the index cannot narrow the search.
   public static Optional<String> expressionOf(
       SearchQuery query, long account, List<Long> rooms, Optional<ConversationId> conversation) {
     List<String> all = new ArrayList<>();

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What a data directory remembers of damage in its log:
+/// The files that record corruption of the log:
 ///
-/// - `log/doubt-TERM`, an empty file, says that acknowledged entries up to that term may be lost.
-/// - `log-damaged/` has the dropped records and files. Only an operator deletes it.
+/// - `log/doubt-TERM` is an empty marker file. It means that acknowledged entries up to that term
+///   may be lost.
+/// - `log-damaged/` is the quarantine directory for dropped records and files. Only an operator
+///   deletes it.
 final class DamageFiles {
   private static final String DOUBT = "doubt-";
   private static final String EVIDENCE = "log-damaged";
@@ -22,16 +24,17 @@ final class DamageFiles {
   private final Path log;
   private final Path evidence;
 
-  /// Spares a healthy server the look at the disk. Guarded by `this`.
+  /// False once the quarantine directory is known not to exist, which saves a healthy server a disk
+  /// access. Guarded by `this`.
   private boolean mayHaveEvidence = true;
 
-  /// @param log the folder of the log
+  /// @param log the log directory
   DamageFiles(Path log) {
     this.log = log;
     this.evidence = log.resolveSibling(EVIDENCE);
   }
 
-  /// The highest term that is marked; 0: none.
+  /// Returns the highest term that has a marker file, or 0 if there is none.
   long doubtTerm() throws IOException {
     return marks().stream()
         .mapToLong(mark -> Long.parseLong(mark.getFileName().toString().substring(DOUBT.length())))
@@ -58,13 +61,13 @@ final class DamageFiles {
     }
   }
 
-  /// The folder of the evidence, while it exists.
+  /// Returns the quarantine directory, if it exists.
   synchronized Optional<Path> evidence() {
     mayHaveEvidence = mayHaveEvidence && Files.exists(evidence);
     return Optional.of(evidence).filter(_ -> mayHaveEvidence);
   }
 
-  /// Keeps the bytes of `file` that are about to be erased.
+  /// Saves the tail of `file` in the quarantine directory, before it is erased.
   void keep(LogFile file, LogTail tail) throws IOException {
     Path kept = placeFor(file.path.getFileName() + "-at-" + tail.offset());
     OwnerOnly.createFile(kept);
@@ -75,14 +78,14 @@ final class DamageFiles {
     DataDirectory.sync(evidence);
   }
 
-  /// Keeps a file that is about to be deleted.
+  /// Saves `file` in the quarantine directory, before it is deleted.
   void keep(LogFile file) throws IOException {
     Path kept = placeFor(file.path.getFileName().toString());
     Files.deleteIfExists(kept);
     try {
       Files.createLink(kept, file.path);
     } catch (UnsupportedOperationException | IOException e) {
-      // A file system without links.
+      // The file system does not support hard links.
       Files.copy(file.path, kept, StandardCopyOption.COPY_ATTRIBUTES);
       try (FileOutputStream out = new FileOutputStream(kept.toFile(), true)) {
         out.getFD().sync();

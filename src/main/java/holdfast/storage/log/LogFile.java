@@ -30,14 +30,14 @@ import java.util.zip.CRC32C;
 
 /// One file of the log.
 ///
-/// - Its first page is zero until the next file has begun. Then it holds the *seal*: a record with
-///   this file's length and first index.
-/// - The second page begins with the *head*, a record that `LogFiles` defines.
-/// - Each further record is one `Step`. After the last one there are zeros, or a `LogTail`.
+/// - The first page contains zeros until the next file has been started. Then it holds the *seal*:
+///   a record with this file's length and first index.
+/// - The second page begins with the *header*, a record that `LogFiles` defines.
+/// - Each further record is one `Step`. The last one is followed by zeros, or by a `LogTail`.
 ///
-/// A record has a tag (8 bytes), the length of its content (4), a CRC-32C of tag and content (4),
-/// and the content, padded to 8 bytes. The tag is the file's random salt plus the record's offset,
-/// so no message can imitate a record.
+/// A record consists of a tag (8 bytes), the content length (4), a CRC-32C of tag and content (4),
+/// and the content, padded to a multiple of 8 bytes. The tag is the file's random salt plus the
+/// record's offset, so a chat message cannot imitate a record.
 ///
 /// One thread writes; any thread may read entries.
 final class LogFile {
@@ -47,13 +47,15 @@ final class LogFile {
   static final int STEP_BYTES = 32;
   static final int ENTRY_BYTES = 12;
 
-  /// The distance between two offsets that are remembered, and so the most that a read skips.
+  /// The approximate distance between two entries of `offsetIndex`, which limits how much a read
+  /// must skip.
   private static final int MARK_BYTES = 16 << 10;
 
-  /// A file is allocated in advance only if that takes at most one part in eight of the free space.
+  /// A file is preallocated only if that uses at most one eighth of the free space.
   private static final int FREE_SHARE_MAX = 8;
 
-  /// Zeros are synced in pieces of this size, so that the syncs of writes do not wait long.
+  /// Preallocation calls fsync after this many bytes, so that it does not delay the fsyncs of
+  /// appends for long.
   private static final int FILL_SYNC_BYTES = 1 << 20;
 
   final Path path;
@@ -67,14 +69,14 @@ final class LogFile {
   /// The offset of the last record.
   private long lastAt = PAGE_BYTES;
 
-  /// The lowest index that was written here. Later files may have replaced its entries.
+  /// The lowest index that was written to this file. Later files may have replaced its entries.
   private volatile long firstIndex;
 
-  /// The size of the records that have entries.
+  /// The total size of the records that contain entries.
   private volatile long bytes;
 
-  /// The offsets of some records by their first index. From each, entries are consecutive up to the
-  /// index of the next one. Those of a sealed file are found when it is first read.
+  /// A sparse index from a record's first log index to its offset. From each indexed record, the
+  /// entries are consecutive up to the next key. For a sealed file, it is built on the first read.
   private final NavigableMap<Long, Long> marks = new ConcurrentSkipListMap<>();
 
   private volatile boolean isScanned = true;
@@ -82,16 +84,16 @@ final class LogFile {
 
   private volatile boolean isSealed;
 
-  /// A write has failed, and may have left a part of its record after `end`.
+  /// True if a write failed, and may have left a partial record after `end`.
   private boolean hasRemains;
 
-  /// Open while records are appended. With O_DSYNC a write returns when it is on disk. Not a
-  /// FileChannel, which an interrupt would close.
+  /// Open while records are appended. It uses O_DSYNC, so a write returns once it is on disk. It is
+  /// not a FileChannel, because an interrupt would close that.
   private Optional<RandomAccessFile> writer = Optional.empty();
 
-  /// What one synced step of the replica thread saved.
+  /// The content of one record: what one step of the replica thread saved.
   ///
-  /// @param entries consecutive; they replace all entries from their first index on
+  /// @param entries consecutive entries, which replace all entries from their first index on
   record Step(HardState hardState, long commitIndex, List<LogEntry> entries) {
     private int bytes() {
       int sum = STEP_BYTES;
@@ -139,27 +141,29 @@ final class LogFile {
     return bytes;
   }
 
-  /// The size of the records after the entry at `index`; up to `MARK_BYTES` less.
+  /// Returns the size of the records after the entry at `index`. The result may be up to
+  /// `INDEX_INTERVAL_BYTES` too low.
   long bytesAfter(long index) throws IOException {
     return Optional.ofNullable(marks().higherEntry(index))
         .map(mark -> Math.min(bytes, end - mark.getValue()))
         .orElse(0L);
   }
 
-  /// Whether a step follows the head.
+  /// Returns whether any step has been appended after the header.
   boolean hasGrown() {
     return lastAt > PAGE_BYTES;
   }
 
-  /// Whether `step` and an empty one after it would make the file longer than `fileBytes`.
+  /// Returns whether `step`, followed by an empty step, would make the file longer than
+  /// `fileBytes`.
   boolean overflows(Step step, long fileBytes) {
     return end + padded(step.bytes()) + padded(STEP_BYTES) > fileBytes;
   }
 
   // ---- writing
 
-  /// Creates the file and fills it with zeros, because a sync that does not lengthen a file is
-  /// cheaper. Leaves it empty if the disk has little room.
+  /// Creates the file and fills it with zeros, because an fsync is cheaper if the file does not
+  /// grow. Leaves the file empty if disk space is low.
   void allocate(int fileBytes) throws IOException {
     OwnerOnly.createFile(path);
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
@@ -172,8 +176,8 @@ final class LogFile {
     DataDirectory.sync(path.getParent());
   }
 
-  /// Writes page by page: larger writes would be cached as larger units, and changing one byte
-  /// would then write the whole unit back.
+  /// Writes zeros page by page. The kernel would cache larger writes in larger units, and changing
+  /// one byte would then write back a whole unit.
   private void fill(RandomAccessFile file, int fileBytes) throws IOException {
     byte[] zeros = new byte[PAGE_BYTES];
     try {
@@ -191,7 +195,7 @@ final class LogFile {
     }
   }
 
-  /// Writes the head of a file that is empty or zero.
+  /// Writes the header. The file must be empty or contain only zeros.
   void begin(byte[] head, long next) throws IOException {
     salt = new SecureRandom().nextLong();
     end = PAGE_BYTES + write(PAGE_BYTES, head.length, out -> out.put(head));
@@ -210,7 +214,7 @@ final class LogFile {
   }
 
   /// Overwrites everything after the last record with zeros, and waits until they are on disk.
-  /// Otherwise the next torn record could not be told from a damaged one.
+  /// Otherwise the next torn record could not be distinguished from a corrupt one.
   void eraseTail() throws IOException {
     int length = tail().written().length;
     if (length > 0) {
@@ -233,19 +237,19 @@ final class LogFile {
     end = lastAt + length;
   }
 
-  /// Declares that the log continues in the next file.
+  /// Writes the seal, which records that the log continues in the next file.
   void seal() throws IOException {
     write(0, 3 * Long.BYTES, out -> out.putLong(end).putLong(firstIndex).putLong(bytes));
     isSealed = true;
   }
 
-  /// Closes a sealed file, and frees the space that it has not used.
+  /// Truncates a sealed file to the length that it uses, and closes it.
   void trim() throws IOException {
     writerAt(0).setLength(end);
     close();
   }
 
-  /// Returns the length of the record.
+  /// Writes a record at `offset`, and returns its length.
   private long write(long offset, int length, Consumer<ByteBuffer> content) throws IOException {
     ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(padded(length)));
     content.accept(out.putLong(salt + offset).putInt(length).putInt(0));
@@ -254,7 +258,8 @@ final class LogFile {
     return out.capacity();
   }
 
-  /// Writes the last record again. If its sync failed, the page cache has it and the disk does not.
+  /// Writes the last record again. If its fsync failed before a restart, it may be only in the page
+  /// cache.
   void rewriteLast() throws IOException {
     byte[] last = new byte[Math.toIntExact(end - lastAt)];
     writerAt(lastAt).readFully(last);
@@ -305,20 +310,21 @@ final class LogFile {
     }
   }
 
-  /// Whether something was written where the seal belongs.
+  /// Returns whether the sector of the seal contains any data.
   boolean hasTracesOfSeal() throws IOException {
     try (FileInputStream in = new FileInputStream(path.toFile())) {
       return !LogTail.isBlank(in.readNBytes(LogTail.SECTOR_BYTES));
     }
   }
 
-  /// Records that the file was sealed, but its seal is damaged. None of its entries can be found.
+  /// Records that the file was sealed, but that its seal is corrupt. Its entries can no longer be
+  /// located.
   void onSealLost() {
     isSealed = true;
     firstIndex = Long.MAX_VALUE;
   }
 
-  /// Reads the head. Empty if the file has not begun.
+  /// Reads the header. Returns empty if the file has no intact header.
   Optional<byte[]> readHead() throws IOException {
     try (Records records = new Records(PAGE_BYTES)) {
       Optional<byte[]> head = records.first().map(ByteBuffer::array);
@@ -327,11 +333,11 @@ final class LogFile {
     }
   }
 
-  /// Passes on the steps that follow the head of the newest file, and returns what follows them.
-  /// Only the last one may be torn, because each is on disk before the next one is written.
+  /// Passes the steps of the newest file to `into`, and returns the bytes after the last intact
+  /// one. Only the last record can be torn, because each is on disk before the next is written.
   ///
   /// @param next the index that follows the previous file
-  /// @throws DiskFailedException if an earlier one is damaged
+  /// @throws DiskFailedException if a record before the last is corrupt
   LogTail replay(long next, Consumer<Step> into) throws IOException {
     firstIndex = next;
     nextIndex = next;
@@ -349,7 +355,7 @@ final class LogFile {
     }
   }
 
-  /// Whether a step follows the head, which was just read.
+  /// Returns whether an intact step follows the header. Call it right after `readHeader`.
   boolean hasSteps() throws IOException {
     try (Records records = new Records(end)) {
       return records.next().isPresent();
@@ -366,7 +372,7 @@ final class LogFile {
     }
   }
 
-  /// Verifies a sealed file, unless it has been read since the start.
+  /// Verifies a sealed file, unless it has already been read since startup.
   void verifyOnce() throws IOException {
     var _ = marks();
   }
@@ -379,9 +385,9 @@ final class LogFile {
     return marks;
   }
 
-  /// Reads all records again, and the seal.
+  /// Reads the seal and all records from disk again, and returns the result as a new instance.
   ///
-  /// @throws DiskFailedException if one is damaged
+  /// @throws DiskFailedException if any of them is corrupt
   LogFile verify() throws IOException {
     long known = end;
     LogFile again = new LogFile(path.getParent(), number);
@@ -398,8 +404,8 @@ final class LogFile {
     return again;
   }
 
-  /// Passes on entries from `fromIndex`, at least one and none after `toIndex`. Returns false once
-  /// `taker` does.
+  /// Passes entries to `consumer`, starting at `fromIndex`: at least one, and none after `toIndex`.
+  /// Stops and returns false as soon as `consumer` returns false.
   boolean read(long fromIndex, long toIndex, Predicate<LogEntry> taker) throws IOException {
     Map.Entry<Long, Long> mark = marks().floorEntry(fromIndex);
     long last =
@@ -422,7 +428,8 @@ final class LogFile {
   }
 
   DiskFailedException damagedAt(long offset) {
-    return new DiskFailedException(path, "the record at byte %d is damaged".formatted(offset));
+    return new DiskFailedException(
+        path, "log corruption: the record at byte %d is damaged".formatted(offset));
   }
 
   /// Reads consecutive records.
@@ -438,12 +445,12 @@ final class LogFile {
       long _ = file.skip(offset);
     }
 
-    /// The seal or the head, whose tag tells the salt.
+    /// Reads the seal or the header, and derives the file's salt from its tag.
     Optional<ByteBuffer> first() throws IOException {
       return next(true);
     }
 
-    /// The content of the next record, if it is intact.
+    /// Returns the content of the next record, if it is intact.
     Optional<ByteBuffer> next() throws IOException {
       return next(false);
     }

@@ -42,34 +42,37 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A server's identity, term, vote, commit index and entries, in numbered files in `log/`.
+/// Stores a server's identity, term, vote, commit index and log entries, in numbered files in
+/// `log/`.
 ///
-/// The log is the chain of files up to the first one without a seal. Each step appends one record
-/// to that file, with one sync. Every file begins with a [Head] that repeats all that must outlive
-/// older files. So a start reads only the newest file, and compaction deletes the oldest.
+/// The log is the sequence of files up to the first unsealed one. Each step appends one record to
+/// that file, with one fsync. Every file begins with a [Header] that repeats everything that must
+/// outlive older files. Startup therefore reads only the newest file, and compaction deletes the
+/// oldest.
 ///
-/// A step that changes the term, the vote or the membership is followed by an empty one before
-/// anybody relies on it. So the loss of the last record never costs any of these, only other
-/// entries: see `doubtTerm`. A damaged older file is expendable: see `damagedUpTo`.
+/// A step that changes the term, the vote or the membership is followed by an empty step before
+/// anything relies on it. Losing the last record can therefore lose only ordinary entries: see
+/// `lostTailTerm`. A corrupt older file can be dropped: see `corruptUpTo`.
 ///
-/// Owned by the replica thread; `read`, `verify` and the synchronized methods are for any thread.
-/// Methods throw DiskFullException and DiskFailedException as those of `Store` do.
+/// Owned by the replica thread; any thread may call `read`, `verify` and the synchronized methods.
+/// Methods throw DiskFullException and DiskFailedException as described in `Store`.
 public final class LogFiles implements LogReader, AutoCloseable {
-  /// A folder that is not a log yet, or no longer.
+  /// The staging directory for a new log.
   private static final String UNFINISHED = "log-unfinished";
 
   private static final int FORMAT = 1;
   private static final int MEMBER_KEY_BYTES = 16;
 
-  /// A file takes entries for this long, so that old ones can be deleted from a short log, too.
+  /// A new file is started after this long, so that old entries can be deleted even if the log
+  /// grows slowly.
   private static final Duration FILE_AGE_MAX = Duration.ofHours(6);
 
   private static final Logger log = LoggerFactory.getLogger(LogFiles.class);
 
-  /// How the log is written.
+  /// Settings for writing the log.
   ///
-  /// @param fileBytes the size of a file; only a single larger step exceeds it
-  /// @param background whether files are allocated and deleted by threads of the log, one for each
+  /// @param fileBytes the size of a file; it is exceeded only if a single step is larger
+  /// @param background whether background threads allocate and delete files
   public record Settings(int fileBytes, InstantSource clock, boolean background) {
     /// For a log that is only read or created.
     public static final Settings OFFLINE = new Settings(0, InstantSource.system(), false);
@@ -77,16 +80,18 @@ public final class LogFiles implements LogReader, AutoCloseable {
 
   /// The cluster that a log belongs to; see `Store.keySalt`.
   public record Cluster(String id, String keySalt) {
-    /// Not founded, or not recorded yet.
+    /// The cluster has not been bootstrapped, or the log has not recorded it yet.
     public static final Cluster UNKNOWN = new Cluster("", "");
   }
 
-  /// The state of the log when a file begins.
+  /// The first record of a file: the state of the log when the file was started.
   ///
-  /// @param firstFile earlier files belong to a log that a snapshot has replaced
-  /// @param allocated the length of the file then
-  /// @param begun ms since the epoch
-  /// @param erasesTails see `LogFile.eraseTail`. Version 1.0.0 neither writes nor reads this
+  /// @param firstFile the number of this log's first file; earlier files belong to a log that a
+  ///   snapshot has replaced
+  /// @param allocated the length of the file when it was started
+  /// @param createdAt ms since the epoch
+  /// @param erasesTails whether the writer uses `LogFile.eraseTail`. Version 1.0.0 neither writes
+  ///   nor reads this field
   private record Head(
       String memberKey,
       Cluster cluster,
@@ -118,7 +123,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     static Head decode(byte[] bytes) throws IOException {
       DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
       if (in.readInt() != FORMAT) {
-        throw new IOException("a newer version of Holdfast wrote its log: start that version");
+        throw new IOException(
+            "the log was written by a newer version of Holdfast: start that version");
       }
       return new Head(
           in.readUTF(),
@@ -140,36 +146,37 @@ public final class LogFiles implements LogReader, AutoCloseable {
   private final Optional<ExecutorService> background;
   private final DamageFiles damageFiles;
 
-  /// Oldest first. Guarded by `this`, as `summary` is.
+  /// The files of the log, oldest first. This list and `summary` are guarded by `this`.
   private final List<LogFile> files = new ArrayList<>();
 
   private LogSummary summary;
 
-  /// The head of the newest file.
+  /// The header of the newest file.
   private volatile Head head;
 
   private Cluster cluster;
   private HardState hardState;
   private long commitIndex;
 
-  /// Term, vote or membership are in the last record only.
+  /// True if the current term, vote or membership is stored only in the last record.
   private boolean needsRepeat;
 
-  /// What followed the last intact record at the start, until `open` has erased it.
+  /// The bytes that followed the last intact record at startup. Empty once `open` has erased them.
   private Optional<LogTail> tail;
 
   private long doubtTerm;
 
-  /// The newest file that is known to be damaged. Written under `this`.
+  /// The newest file that is known to be corrupt. Written while holding `this`.
   private volatile Optional<LogFile> damaged = Optional.empty();
 
   /// The size of all files but the newest.
   private long sealedBytes;
 
-  /// The next file was begun but the disk was full, so the newest one may be sealed.
+  /// True if the switch to the next file failed because the disk was full. The newest file may
+  /// already be sealed, so the switch must be completed before the next append.
   private boolean isRolling;
 
-  /// The background work: on the next file, and on files that are to be deleted.
+  /// The pending background work: preallocating the next file, and deleting compacted files.
   private CompletableFuture<Void> allocation = CompletableFuture.completedFuture(null);
 
   private CompletableFuture<Void> deletion = CompletableFuture.completedFuture(null);
@@ -213,15 +220,15 @@ public final class LogFiles implements LogReader, AutoCloseable {
     DataDirectory.sync(directory);
   }
 
-  /// Reads the log of `directory` without changing it.
+  /// Reads the log of `directory` without modifying it.
   ///
-  /// @throws DiskFailedException if a file is missing, or the newest one is damaged before its last
-  ///   record
+  /// @throws DiskFailedException if a file is missing, or the newest file is corrupt before its
+  ///   last record
   public static LogFiles look(Path directory, MembershipReader memberships) throws IOException {
     return new LogFiles(directory.resolve(DataDirectory.LOG), Settings.OFFLINE, memberships);
   }
 
-  /// Reads the log as `look` does, and prepares it for appending.
+  /// Reads the log as `inspect` does, and prepares it for appending.
   public static LogFiles open(Path directory, Settings settings, MembershipReader memberships)
       throws IOException {
     LogFiles opened = new LogFiles(directory.resolve(DataDirectory.LOG), settings, memberships);
@@ -256,9 +263,12 @@ public final class LogFiles implements LogReader, AutoCloseable {
     Path path = newest.path;
     head =
         Head.decode(
-            newest.readHead().orElseThrow(() -> new DiskFailedException(path, "it has no head")));
+            newest
+                .readHead()
+                .orElseThrow(
+                    () -> new DiskFailedException(path, "the header is missing or corrupt")));
     if (Files.size(path) < head.allocated()) {
-      throw new DiskFailedException(path, "the file was cut off");
+      throw new DiskFailedException(path, "the file is truncated");
     }
     files.removeIf(file -> file.number < head.firstFile());
     damaged = damaged.filter(files::contains);
@@ -288,9 +298,9 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
   }
 
-  /// Whether `file`, which has no intact seal, had one; then it is noted as damaged. A seal is
-  /// written after the head of the next file, and before the steps that continue the same log
-  /// there.
+  /// Returns whether `file`, which has no intact seal, was sealed once. If so, records it as
+  /// corrupt. This can be inferred from the next file: a seal is written after that file's header,
+  /// and before any step that continues the same log there.
   private boolean hasLostSeal(LogFile file) throws IOException {
     LogFile next = new LogFile(folder, file.number + 1);
     Optional<byte[]> begun = Files.exists(next.path) ? next.readHead() : Optional.empty();
@@ -311,7 +321,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return found.kind(hardState, head.erasesTails());
   }
 
-  /// Erases what follows the last intact record. The doubt and the evidence are on disk first.
+  /// Erases the bytes after the last intact record. If they are corrupt, the marker file and the
+  /// quarantined copy are made durable first.
   private void dropTail() throws IOException {
     LogTail dropped = tail.orElseThrow();
     tail = Optional.empty();
@@ -322,22 +333,23 @@ public final class LogFiles implements LogReader, AutoCloseable {
       case EMPTY -> {
         return;
       }
-      case TORN -> log.warn("{}: it is torn, so it was never acknowledged", record);
+      case TORN -> log.warn("{}: it is a torn write, so it was never acknowledged", record);
       case DAMAGED_REPEAT -> {
         damageFiles.keep(file, dropped);
-        log.warn("{}: it is damaged, but had no entries; check the disk", record);
+        log.warn("{}: it is corrupt, but contained no entries; check the disk", record);
       }
       case DAMAGED -> {
         damageFiles.markDoubt(doubtTerm);
         damageFiles.keep(file, dropped);
         log.error(
-            "{}: it is damaged, and may have had acknowledged entries; check the disk", record);
+            "{}: it is corrupt, and may have contained acknowledged entries; check the disk",
+            record);
       }
     }
     file.eraseTail();
   }
 
-  /// Deletes the files of a replaced log, and those after the newest.
+  /// Deletes the files of a replaced log, and any files after the newest.
   private void deleteStrays() throws IOException {
     for (long number : numbers()) {
       if (number < head.firstFile() || number > newest().number) {
@@ -346,7 +358,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
   }
 
-  /// Files must vanish in order, or a power failure would leave a gap.
+  /// Deletes a file and fsyncs the directory. Deletions must reach the disk in order, or a power
+  /// failure could leave a gap.
   private void deleteDurably(LogFile file) throws IOException {
     Files.deleteIfExists(file.path);
     DataDirectory.sync(folder);
@@ -354,12 +367,13 @@ public final class LogFiles implements LogReader, AutoCloseable {
 
   // ---- what the log holds
 
-  /// The identity of this directory: 128 random bits, hex.
+  /// Returns the identity of this directory: 128 random bits, in hex.
   public String memberKey() {
     return head.memberKey();
   }
 
-  /// Known at the latest when the first file is deleted.
+  /// Returns the cluster of this log. It is recorded before the first file is deleted, and may be
+  /// `UNKNOWN` until then.
   public Cluster cluster() {
     return cluster;
   }
@@ -368,17 +382,19 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return hardState;
   }
 
-  /// The commit index of the last step. Applying up to it is all the recovery that a start needs.
+  /// Returns the commit index of the last step. Recovery after a crash consists of applying the
+  /// entries up to it.
   public long commitIndex() {
     return commitIndex;
   }
 
-  /// The position before the first entry that is kept.
+  /// Returns the position before the first retained entry.
   public synchronized LogPosition start() {
     return summary.positionAt(startIndex(0));
   }
 
-  /// The index before the first entry once the oldest `dropped` files are deleted.
+  /// Returns the index before the first entry that remains if the oldest `dropped` files are
+  /// deleted.
   private long startIndex(int dropped) {
     return files.stream().skip(dropped).mapToLong(LogFile::firstIndex).min().orElseThrow() - 1;
   }
@@ -391,24 +407,24 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return summary.positionAt(index);
   }
 
-  /// Whether the log has the entry at `position`, or begins right after it.
+  /// Returns whether the log contains the entry at `position`, or begins right after it.
   public synchronized boolean has(LogPosition position) {
     return start().index() <= position.index()
         && position.index() <= last().index()
         && positionAt(position.index()).equals(position);
   }
 
-  /// Terms and memberships up to `index`.
+  /// Returns the terms and memberships up to `index`.
   public synchronized LogSummary summary(long index) {
     return summary.upTo(index);
   }
 
-  /// The size of the entries on disk.
+  /// Returns the size of the entries on disk.
   public long bytes() {
     return sealedBytes + newest().bytes();
   }
 
-  /// The size of the entries after `index`, or a few kilobytes less.
+  /// Returns the size of the entries after `index`. The result may be a few kilobytes too low.
   public long bytesAfter(long index) {
     long sum = 0;
     for (LogFile file : files().reversed()) {
@@ -425,9 +441,10 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return sum;
   }
 
-  /// The state that the replication core starts from.
+  /// Returns the state that the replication core starts from.
   ///
-  /// @param appliedIndex that of the database, which is of no use if the log begins after it
+  /// @param appliedIndex the applied index of the database; if the log begins after it, the server
+  ///   has no usable state
   public synchronized StoredLog storedLog(Membership configured, long appliedIndex) {
     LogPosition start = start();
     boolean hasState = appliedIndex >= start.index();
@@ -447,9 +464,10 @@ public final class LogFiles implements LogReader, AutoCloseable {
         doubtTerm);
   }
 
-  /// As in `LogReader`, but returns nothing if the entry at `fromIndex` is not in the log.
+  /// Reads entries as specified by `LogReader`, but returns an empty list if the entry at
+  /// `fromIndex` is not in the log.
   ///
-  /// @throws DiskFailedException if the entries are damaged
+  /// @throws DiskFailedException if the entries are corrupt
   @Override
   public List<LogEntry> read(long fromIndex, int entriesMax, long bytesMax) {
     List<LogEntry> found = new ArrayList<>();
@@ -492,9 +510,9 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return Optional.empty();
   }
 
-  /// Reads every record and every seal, newest file first.
+  /// Verifies every record and every seal, newest file first.
   ///
-  /// @throws DiskFailedException if one is damaged
+  /// @throws DiskFailedException if any of them is corrupt
   public void verify() {
     for (LogFile file : files().reversed()) {
       try {
@@ -519,14 +537,15 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return files.getLast();
   }
 
-  // ---- damage
+  // ---- corruption
 
-  /// See `StoredLog.doubtTerm`. Survives restarts and snapshots, until `endDoubt`.
+  /// See `StoredLog.lostTailTerm`. The value survives restarts and snapshots, until `clearLostTail`
+  /// is called.
   public long doubtTerm() {
     return doubtTerm;
   }
 
-  /// Forgets the doubt, if there is one.
+  /// Resets `lostTailTerm` to 0, durably.
   public void endDoubt() {
     if (doubtTerm > 0) {
       try {
@@ -538,12 +557,14 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
   }
 
-  /// The folder with the damaged parts that were dropped, until an operator deletes it.
+  /// Returns the directory with the quarantined parts of the log, or empty if it does not exist.
+  /// Only an operator deletes it.
   public Optional<Path> evidence() {
     return damageFiles.evidence();
   }
 
-  /// The index up to which `compact` must go to drop all files that are known to be damaged.
+  /// Returns the index up to which the log must be compacted to drop all files that are known to be
+  /// corrupt.
   public OptionalLong damagedUpTo() {
     if (damaged.isEmpty()) {
       return OptionalLong.empty();
@@ -554,17 +575,18 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
   }
 
-  /// Notes `file` as damaged, and returns the failure that says so.
+  /// Records `file` as corrupt, and returns an exception that reports this.
   ///
-  /// @throws DiskFailedException if the file cannot even be opened, which is no damage
+  /// @throws DiskFailedException if the file cannot be opened at all, which does not count as
+  ///   corruption
   private DiskFailedException onUnreadable(LogFile file, Exception cause) {
     if (cause instanceof FileNotFoundException || cause instanceof FileSystemException) {
-      throw new DiskFailedException(file.path + " cannot be read: " + cause.getMessage(), cause);
+      throw new DiskFailedException("cannot read " + file.path + ": " + cause.getMessage(), cause);
     }
     DiskFailedException damage =
         cause instanceof DiskFailedException found
             ? found
-            : new DiskFailedException(file.path, "it cannot be read: " + cause.getMessage());
+            : new DiskFailedException(file.path, "read failed: " + cause.getMessage());
     onDamaged(file, damage);
     return damage;
   }
@@ -580,7 +602,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     log.warn("{}; check the disk", failure.getMessage());
   }
 
-  /// Verifies the sealed files that have entries after `index`, for `damagedUpTo`.
+  /// Verifies the sealed files that contain entries after `index`. `corruptUpTo` returns the
+  /// result.
   void findDamageAfter(long index) {
     for (LogFile file : sealedAfter(index).reversed()) {
       try {
@@ -599,8 +622,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return List.copyOf(files.subList(first, files.size() - 1));
   }
 
-  /// Keeps the damaged file as evidence, and the files with entries after `index` up to
-  /// `upToIndex`, of which this may be the only copy.
+  /// Quarantines the corrupt file, and the files with entries after `index` up to `upToIndex`,
+  /// because they may hold the only copy of those entries.
   void keepFiles(long index, long upToIndex) throws IOException {
     List<LogFile> kept = new ArrayList<>(sealedAfter(index));
     kept.removeAll(sealedAfter(upToIndex));
@@ -613,7 +636,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
   }
 
-  /// Replaces the log by an empty one after `start`, as `replace` does, and marks the doubt first.
+  /// Records durably that entries may be lost, then replaces the log with an empty one that follows
+  /// `start`. See `replace`.
   void restartInDoubt(LogSummary start) throws IOException {
     long term = start.last().term();
     HardState state = term > hardState.term() ? new HardState(term, Optional.empty()) : hardState;
@@ -623,11 +647,12 @@ public final class LogFiles implements LogReader, AutoCloseable {
 
   // ---- writing
 
-  /// Saves one step with one sync, or with two if it changes term, vote or membership.
+  /// Saves one step with one fsync, or with two if it changes the term, vote or membership.
   ///
-  /// @param entries consecutive; they replace all entries from their first index on
+  /// @param entries consecutive entries, which replace all entries from their first index on
   public void append(HardState state, List<LogEntry> entries, long committed) {
-    // After a full disk the step may come again although only its repeat has failed.
+    // After a full disk, the caller may retry a step that was saved, because the empty step after
+    // it failed.
     List<LogEntry> added =
         needsRepeat
             ? entries.stream()
@@ -666,7 +691,11 @@ public final class LogFiles implements LogReader, AutoCloseable {
     LogPosition before = last();
     if (!entries.isEmpty() && entries.getFirst().index() <= before.index()) {
       long first = entries.getFirst().index();
-      Check.that(first > commitIndex, "entry %d would undo committed %d", first, commitIndex);
+      Check.that(
+          first > commitIndex,
+          "entry %d would replace a committed entry; commit index %d",
+          first,
+          commitIndex);
       before = positionAt(first - 1);
     }
     for (LogEntry entry : entries) {
@@ -675,7 +704,11 @@ public final class LogFiles implements LogReader, AutoCloseable {
       }
       before = entry.position();
     }
-    Check.that(committed <= before.index(), "committed %d beyond %s", committed, before);
+    Check.that(
+        committed <= before.index(),
+        "commit index %d is past the last entry %s",
+        committed,
+        before);
   }
 
   private synchronized void onSaved(Step step) {
@@ -689,7 +722,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     commitIndex = step.commitIndex();
   }
 
-  /// Continues the log in the next file. The seal decides: without it the next file is ignored.
+  /// Continues the log in the next file. Sealing the old file makes the switch take effect: without
+  /// the seal, the next file is ignored.
   private void roll() throws IOException {
     LogFile old = newest();
     Head before = head;
@@ -730,7 +764,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
     try {
       next.begin(head.encode(), last().index() + 1);
       if (isRolling) {
-        next.eraseTail(); // The head of the failed attempt may have been longer.
+        next.eraseTail(); // The header of the failed attempt may have been longer.
       }
     } finally {
       next.close();
@@ -762,16 +796,17 @@ public final class LogFiles implements LogReader, AutoCloseable {
         : earlier.thenRun(task);
   }
 
-  /// Sets the cluster that later files name.
+  /// Sets the cluster that is recorded in the headers of later files.
   public void belongsTo(Cluster founded) {
     cluster = founded;
   }
 
-  /// Deletes the oldest files, as far as their entries end at `upToIndex` and at least `keepBytes`
-  /// remain. Returns the new start of the log, if it has moved. A damaged file is kept as evidence.
+  /// Deletes the oldest files, as long as they contain no entry after `upToIndex` and at least
+  /// `keepBytes` remain. A corrupt file is quarantined. Returns the new start of the log, or empty
+  /// if nothing was deleted.
   ///
-  /// @param syncDatabase makes everything up to `upToIndex` durable there; runs before a file is
-  ///   deleted, in the background
+  /// @param syncDatabase makes the database durable up to `upToIndex`; runs in the background,
+  ///   before any file is deleted
   public Optional<LogPosition> compact(long upToIndex, long keepBytes, Runnable syncDatabase) {
     if (!isRolling && damaged.equals(Optional.of(newest()))) {
       rollOrFail();
@@ -793,7 +828,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
         deletion.join();
       }
     } catch (CompletionException e) {
-      throw new DiskFailedException("log files cannot be deleted: " + e.getMessage(), e);
+      throw new DiskFailedException("cannot delete log files: " + e.getMessage(), e);
     }
     if (!head.cluster().equals(cluster)) {
       rollOrFail();
@@ -827,21 +862,22 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
   }
 
-  /// For a file whose entries are safe elsewhere.
+  /// Quarantines a file whose entries are safely stored elsewhere, so a failure is only logged.
   private void keepIfPossible(LogFile file) {
     try {
       damageFiles.keep(file);
     } catch (IOException e) {
-      log.warn("{} cannot be kept as evidence: {}", file.path, e.getMessage());
+      log.warn("cannot quarantine {}: {}", file.path, e.getMessage());
     }
   }
 
-  /// Replaces all entries by those of a snapshot, atomically: the new files count only when the old
-  /// log is sealed. The log must be closed then, also after a failure; `open` deletes the other
-  /// files.
+  /// Atomically replaces all entries with those of a snapshot: the new files take effect only when
+  /// the old log is sealed. The caller must then close the log, even after a failure. The next
+  /// `open` deletes the obsolete files.
   ///
   /// @param start the summary of everything before the new entries
-  /// @param entriesAfter the next entries after an index, all committed; none at the end
+  /// @param entriesAfter returns the next committed entries after an index, or an empty list at the
+  ///   end
   public void replace(
       LogSummary start, HardState state, Cluster of, LongFunction<List<LogEntry>> entriesAfter)
       throws IOException {

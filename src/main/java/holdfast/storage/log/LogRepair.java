@@ -10,20 +10,21 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens a log at the start of a server, and makes it fit the database if damage has cost entries.
-/// Identity, term and vote are in the newest file and stay. After a crash the next start repeats
-/// the repair.
+/// Opens the log at startup, and makes it consistent with the database if corruption has destroyed
+/// entries. Identity, term and vote are in the newest file, and are preserved. If the server
+/// crashes during the repair, the next startup repeats it.
 public final class LogRepair {
   private static final Logger log = LoggerFactory.getLogger(LogRepair.class);
 
   private LogRepair() {}
 
-  /// What the database has applied, durably.
+  /// The cluster and the position that the database has durably applied.
   public record Applied(Cluster cluster, LogPosition position) {}
 
-  /// Opens the log as `LogFiles.open` does. Verifies the older files that the database still needs.
+  /// Opens the log as `LogFiles.open` does, and verifies the older files that the database still
+  /// needs.
   ///
-  /// @param readsAll verifies the other files, too
+  /// @param verifyAll whether to verify all other files, too
   public static LogFiles open(
       Path directory,
       LogFiles.Settings settings,
@@ -38,7 +39,8 @@ public final class LogRepair {
       if (database.position().index() > 0
           && List.of("", database.cluster().id()).contains(entries.cluster().id())) {
         applied = database.position();
-        // A cluster is founded with its id as the salt. Anything else is damage in the database.
+        // At bootstrap, the key salt equals the cluster id. If they differ here, the database is
+        // corrupt.
         if (entries.cluster().equals(Cluster.UNKNOWN)
             && database.cluster().keySalt().equals(database.cluster().id())) {
           entries.belongsTo(database.cluster());
@@ -54,13 +56,14 @@ public final class LogRepair {
     return staysOpen ? entries : LogFiles.open(directory, settings, memberships);
   }
 
-  /// Returns whether the log was replaced, so that it must be opened again.
+  /// Repairs the log if necessary. Returns true if it was replaced, and must be opened again.
   private static boolean repair(LogFiles entries, LogPosition applied) throws IOException {
     LogSummary summary = entries.summary(Long.MAX_VALUE);
     boolean isKnown = summary.knows(applied);
     if (entries.doubtTerm() > 0 && applied.index() > entries.commitIndex() && !isKnown) {
       log.warn(
-          "the database has entries of the damaged record: the log continues after {}", applied);
+          "the database has already applied entries of the corrupt record: the log continues after {}",
+          applied);
       entries.keepFiles(applied.index(), applied.index());
       entries.restartInDoubt(summary.continuedTo(applied));
       return true;
@@ -72,14 +75,14 @@ public final class LogRepair {
     long committed = Math.max(entries.commitIndex(), isKnown ? applied.index() : 0);
     if (damaged.getAsLong() > committed) {
       log.warn(
-          "the damaged file may have entries after {}, the last that is known to be committed",
+          "the corrupt log file may contain entries after index {}, the last one known to be committed",
           committed);
       entries.keepFiles(applied.index(), Long.MAX_VALUE);
       entries.restartInDoubt(summary.upTo(committed));
       return true;
     }
     if (damaged.getAsLong() > applied.index()) {
-      // The log then begins after the database, which a snapshot must replace.
+      // The log will then begin after the applied index, so a snapshot must replace the database.
       entries.keepFiles(applied.index(), damaged.getAsLong());
     }
     var _ = entries.compact(damaged.getAsLong(), 0, () -> {});

@@ -15,26 +15,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What must be known of a log's entries after they were deleted: their terms, and the memberships
-/// that they stated. Every log file begins with it, and every snapshot carries it.
+/// The metadata of a log's entries that must survive compaction: their terms, and the membership
+/// entries. Every log file begins with a summary, and every snapshot carries one.
 public final class LogSummary {
-  /// The number of terms that are remembered of deleted entries. A server of another timeline needs
-  /// them to find the last common entry.
+  /// The number of terms that are kept for deleted entries. A server in another timeline needs them
+  /// to find the last common entry.
   private static final int TERMS_KEPT = 10_000;
 
-  /// The number of memberships that are remembered of deleted entries. A snapshot that is being
-  /// read may still need an earlier one.
+  /// The number of deleted membership entries that are kept. A snapshot that is being read may
+  /// still need an earlier one.
   private static final int MEMBERSHIPS_KEPT = 4;
 
   /// The first known index of each run of entries with the same term, mapped to that term.
   private final TreeMap<Long, Long> terms = new TreeMap<>();
 
-  /// The entries that state a membership, by index.
+  /// The membership entries, by index.
   private final TreeMap<Long, LogEntry> memberships = new TreeMap<>();
 
   private long lastIndex;
 
-  /// The summary of a log of which only the last position is known.
+  /// Creates the summary of a log of which only the last position is known.
   public LogSummary(LogPosition last) {
     lastIndex = last.index();
     if (lastIndex > 0) {
@@ -46,12 +46,12 @@ public final class LogSummary {
     return positionAt(lastIndex);
   }
 
-  /// The first index whose term is known; 0 if all are.
+  /// Returns the first index whose term is known, or 0 if all terms are known.
   public long firstKnown() {
     return terms.isEmpty() || terms.firstKey() == 1 ? 0 : terms.firstKey();
   }
 
-  /// The position of the entry at `index`, from `firstKnown` to `last`.
+  /// Returns the position of the entry at `index`, which must be between `firstKnown` and `last`.
   public LogPosition positionAt(long index) {
     Check.that(firstKnown() <= index && index <= lastIndex, "no term is known for %d", index);
     return index == 0
@@ -59,20 +59,21 @@ public final class LogSummary {
         : new LogPosition(terms.floorEntry(index).getValue(), index);
   }
 
-  /// Whether the entry at `position` is part of this log's history.
+  /// Returns whether the entry at `position` is part of this log's history.
   boolean knows(LogPosition position) {
     return firstKnown() <= position.index()
         && position.index() <= lastIndex
         && positionAt(position.index()).equals(position);
   }
 
-  /// The last entry that states a membership.
+  /// Returns the position of the last membership entry.
   Optional<LogPosition> lastMembership() {
     return Optional.ofNullable(memberships.lastEntry()).map(last -> last.getValue().position());
   }
 
-  /// A copy that ends at `position`, after lost entries that stated no membership. If the term
-  /// changed among them, nobody knows where: then the earlier terms are forgotten.
+  /// Returns a copy that is extended to `position`, across lost entries that contained no
+  /// membership. If the term changed among those entries, the index of the change is unknown, so
+  /// the earlier terms are dropped.
   LogSummary continuedTo(LogPosition position) {
     LogSummary copy = upTo(position.index() - 1);
     if (copy.last().term() != position.term()) {
@@ -82,8 +83,8 @@ public final class LogSummary {
     return copy;
   }
 
-  /// The last entry that both logs have: the greatest index with equal terms (Log Matching, thesis
-  /// §3.5). Empty if none is remembered.
+  /// Returns the last entry that both logs contain: the greatest index with equal terms (Log
+  /// Matching, thesis §3.5). Returns empty if the summaries do not reach back that far.
   public Optional<LogPosition> lastCommon(LogSummary other) {
     long first = Math.max(firstKnown(), other.firstKnown());
     long index = Math.min(lastIndex, other.lastIndex);
@@ -96,7 +97,7 @@ public final class LogSummary {
     return Optional.empty();
   }
 
-  /// The first position of each run of equal terms among the entries after `index`.
+  /// Returns the first position of each run of equal terms among the entries after `index`.
   List<LogPosition> termsAfter(long index) {
     List<LogPosition> runs = new ArrayList<>();
     if (index < lastIndex) {
@@ -106,7 +107,7 @@ public final class LogSummary {
     return runs;
   }
 
-  /// The entry of the membership in force at `index`, and all later ones.
+  /// Returns the membership entry in effect at `index`, and all later ones.
   List<LogEntry> membershipsFrom(long index) {
     long first = Optional.ofNullable(memberships.floorKey(index)).orElse(0L);
     return List.copyOf(memberships.tailMap(first).values());
@@ -132,7 +133,7 @@ public final class LogSummary {
     lastIndex = index;
   }
 
-  /// A copy that ends at `index`.
+  /// Returns a copy that ends at `index`.
   public LogSummary upTo(long index) {
     LogSummary copy = new LogSummary(LogPosition.NONE);
     copy.terms.putAll(terms);
@@ -141,7 +142,7 @@ public final class LogSummary {
     return copy;
   }
 
-  /// Bounds what is remembered of the entries up to `index`, which were deleted.
+  /// Trims the metadata of the entries up to `index`, which were deleted, to its limits.
   void onDeleted(long index) {
     for (int over = terms.headMap(index, true).size() - TERMS_KEPT; over > 0; over--) {
       terms.pollFirstEntry();

@@ -10,11 +10,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
-/// The bytes after the last intact record of a log file. Tells a torn write, which nobody relies
-/// on, from a damaged record, which the server may have acknowledged.
+/// The bytes after the last intact record of a log file. Distinguishes a torn write, which was
+/// never acknowledged, from a corrupt record, which may have been.
 ///
 /// Records are written over zeros, and a disk writes each sector completely or not at all. So each
-/// sector of a torn record is either right or zero, and at least one is zero or beyond the end of
+/// sector of a torn record is either correct or zero, and at least one is zero or beyond the end of
 /// the file. No sector of a complete record is zero, because commands are text.
 final class LogTail {
   static final int SECTOR_BYTES = 512;
@@ -30,9 +30,9 @@ final class LogTail {
     EMPTY,
     /// A record whose write never finished.
     TORN,
-    /// A damaged record that provably had no entries, and no new term or vote.
+    /// A corrupt record that provably contained no entries, and no new term or vote.
     DAMAGED_REPEAT,
-    /// A damaged record that may have had entries.
+    /// A corrupt record that may have contained entries.
     DAMAGED
   }
 
@@ -40,8 +40,8 @@ final class LogTail {
   private final long offset;
   private final long tag;
 
-  /// @param offset of `bytes` in the file
-  /// @param tag what a record at this offset begins with
+  /// @param offset the offset of `bytes` in the file
+  /// @param tag the tag that a record at this offset begins with
   LogTail(byte[] bytes, long offset, long tag) {
     this.bytes = ByteBuffer.wrap(bytes);
     this.offset = offset;
@@ -52,7 +52,7 @@ final class LogTail {
     return offset;
   }
 
-  /// The bytes up to the last one that is not zero.
+  /// Returns the bytes up to the last nonzero one.
   byte[] written() {
     int length = bytes.limit();
     // Most of a preallocated file is zeros: skip them a sector at a time.
@@ -67,7 +67,7 @@ final class LogTail {
     return Arrays.copyOf(bytes.array(), length);
   }
 
-  /// Whether a record begins anywhere but at the first byte.
+  /// Returns whether another record begins after the first byte.
   boolean hasLaterRecord() {
     for (int at = Long.BYTES; at + Long.BYTES <= bytes.limit(); at += Long.BYTES) {
       if (bytes.getLong(at) == tag + at) {
@@ -77,9 +77,11 @@ final class LogTail {
     return false;
   }
 
-  /// @param known term and vote of the last intact record
-  /// @param wasErased false if the remains of earlier torn records may be here: version 1.0.0 wrote
-  ///   on without erasing them
+  /// Classifies these bytes.
+  ///
+  /// @param known the term and vote of the last intact record
+  /// @param wasErased false if the bytes may include remains of earlier torn records, which version
+  ///   1.0.0 did not erase
   Kind kind(HardState known, boolean wasErased) {
     byte[] written = written();
     if (written.length == 0) {
@@ -88,7 +90,7 @@ final class LogTail {
     if (isBlank(written) || bytes.limit() < FRAME_BYTES + STEP_BYTES || isCutOff(1)) {
       return Kind.TORN;
     }
-    // A damaged length could reach into the zeros after the record. The other one is then right.
+    // A corrupt length could reach into the zeros after the record, so use the smaller of the two.
     long stated = bytes.getInt(LENGTH_AT);
     long counted = countedLength();
     long length = LogFile.padded(Math.min(stated, counted));
@@ -98,7 +100,7 @@ final class LogTail {
     return repeats(known) ? Kind.DAMAGED_REPEAT : Kind.DAMAGED;
   }
 
-  /// Whether `bytes` are zeros, but for stray bits: too few for any record.
+  /// Returns whether `bytes` are all zero, except for stray bits that are too few to be a record.
   static boolean isBlank(byte[] bytes) {
     int set = 0;
     for (int at = 0; at < bytes.length && set < Long.BYTES; at++) {
@@ -107,7 +109,8 @@ final class LogTail {
     return set < Long.BYTES;
   }
 
-  /// Whether the file ends within `length` bytes, or a sector that begins within them is zero.
+  /// Returns whether the file ends within `length` bytes, or a sector that begins within them is
+  /// zero.
   private boolean isCutOff(long length) {
     if (length > bytes.limit()) {
       return true;
@@ -124,7 +127,7 @@ final class LogTail {
     return false;
   }
 
-  /// The length of the content according to the lengths of its entries.
+  /// Computes the content length from the lengths of the entries.
   private long countedLength() {
     long at = FRAME_BYTES + STEP_BYTES;
     for (int left = bytes.getInt(COUNT_AT); left > 0 && at <= bytes.limit(); left--) {
@@ -136,7 +139,8 @@ final class LogTail {
     return at - FRAME_BYTES;
   }
 
-  /// Whether the content, or else the checksum, is that of a step that only repeats `known`.
+  /// Returns whether either the content or the checksum matches an empty step that only repeats
+  /// `known`.
   private boolean repeats(HardState known) {
     ByteBuffer repeat = ByteBuffer.allocate(STEP_BYTES);
     new Step(known, bytes.getLong(COMMIT_INDEX_AT), List.of()).put(repeat);

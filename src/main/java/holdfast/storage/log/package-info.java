@@ -1,4 +1,21 @@
-/// The append-only log, which holds everything that belongs to one server: identity, term, vote and
-/// entries. Start with [LogFiles]; [LogFile] has the format. [LogTail] and [LogRepair] deal with
-/// damage.
+/// The append-only log, which holds everything that is specific to one server: identity, term, vote
+/// and entries. Start with [LogFiles]; [LogFile] describes the format.
+///
+/// [LogTail] and [LogRepair] handle these cases at startup:
+///
+/// - **The last record is torn:** it has a sector of zeros, or the file ends inside it. It was
+///   never acknowledged, and is erased.
+/// - **The last record is corrupt:** it may have been acknowledged, and is quarantined. It never
+///   holds the only copy of a term, vote or membership. The server moves to the next term, does not
+///   stand for election, and votes as if its log contained every entry of the affected term. This
+///   lasts until it receives an entry of a later term, or an operator runs `check accept-loss`.
+/// - **An older file is corrupt:** it is quarantined, and the files before it are deleted. A server
+///   that needs their entries gets a snapshot.
+/// - **The newest file is corrupt before its last record:** the log counts as lost, and the server
+///   must be replaced.
+///
+/// Known limitations: corruption that zeroes a whole sector of the last record looks like a torn
+/// write, and is only logged. A sector that is garbled during a power failure looks like
+/// corruption. Version 1.0.0 did not write a second record after a change of term, vote or
+/// membership.
 package holdfast.storage.log;

@@ -13,24 +13,25 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/// Writes a backup: a file with the whole state of a cluster. It gets its name only after it has
-/// been verified and synced to disk. It contains password hashes, so only its owner may read it.
+/// Writes a backup: a file with the whole state of a cluster. The file gets its final name only
+/// after it has been verified and fsynced. It contains password hashes, so only its owner may read
+/// it.
 public final class BackupFile {
   private BackupFile() {}
 
   /// Provides the parts of the copy.
   public interface Parts<E extends Exception> {
-    /// The part that follows `reached`, which is empty at the beginning.
+    /// Returns the part that follows the cursor `reached`, which is empty for the first part.
     SnapshotPart after(String reached) throws E, IOException;
   }
 
-  /// Is told how far the copy has got.
+  /// A listener for the progress of the copy.
   public interface Progress {
     void added(long bytes, long total);
   }
 
-  /// Writes the backup to `target`, by way of `draft` in the same folder. An older draft is
-  /// deleted.
+  /// Writes the backup to the temporary file `draft`, then renames it to `target`, which must be in
+  /// the same directory. An existing `draft` is deleted first.
   public static <E extends Exception> StateFile write(
       Path draft, Path target, Parts<E> parts, Progress progress)
       throws E, IOException, StoreException {

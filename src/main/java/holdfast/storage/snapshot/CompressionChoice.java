@@ -2,22 +2,24 @@ package holdfast.storage.snapshot;
 
 import java.util.concurrent.TimeUnit;
 
-/// Decides whether the next part of a copy is compressed. That halves its size, but takes three
-/// times as long as reading it. So it pays only on a slow line, which shows in how long the sender
-/// waits between parts. Every receiver reads both forms.
+/// Decides whether to compress the next part of a snapshot. Compression halves its size, but takes
+/// three times as long as reading it. So it pays off only on a slow link, which is recognized by
+/// how long the sender waits between parts. Every receiver reads both forms.
 final class CompressionChoice {
-  /// Parts are compressed while the sender waits more than this many times as long as it reads.
+  /// Parts are compressed while the sender's waiting time exceeds this multiple of its reading
+  /// time.
   private static final int WAIT_FACTOR = 5;
 
-  /// The bound of `balanceNanos` in both directions: how quickly the choice follows a change.
+  /// The limit of `balanceNanos` in either direction. It determines how quickly the choice adapts.
   private static final long BALANCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// The recent waiting beyond `WAIT_FACTOR`. At first the line counts as slow.
+  /// The recent waiting time minus `WAIT_FACTOR` times the reading time. Initially the link is
+  /// assumed to be slow.
   private long balanceNanos = BALANCE_NANOS_MAX;
 
-  /// Counts a part, and returns whether to compress it.
+  /// Records the timing of a part, and returns whether to compress it.
   ///
-  /// @param waitedNanos from the last part until this one was asked for
+  /// @param waitedNanos the time from returning the previous part until this one was requested
   boolean compresses(long waitedNanos, long readNanos) {
     balanceNanos =
         Math.clamp(

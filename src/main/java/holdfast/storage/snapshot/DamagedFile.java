@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Reads the tables of a damaged database as far as SQLite can, in a scratch copy. There the header
-/// and the schema are rewritten, and the SQL indexes are removed: all of that can be derived.
+/// Reads as much as SQLite can from the tables of a corrupt database. It works on a scratch copy,
+/// in which it rewrites the header and the schema, and removes the SQL indexes. All of these can be
+/// derived.
 final class DamagedFile implements AutoCloseable {
   // The database header: sqlite.org/fileformat.html, §1.3.
   private static final byte[] FORMAT =
@@ -31,7 +32,7 @@ final class DamagedFile implements AutoCloseable {
   private final Sqlite sqlite;
   private final Sqlite model;
 
-  /// The keys between which rows could not be read.
+  /// A range of keys in which rows could not be read.
   record Gap(long from, long to) {}
 
   private DamagedFile(Sqlite sqlite, Sqlite model) {
@@ -66,7 +67,7 @@ final class DamagedFile implements AutoCloseable {
   private static void repairHeader(Path file) throws IOException {
     try (RandomAccessFile header = new RandomAccessFile(file.toFile(), "rw")) {
       header.write(FORMAT);
-      // The size is that of the file, and no page is free.
+      // Let SQLite derive the page count from the file size, and empty the free list.
       header.seek(PAGE_COUNT_AT);
       header.write(new byte[3 * Integer.BYTES]);
       header.seek(SCHEMA_FORMAT_AT);
@@ -77,8 +78,8 @@ final class DamagedFile implements AutoCloseable {
     }
   }
 
-  /// Replaces a list of tables that cannot be read. Every database creates its tables in the same
-  /// order, so they begin at the same pages as in `model`.
+  /// Replaces an unreadable schema table. Every database creates its tables in the same order, so
+  /// their root pages are the same as in `model`.
   private static void replaceSchema(Path file, Sqlite model) throws IOException {
     repairHeader(file);
     try (RandomAccessFile firstPage = new RandomAccessFile(file.toFile(), "rw")) {
@@ -100,7 +101,8 @@ final class DamagedFile implements AutoCloseable {
     }
   }
 
-  /// A table is recognized by its name or by its definition, whichever is intact.
+  /// Restores the table definitions, and deletes everything else from the schema. A table is
+  /// recognized by its name or by its definition, whichever is intact.
   private static void repairSchema(Sqlite copy, List<Schema.Definition> definitions) {
     StringBuilder kept = new StringBuilder("''");
     for (Schema.Definition table : definitions) {
@@ -119,7 +121,8 @@ final class DamagedFile implements AutoCloseable {
         "DELETE FROM sqlite_master WHERE type IS NOT 'table' OR name NOT IN (%s)".formatted(kept));
   }
 
-  /// Whether SQLite finds the pages of a table well-formed. If not, a scan may skip rows silently.
+  /// Returns whether SQLite finds the pages of a table well-formed. If not, a scan may silently
+  /// skip rows.
   boolean isSound(String table) {
     try {
       return sqlite
@@ -132,8 +135,8 @@ final class DamagedFile implements AutoCloseable {
     }
   }
 
-  /// Passes all readable rows of a table to `visitor`, some perhaps twice. Leaves out those with a
-  /// value of the wrong type. Returns the range of keys that could not be read completely.
+  /// Passes all readable rows of a table to `visitor`, possibly with duplicates. Skips rows with a
+  /// value of the wrong type. Returns the range of keys that could not be read completely, if any.
   Optional<Gap> read(String table, RowReader<Boolean> visitor) {
     return new TableScan(table, visitor).run();
   }
@@ -153,7 +156,7 @@ final class DamagedFile implements AutoCloseable {
     private final String key;
     private final RowReader<Boolean> visitor;
 
-    /// The key of the last row that the present query has returned.
+    /// The key of the last row that the current query has returned.
     private long reached;
 
     TableScan(String table, RowReader<Boolean> visitor) {
@@ -178,10 +181,10 @@ final class DamagedFile implements AutoCloseable {
       return "typeof(%s) IN ('%s')".formatted(column, type.equals("any") ? "text', 'blob" : type);
     }
 
-    /// Skips each damaged page: tries keys at doubling distances until one can be read, and reads
-    /// from there in both directions.
+    /// Reads the table, and skips corrupt pages: it tries keys at doubling distances until one is
+    /// readable, and scans from there in both directions.
     Optional<Gap> run() {
-      // Without bounds, which one key out of order would end early.
+      // Scan without key bounds first, because one out-of-order key would end a bounded scan early.
       if (scan("", Long.MIN_VALUE)) {
         return Optional.empty();
       }
@@ -204,7 +207,7 @@ final class DamagedFile implements AutoCloseable {
       return Optional.of(new Gap(first, Long.MAX_VALUE));
     }
 
-    /// Returns false if the scan has met damage.
+    /// Runs one scan. Returns false if it encountered corruption.
     private boolean scan(String clauses, long start) {
       reached = start;
       try {
@@ -216,7 +219,7 @@ final class DamagedFile implements AutoCloseable {
             });
         return true;
       } catch (DiskFailedException e) {
-        // A table that has lost its entry in the schema is no damage to SQLite.
+        // SQLite does not report a table that is missing from the schema as corruption.
         if (e.damagedFile().isEmpty() && !e.getMessage().contains("no such table")) {
           throw e;
         }

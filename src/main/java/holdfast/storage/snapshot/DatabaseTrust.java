@@ -10,27 +10,33 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a server knows about the quality of its own database. Two marks survive restarts:
+/// Tracks whether this server's database can be trusted. Two marks are stored in files, and survive
+/// restarts:
 ///
 /// - *Unconfirmed:* the rows came from a snapshot, and no comparison has confirmed them yet. They
-///   would repeat the sender's damage, so they count towards no majority.
-/// - *Damaged:* the rows are known to be wrong or unreadable. The server takes no part in
-///   comparisons, sends no snapshot, and gets one.
+///   would repeat any corruption of the sender, so the server is excluded from checksum voting. A
+///   majority, or all voters, must confirm the rows; the previous database is kept at least until
+///   then.
+/// - *Corrupt:* the rows are unreadable, or a majority has different rows. The server is excluded
+///   from checksum voting, transfers the primary role, sends no snapshots, and receives one.
+///
+/// If servers differ and there is no majority, no database is marked or replaced until an operator
+/// chooses one. Servers that lag behind still get snapshots.
 ///
 /// Thread-safe.
 public final class DatabaseTrust {
-  /// The database that a snapshot replaced because it was behind. Deleted once the snapshot is
-  /// confirmed.
+  /// The database that a snapshot replaced because it was outdated. It is deleted once the snapshot
+  /// is confirmed.
   static final String BEHIND = "behind.db";
 
-  /// The last database that a snapshot replaced because it was damaged. It may yet prove to be the
-  /// right one, so only an operator deletes it.
+  /// The last database that a snapshot replaced because it was corrupt. It may still turn out to be
+  /// the correct one, so only an operator deletes it.
   static final String REPLACED = "replaced.db";
 
   private static final String UNCONFIRMED = "snapshot.unverified";
 
-  /// Holds the reason. The name makes it go with the database when an operator moves
-  /// `holdfast.db*`.
+  /// The marker of a corrupt database, which contains the reason. Its name ensures that it moves
+  /// with the database when an operator moves `holdfast.db*`.
   private static final String DAMAGED = DataDirectory.MAIN + "-untrusted";
 
   private static final Logger log = LoggerFactory.getLogger(DatabaseTrust.class);
@@ -50,15 +56,16 @@ public final class DatabaseTrust {
             : Optional.empty();
   }
 
-  // ---- damage
+  // ---- corruption
 
-  /// Why the database is known to be damaged, if it is.
+  /// Returns why the database is marked as corrupt, or empty if it is not.
   public Optional<String> damage() {
     return damage;
   }
 
-  /// Marks the rows as damaged, until a snapshot replaces them or an operator accepts them. The
-  /// first reason stays. If the mark cannot be written, it lasts until the process ends.
+  /// Marks the rows as corrupt, until a snapshot replaces them or an operator accepts them. Only
+  /// the first reason is kept. If the marker file cannot be written, the mark lasts until the
+  /// process exits.
   public void markDamaged(String reason) {
     if (damage.isPresent()) {
       return;
@@ -73,7 +80,7 @@ public final class DatabaseTrust {
     }
   }
 
-  /// Removes the mark of damage: the database is gone, or an operator accepts it as it is.
+  /// Removes the corruption mark, because the database was replaced or an operator has accepted it.
   public void clearDamage() throws IOException {
     if (Files.deleteIfExists(data.file(DAMAGED))) {
       data.sync();
@@ -83,7 +90,7 @@ public final class DatabaseTrust {
 
   // ---- confirmation
 
-  /// Whether the rows came from a snapshot that no comparison has confirmed.
+  /// Returns whether the rows came from a snapshot that no comparison has confirmed.
   public boolean isUnconfirmed() {
     return Files.exists(data.file(UNCONFIRMED));
   }
@@ -93,28 +100,29 @@ public final class DatabaseTrust {
     data.sync();
   }
 
-  /// Asks the primary to compare all rows now, and returns the number of the request for
-  /// `isConfirmed`. Each call costs a comparison: ask once, then poll.
+  /// Asks the primary to compare all rows now, and returns a request number for `isConfirmed`. Each
+  /// call triggers a comparison, so call it once and then poll.
   public long requestComparison() {
     return requested.incrementAndGet();
   }
 
-  /// Whether a comparison that began after the request has confirmed this server's rows. That never
-  /// happens on a single server. If the majority has other rows, `damage` says so instead.
+  /// Returns whether a comparison that began after the request has confirmed this server's rows.
+  /// That never happens on a single server. If the majority has different rows, `corruption`
+  /// reports it instead.
   public boolean isConfirmed(long request) {
     return confirmed.get() >= request && damage.isEmpty();
   }
 
-  /// The number of the last request if it is not confirmed yet, otherwise 0.
+  /// Returns the number of the last request if it is not confirmed yet, and otherwise 0.
   public long openRequest() {
     long last = requested.get();
     return last > confirmed.get() ? last : 0;
   }
 
   /// Records that a comparison has confirmed the rows, and deletes the databases that were kept
-  /// until then. That may take seconds. After a failure the next confirmation tries again.
+  /// until then. That may take seconds. If it fails, the next confirmation tries again.
   ///
-  /// @param request the `openRequest` when that comparison began
+  /// @param request the value of `pendingRequest` when that comparison began
   public void confirm(long request) {
     confirmed.accumulateAndGet(request, Math::max);
     if (!isUnconfirmed()) {
@@ -122,7 +130,7 @@ public final class DatabaseTrust {
     }
     try {
       DataDirectory.delete(data.file(BEHIND));
-      // After a split, a damaged database may have messages that no other server has.
+      // After a split, a corrupt database may contain messages that no other server has.
       if (!Files.exists(data.file(SqliteRescuedWrites.FILE))) {
         new SnapshotFiles(data).deleteAll(DataDirectory.DAMAGED);
       }

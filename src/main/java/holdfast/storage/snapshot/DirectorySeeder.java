@@ -19,14 +19,15 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 
-/// Creates data directories for a new cluster that starts from a copied state. The database has the
-/// copy with the new cluster's id and token key. The log has a new member key and the first term of
-/// the next timeline, and starts after the copied state. There is no membership, so the configured
-/// one is in force until the first primary's first entry states it.
+/// Creates the data directories of a new cluster from a copy of the state. The database is that
+/// copy, with the new cluster's id and token key. The log starts after the copied state, with a new
+/// member key and the first term of the next timeline. It contains no membership, so the configured
+/// one applies until the first primary logs it.
 public final class DirectorySeeder {
   private static final int CACHE_KIB = 8 * 1024;
 
-  /// Columns that have the time of a command: none is later than that of the last command.
+  /// Columns that hold the time of a command. None of their values is later than the time of the
+  /// last command.
   private static final List<String> TIMES =
       List.of(
           "account.created",
@@ -46,22 +47,22 @@ public final class DirectorySeeder {
           "state.held_until",
           "webhook.used");
 
-  /// Columns that say when something ends.
+  /// Columns that hold an expiry time.
   private static final List<String> ENDS = List.of("announcement.until", "invite_code.until");
 
   private DirectorySeeder() {}
 
   /// The values that all databases of a new cluster share.
   ///
-  /// @param clusterId 128 random bits, hex
-  /// @param tokenKey signs its login tokens
-  /// @param begun when it begins, ms since the epoch. Later times in the state become this one: the
-  ///   clocks of the old cluster were ahead
+  /// @param clusterId 128 random bits, in hex
+  /// @param tokenKey the key that signs login tokens
+  /// @param createdAt the start of the new cluster, in ms since the epoch. Later times in the state
+  ///   are set back to it, because they mean that the old cluster's clocks were ahead
   public record NewCluster(String clusterId, byte[] tokenKey, long begun) {
     private static final int ID_BYTES = 16;
     private static final int TOKEN_KEY_BYTES = 32;
 
-    /// Creates random values.
+    /// Returns a new cluster with a random id and token key.
     public static NewCluster random(Instant now) {
       SecureRandom random = new SecureRandom();
       byte[] id = new byte[ID_BYTES];
@@ -72,17 +73,17 @@ public final class DirectorySeeder {
     }
   }
 
-  /// Checks that no server runs in `directory`.
+  /// Checks that no server is running in `directory`.
   ///
-  /// @throws StoreException if one does
+  /// @throws StoreException if one is running
   public static void checkAtRest(Path directory) throws IOException, StoreException {
     if (Files.isDirectory(directory) && DataDirectory.isTaken(directory)) {
       throw new StoreException(
-          Kind.TAKEN, "a server runs in " + directory + ": stop it first, as it was started");
+          Kind.TAKEN, "a server is running in " + directory + ": stop it first");
     }
   }
 
-  /// Creates the new data directory `directory` with the state, for a server of `cluster`. It is on
+  /// Creates the data directory `directory` from `stateFile`, for a server of `cluster`. It is on
   /// disk when this returns.
   static void make(StateFile stateFile, Path directory, NewCluster cluster)
       throws IOException, StoreException {
@@ -114,24 +115,27 @@ public final class DirectorySeeder {
           EntryId.firstTermAfter(stateFile.position().term()),
           stateFile.position());
     } catch (DiskFullException | DiskFailedException e) {
-      throw StoreException.disk(database + " cannot be written", e);
+      throw StoreException.disk("cannot write " + database, e);
     }
   }
 
-  /// @param time that of the last command
+  /// Assigns the database to the new cluster.
+  ///
+  /// @param time the time of the last applied command
   private static void refound(Sqlite sqlite, long time, NewCluster cluster) {
     sqlite
         .prepare("UPDATE state SET cluster_id = ?, token_key = ?")
         .set(1, cluster.clusterId())
         .set(2, cluster.tokenKey())
         .update();
-    // The new key voids all tokens.
+    // The new key invalidates all tokens.
     sqlite.run("DELETE FROM login_session");
     sqlite
         .prepare("DELETE FROM preference WHERE account = 0 AND name = ?")
         .set(1, Command.SetReadOnly.PREFERENCE)
         .update();
-    // The new members agree on it again, and then run the migrations that the copy lacks.
+    // The new members negotiate the command version again, and then run the migrations that the
+    // copy lacks.
     sqlite.run("UPDATE state SET command_version = " + Schema.MAIN.commandVersionNeeded(sqlite));
     correctTimes(sqlite, time - cluster.begun(), cluster.begun());
   }
@@ -149,7 +153,7 @@ public final class DirectorySeeder {
     }
   }
 
-  /// Sets the values above `min`.
+  /// Sets `column` to the SQL expression `value` wherever it is greater than `min`.
   private static void correct(
       Sqlite sqlite, String column, String value, long parameter, long min) {
     String[] names = column.split("\\.", -1);

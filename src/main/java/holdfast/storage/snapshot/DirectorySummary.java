@@ -11,17 +11,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// What a data directory has, read without changing it.
+/// A summary of a data directory, read without modifying it.
 ///
-/// @param clusterId its cluster
-/// @param memberKey its identity
+/// @param memberKey the identity of the directory
 /// @param keySalt see `Store.keySalt`
 /// @param logEntries the index of the last log entry
 public record DirectorySummary(
     String clusterId, String keySalt, String memberKey, long logEntries, long accounts) {
   private static final int CACHE_KIB = 1024;
 
-  /// Whether `directory` has the data of a cluster, or a database that cannot be read.
+  /// Returns whether `directory` contains the data of a cluster, or an unreadable database.
   public static boolean hasData(Path directory) {
     try {
       return look(directory).isPresent();
@@ -35,7 +34,8 @@ public record DirectorySummary(
   /// @param newest the time of the last one, ms since the epoch
   public record Later(long messages, long newest) {}
 
-  /// Counts the messages in `directory`, which has data, that are later than `time`.
+  /// Counts the messages in `directory` that are later than `time`. The directory must contain
+  /// data.
   public static Later later(Path directory, long time) throws StoreException {
     Path file = directory.resolve(DataDirectory.MAIN);
     try (Sqlite sqlite = Sqlite.openUntouched(file, CACHE_KIB)) {
@@ -52,7 +52,7 @@ public record DirectorySummary(
   /// Reads `directory`. Returns empty if it has no database, or one that has never been part of a
   /// cluster.
   ///
-  /// @throws StoreException if the database cannot be read, or is lost although there is a log
+  /// @throws StoreException if the database is unreadable, or is missing although there is a log
   public static Optional<DirectorySummary> look(Path directory) throws StoreException {
     Path file = directory.resolve(DataDirectory.MAIN);
     Optional<DirectorySummary> found = Optional.empty();
@@ -93,11 +93,14 @@ public record DirectorySummary(
     return LogFiles.look(directory, _ -> Optional.empty());
   }
 
-  /// Even a reader needs some room, for SQLite's index of the write-ahead log.
+  /// Returns the exception for a failed read. Even reading needs some disk space, for SQLite's WAL
+  /// index.
   private static StoreException unreadable(Path file, Exception cause) {
     return cause instanceof DiskFullException
         ? new StoreException(
-            StoreException.Kind.DISK, "the disk of %s is full: make room".formatted(file), cause)
-        : StoreException.refused("%s cannot be read: %s".formatted(file, cause.getMessage()));
+            StoreException.Kind.DISK,
+            "the disk of %s is full: free some space".formatted(file),
+            cause)
+        : StoreException.refused("cannot read %s: %s".formatted(file, cause.getMessage()));
   }
 }

@@ -19,12 +19,13 @@ import org.slf4j.LoggerFactory;
 
 /// The outcomes of the writes in a lost timeline.
 ///
-/// A client may have been told an outcome that the database lacks: it is older than the log after a
-/// crash, and empty after its loss. So the rest of the log is applied to it, in a transaction that
-/// is rolled back. That is impossible if the log no longer reaches back to the database.
+/// A client may have received an outcome that the database lacks, because the database lags behind
+/// the log after a crash, and is empty after it was lost. So the rest of the log is applied to it,
+/// in a transaction that is then rolled back. That is impossible if the entries after the applied
+/// index have been compacted away.
 ///
 /// @param knownIndex the outcomes of the entries up to this index are known
-/// @param refused the keys of the requests that were refused
+/// @param rejected the keys of the rejected requests
 record LostOutcomes(long knownIndex, Set<Digest> refused) {
   private static final Logger log = LoggerFactory.getLogger(LostOutcomes.class);
   private static final int CACHE_KIB = 8 * 1024;

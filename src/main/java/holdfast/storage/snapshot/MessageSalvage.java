@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The part of a `Salvage` that gives each conversation consecutive seqs again. Lost messages
-/// become deleted ones, so that replies, pins and read positions keep their meaning.
+/// The part of a `Salvage` that restores consecutive seqs in each conversation. Lost messages are
+/// replaced with deleted placeholders, so that replies, pins and read positions stay valid.
 final class MessageSalvage {
-  /// Selects rows whose id or conversation is impossible.
+  /// An SQL condition for rows with an impossible id or conversation.
   static final String INVALID_PLACE =
       "id NOT BETWEEN 1 AND (SELECT applied_id FROM state) OR low NOT BETWEEN 0 AND high OR high < 1";
 
@@ -27,7 +27,7 @@ final class MessageSalvage {
   private final Sqlite target;
   private final List<String> losses = new ArrayList<>();
 
-  /// The last seq of each conversation, as far as the old index knows.
+  /// The last seq of each conversation, according to the old index.
   private final Map<ConversationId, Long> heads = new HashMap<>();
 
   /// The messages `from` to `to` are missing; their ids were between `afterId` and `beforeId`.
@@ -41,7 +41,7 @@ final class MessageSalvage {
     this.target = target;
   }
 
-  /// Repairs the messages in `target`. Returns sentences that say what is missing.
+  /// Repairs the messages in `target`. Returns a description of each loss.
   List<String> run() {
     int invalid =
         target
@@ -52,12 +52,12 @@ final class MessageSalvage {
             .with(Message.Kind.values().length - 1)
             .update();
     if (invalid > 0) {
-      losses.add("invalid rows of table message, left out: " + invalid);
+      losses.add("invalid rows dropped from table message: " + invalid);
     }
     dropInvalidFiles();
     compareWithOldIndex();
     List<Gap> gaps = gaps();
-    // The gap that must be filled first takes the first free ids.
+    // Fill the gaps in the order in which they end, so that each gets the earliest free ids.
     gaps.sort(Comparator.comparingLong(Gap::beforeId));
     gaps.forEach(this::fill);
     renumber();
@@ -74,13 +74,13 @@ final class MessageSalvage {
             .first(row -> FilesColumn.decode(row.getString(1)));
       } catch (DiskFailedException e) {
         target.query("UPDATE message SET files = '' WHERE id = ?").with(id).update();
-        losses.add("%s: its files are lost".formatted(describe(placeOf(id).orElseThrow())));
+        losses.add("%s: its attachments are lost".formatted(describe(placeOf(id).orElseThrow())));
       }
     }
   }
 
-  /// Leaves out the messages that the old index has in another conversation, and only there: the
-  /// wrong bit may be in the row, and the new index would then show it to strangers.
+  /// Drops the messages that the old index lists only under a different conversation. The row may
+  /// be the corrupt side, and the new index would then show the message to the wrong users.
   private void compareWithOldIndex() {
     Map<Long, Place> disputed = new HashMap<>();
     source.read(
@@ -101,12 +101,13 @@ final class MessageSalvage {
     disputed.forEach((id, place) -> {
       target.query("DELETE FROM message WHERE id = ?").with(id).update();
       losses.add(
-          "the message with id %d is left out: its row and the index name different conversations"
+          "dropped the message with id %d: its row and the index disagree about its conversation"
               .formatted(id));
     });
   }
 
-  /// An entry of the index that several rows contradict is wrong itself.
+  /// Compares one index entry with the rows. If several rows contradict it, the entry itself is
+  /// corrupt, and is ignored.
   private void compare(ResultSet entry, Map<Long, Place> disputed) throws SQLException {
     Map<Long, Place> contradicting = new HashMap<>();
     Map<Long, Place> indexed = placesIn(entry);
@@ -126,7 +127,7 @@ final class MessageSalvage {
     }
   }
 
-  /// The places of the messages in one row of the index, by id.
+  /// Returns the location of each message in one row of the index, by id.
   private static Map<Long, Place> placesIn(ResultSet entry) throws SQLException {
     Map<Long, Place> places = new HashMap<>();
     ByteBuffer ids =
@@ -145,7 +146,8 @@ final class MessageSalvage {
         .first(row -> new Place(row.getLong(1), row.getLong(2), row.getLong(3)));
   }
 
-  /// A jump of the seq is no gap if the next message takes it back.
+  /// Finds the gaps in each conversation. A jump in the seq is not a gap if the next message has a
+  /// lower seq again.
   private List<Gap> gaps() {
     List<Gap> gaps =
         target
@@ -186,8 +188,9 @@ final class MessageSalvage {
     return ConversationIndex.hasEnded(target, conversation.low(), conversation.high());
   }
 
-  /// Adds deleted messages, under ids that no other row has. Their sender is no account. If there
-  /// are too few ids, the gap is a wrong seq.
+  /// Fills a gap with deleted placeholders, which get unused ids and a sender that is not an
+  /// account. Does nothing if too few ids are free, because the gap is then caused by a corrupt
+  /// seq.
   private void fill(Gap gap) {
     long count = gap.to - gap.from + 1;
     if (count >= gap.beforeId - gap.afterId) {
@@ -258,8 +261,7 @@ final class MessageSalvage {
         target.query("UPDATE message SET seq = ? WHERE id = ?").with(seq, id).update());
     counts.forEach((talk, count) ->
         losses.add(
-            "%s: messages with a new number: %d"
-                .formatted(nameOf(talk.low(), talk.high()), count)));
+            "%s: renumbered messages: %d".formatted(nameOf(talk.low(), talk.high()), count)));
   }
 
   private String describe(Place place) {

@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Puts the databases of a new cluster in the place of old ones. They are written to a folder of
-/// their own, `restore-unfinished`. One rename, to `restore-ready`, decides that the new cluster
-/// replaces the old one. From then on each server takes its new database at its next start, if
-/// `install` has not been called before. So an interruption at any moment leaves the old cluster or
-/// the new one, and never an empty server that looks like a new one.
+/// Replaces the data directories of an old cluster with those of a new one. The new ones are first
+/// written to `restore-unfinished`. Renaming that directory to `restore-ready` commits the
+/// replacement. From then on, each server installs its new directory at its next startup, unless
+/// `install` has already been called. An interruption at any point therefore leaves either the old
+/// cluster or the new one, and never an empty server that looks like a new one.
 public final class NewDirectories {
   private static final String UNFINISHED = "restore-unfinished";
   private static final String READY = "restore-ready";
@@ -37,11 +37,11 @@ public final class NewDirectories {
     this.dataDir = dataDir;
   }
 
-  /// Creates the folder for new databases, and deletes what an interrupted call left there.
-  /// Committed ones must have been installed: what is left of them belongs to servers that are
-  /// gone.
+  /// Creates the staging directory, and deletes the leftovers of an interrupted restore. The caller
+  /// must already have installed any committed directories: those that remain belong to servers
+  /// that no longer exist.
   ///
-  /// @param dataDir the folder of the servers' data directories
+  /// @param dataDir the parent of the servers' data directories
   public static NewDirectories begin(Path dataDir) throws IOException {
     NewDirectories begun = new NewDirectories(dataDir);
     begun.discard();
@@ -58,7 +58,7 @@ public final class NewDirectories {
     return dataDir.resolve(UNFINISHED);
   }
 
-  /// A folder for temporary files.
+  /// Returns a directory for temporary files.
   public Path work() {
     return folder().resolve(WORK);
   }
@@ -73,7 +73,7 @@ public final class NewDirectories {
     FileOwner.inherit(made);
   }
 
-  /// Decides that the new databases replace the old ones.
+  /// Commits the replacement of the old directories.
   public void commit() throws IOException {
     DataDirectory.deleteFolder(work());
     DataDirectory.sync(folder());
@@ -86,8 +86,9 @@ public final class NewDirectories {
     DataDirectory.deleteFolder(folder());
   }
 
-  /// Moves a committed new log and database into `directory`, in which no server may run. A
-  /// directory that has either is renamed before. Returns its new name.
+  /// Moves a committed new log and database into `directory`, in which no server may be running. If
+  /// the directory already has a log or a database, it is renamed first. Returns its new name in
+  /// that case.
   public static synchronized Optional<Path> install(Path directory, Instant now)
       throws IOException {
     Path seeded = directory.resolveSibling(READY).resolve(directory.getFileName());
@@ -104,7 +105,7 @@ public final class NewDirectories {
       if (!Files.exists(added)) {
         return Optional.empty();
       }
-      // The log moves first. Once it has, whatever the directory holds is new.
+      // The log is moved first. Once it has moved, everything in the directory is new.
       boolean isUntouched = LogFiles.existsIn(seeded);
       if (isUntouched && isUsed(directory)) {
         aside =
@@ -141,8 +142,9 @@ public final class NewDirectories {
         .anyMatch(Files::exists);
   }
 
-  /// What is beside an empty `directory` and may be the data that its server should have, and how
-  /// to get it: an unfinished restore, or the newest directory that was renamed.
+  /// Looks next to an empty `directory` for data that its server may be meant to have: an
+  /// unfinished restore, or the newest renamed directory. Returns a description with advice for the
+  /// operator.
   public static Optional<String> putAside(Path directory) throws IOException {
     if (Files.exists(directory.resolveSibling(UNFINISHED))) {
       return Optional.of(

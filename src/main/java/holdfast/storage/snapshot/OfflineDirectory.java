@@ -20,14 +20,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The content of a stopped server's data directory, read without changing it.
+/// A summary of a stopped server's data directory, read without modifying it.
 ///
 /// @param memberKey the directory's identity
 /// @param last the position of its last log entry
-/// @param appliedIndex everything up to here is known to be committed
+/// @param appliedIndex the index up to which entries are known to be committed
 /// @param time the time of the last applied command, ms since the epoch
 /// @param membership the latest membership in its log
-/// @param isInDoubt its log may have lost acknowledged entries to damage
+/// @param mayHaveLostEntries whether corruption may have destroyed acknowledged entries in its log
 public record OfflineDirectory(
     Path directory,
     String memberKey,
@@ -41,11 +41,12 @@ public record OfflineDirectory(
 
   /// Reads `directory`.
   ///
-  /// @throws StoreException if a server runs there, or its log or its database is missing or
-  ///   damaged, of an unknown version, or has never been part of a cluster
+  /// @throws StoreException if a server is running there, if it has never been part of a cluster,
+  ///   or if its log or database is missing, corrupt or of an unknown version
   public static OfflineDirectory look(Path directory, MembershipReader memberships)
       throws IOException, StoreException {
-    // A snapshot that is complete will be installed when the copy is opened.
+    // A complete snapshot takes precedence, because it will be installed when the directory is
+    // opened.
     Path file = SnapshotFiles.waitingIn(directory).orElse(directory.resolve(DataDirectory.MAIN));
     if (!Files.isRegularFile(file)) {
       throw withoutDatabase(directory);
@@ -74,7 +75,7 @@ public record OfflineDirectory(
           stored.lostTailTerm() > 0);
     } catch (DiskFullException | DiskFailedException e) {
       throw new StoreException(
-          Kind.REFUSED, "%s cannot be read: %s".formatted(directory, e.getMessage()), e);
+          Kind.REFUSED, "cannot read %s: %s".formatted(directory, e.getMessage()), e);
     }
   }
 
@@ -82,7 +83,7 @@ public record OfflineDirectory(
     return StoreException.refused(
         LogFiles.existsIn(directory)
             ? directory
-                + " has a log but no database. If it and the others are a majority, just start them: nothing is lost. Otherwise give it a copy of another directory's holdfast.db*, or leave it out"
+                + " has a log but no database. If the surviving servers, including this one, are a majority, just start them: nothing is lost. Otherwise copy holdfast.db* into it from another directory, or leave it out"
             : directory + " is not a server's data directory");
   }
 
@@ -92,7 +93,7 @@ public record OfflineDirectory(
       return LogFiles.look(directory, memberships);
     } catch (DiskFailedException | IOException e) {
       throw StoreException.refused(
-          "the log of %s is missing or damaged (%s). If there is no better directory, restore from %s alone, which may lack the latest acknowledged messages"
+          "the log of %s is missing or corrupt (%s). If there is no better directory, restore from %s alone, which may lack the latest acknowledged messages"
               .formatted(directory, e.getMessage(), directory.resolve(DataDirectory.MAIN)));
     }
   }

@@ -5,56 +5,58 @@ import holdfast.chat.Command;
 import java.util.List;
 import java.util.Optional;
 
-/// Clients' writes that only this server had when it moved to a later timeline. They are submitted
-/// again one at a time, in order. Also keeps those that could not be submitted. Every change is on
-/// disk when it returns. Used by the replica thread.
+/// The client writes that only this server had when it moved to a later timeline. They are
+/// resubmitted one at a time, in order. Writes that cannot be resubmitted are kept for the
+/// operator. Every change is on disk when the method returns. Used by the replica thread.
 public interface RescuedWrites {
-  /// The number of waiting writes.
+  /// Returns the number of writes that are waiting to be resubmitted.
   long waiting();
 
-  /// The next write to submit: the first that is neither done nor unreplayable.
+  /// Returns the next write to resubmit: the first that is neither applied nor unreplayable.
   Optional<RescuedCommand> next();
 
-  /// The write in the form to submit now, with its own request id and digest. Ids from a lost
-  /// timeline are replaced by those that the rescued writes have created since. Call it once all
-  /// earlier writes are done. Empty if there is no replacement; see
-  /// `SqliteRescuedWrites.NAMES_WHAT_IS_NOT_THERE`.
+  /// Returns the write in the form to submit now, with its original request id and digest. Ids from
+  /// a lost timeline are replaced with the ids that earlier rescued writes have created since, so
+  /// call this only after all of those are done. Returns empty if an id has no replacement; see
+  /// `SqliteRescuedWrites.UNTRANSLATABLE`.
   Optional<Command.Write> translated(RescuedCommand rescued, ChatMachine machine);
 
-  /// Marks the write at `position` as done: it is applied in the current timeline.
+  /// Marks the write at `position` as applied in the current timeline.
   void settled(long position);
 
-  /// Marks the write at `position` as unreplayable: it was refused, or it cannot be submitted.
-  /// `reason` is a sentence.
+  /// Marks the write at `position` as unreplayable, because it was rejected or cannot be submitted.
+  /// `reason` is shown to the operator.
   void unreplayable(long position, String reason);
 
-  /// The writes that could not be submitted, after position `after` (0: from the first).
+  /// Returns up to `max` unreplayable writes after the position `after`. Pass 0 to start with the
+  /// first.
   List<UnreplayableWrite> unreplayable(long after, int max);
 
-  /// The number of writes that could not be submitted.
+  /// Returns the number of unreplayable writes.
   long unreplayableCount();
 
-  /// Deletes the writes that could not be submitted, up to and including `position`, once an
-  /// operator has seen them.
+  /// Deletes the unreplayable writes up to and including `position`, once an operator has seen
+  /// them.
   void forget(long position);
 
-  /// A client's write of a lost timeline that must be submitted again.
+  /// A client write from a lost timeline that must be resubmitted.
   ///
-  /// @param position its order among the writes that this server keeps
-  /// @param oldId its id in the lost timeline, which is also that of what it created
-  /// @param firstPosition the position of the first write that was rescued together with it; lost
-  ///   ids that it refers to belong to that one or later ones
-  /// @param since the id of the last command that the lost timeline has in common with the current
-  ///   one: the write is refused if an earlier attempt may have been applied after it and forgotten
+  /// @param position its sequence number among this server's rescued writes
+  /// @param oldId its id in the lost timeline, which is also the id of the object that it created
+  /// @param firstPosition the position of the first write that was rescued together with it; any
+  ///   lost id that it refers to was created by that write or a later one
+  /// @param since the id of the last command that both timelines share. The write is rejected if an
+  ///   earlier attempt may have been applied after that command and then evicted from the
+  ///   deduplication table
   record RescuedCommand(
       long position, long oldId, long firstPosition, Command.Write command, long since) {}
 
-  /// A client's write of a lost timeline that could not be submitted again, kept for people to
-  /// inspect.
+  /// A client write from a lost timeline that could not be resubmitted. It is kept for an operator
+  /// to inspect.
   ///
-  /// @param position its order among the writes that this server keeps
+  /// @param position its sequence number among this server's rescued writes
   /// @param oldId its id in the lost timeline
   /// @param command the write with its original time
-  /// @param reason a sentence
+  /// @param reason why it could not be resubmitted
   record UnreplayableWrite(long position, long oldId, Command.Write command, String reason) {}
 }

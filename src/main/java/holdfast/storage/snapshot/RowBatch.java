@@ -20,16 +20,16 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 
-/// Changes of a copy, in order: rows to add, and keys of rows to delete. Packed as a checksum and
-/// groups of rows, in a zlib stream.
+/// An ordered batch of changes to a database copy: rows to add, and keys of rows to delete. Its
+/// packed form is a zlib stream with a checksum followed by groups of rows.
 final class RowBatch {
-  /// What is done with the rows of a group.
+  /// The operation to apply to the rows of a group. The names are part of the packed form.
   enum Action {
     /// Each row is added.
     ADD,
-    /// Each row is a key, whose rows are deleted.
+    /// Each row is a key; the rows with that key are deleted.
     DELETE,
-    /// Each row is a key; rows with greater ones are deleted.
+    /// Each row is a key; the rows with greater keys are deleted.
     DELETE_AFTER
   }
 
@@ -37,12 +37,12 @@ final class RowBatch {
   interface Reader {
     /// Receives one group.
     ///
-    /// @param values of all rows, one after the other: each a Long, a String or a byte[]
+    /// @param values the values of all rows, concatenated; each is a Long, a String or a byte[]
     void onGroup(Action action, String table, int columns, List<Object> values);
   }
 
-  /// @param id the command that the row belongs to
-  /// @param offset where its values begin in `values`
+  /// @param id the id of the command that the row belongs to
+  /// @param offset the offset of its first value in `values`
   private record Row(long id, int offset, int length) {}
 
   private record Group(Action action, String table, int columns, List<Row> rows) {}
@@ -51,24 +51,24 @@ final class RowBatch {
   private static final byte TEXT = 1;
   private static final byte BLOB = 2;
 
-  /// A larger batch is always compressed, so that it fits a frame.
+  /// A larger batch is always compressed, so that it fits into a frame.
   private static final int UNCOMPRESSED_BYTES_MAX = 256 << 10;
 
-  /// How much is passed to zlib, or taken from it, in one call.
+  /// The number of bytes that are passed to or read from zlib in one call.
   private static final int ZLIB_BUFFER_BYTES = 64 << 10;
 
-  /// Room for the headers of groups and for zlib's framing, so that buffers need not grow.
+  /// Extra capacity for the group headers and zlib's framing, so that buffers need not grow.
   private static final int OVERHEAD_BYTES = 1 << 10;
 
   private final List<Group> groups = new ArrayList<>();
 
-  /// The values of all rows, one after the other.
+  /// The values of all rows, concatenated.
   private ByteBuffer values = ByteBuffer.allocate(ZLIB_BUFFER_BYTES);
 
-  /// Where the row that is being added begins in `values`.
+  /// The offset in `values` of the row that is being added.
   private int rowOffset;
 
-  /// The size of the rows added so far.
+  /// Returns the size of the rows added so far.
   long bytes() {
     return rowOffset;
   }
@@ -78,7 +78,7 @@ final class RowBatch {
     endRow(Action.ADD, table, id, RawRow.read(row, raw -> putValues(table, raw)));
   }
 
-  /// Returns their number.
+  /// Appends the values of a row, and returns the number of columns.
   private int putValues(String table, RawRow row) throws SQLException {
     int columns = row.columns();
     for (int column = 1; column <= columns; column++) {
@@ -87,7 +87,8 @@ final class RowBatch {
         case TEXT -> putValue(TEXT, row.bytes(column));
         case BLOB -> putValue(BLOB, row.bytes(column));
         case REAL, NULL ->
-            throw RawRow.damaged("a row of table %s has a value of a wrong type".formatted(table));
+            throw RawRow.damaged(
+                "a row of table %s has a value of the wrong type".formatted(table));
       }
     }
     return columns;
@@ -111,7 +112,7 @@ final class RowBatch {
         case Number number -> putValue(number.longValue());
         case String text -> putValue(TEXT, text.getBytes(StandardCharsets.UTF_8));
         case byte[] blob -> putValue(BLOB, blob);
-        default -> Check.that(false, "a column has a %s", value.getClass());
+        default -> Check.that(false, "unsupported column type %s", value.getClass());
       }
     }
     endRow(action, table, id, row.length);
@@ -142,12 +143,14 @@ final class RowBatch {
     rowOffset = values.position();
   }
 
-  /// Removes the changes by commands after `id`.
+  /// Removes the changes made by commands after `id`.
   void cutAfter(long id) {
     groups.forEach(group -> group.rows().removeIf(row -> row.id() > id));
   }
 
-  /// @param compresses whether to spend time on making it small
+  /// Returns the packed form of this batch.
+  ///
+  /// @param compress whether to compress it even if it is small enough to send uncompressed
   byte[] packed(boolean compresses) {
     ByteArrayOutputStream packed = new ByteArrayOutputStream(rowOffset + OVERHEAD_BYTES);
     try {
@@ -161,7 +164,7 @@ final class RowBatch {
         out.write(rows);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("memory can be written", e);
+      throw new UncheckedIOException("writing to a byte array failed", e);
     }
     return packed.toByteArray();
   }
@@ -187,9 +190,9 @@ final class RowBatch {
     return crc.getValue();
   }
 
-  /// Passes on the groups of a packed batch.
+  /// Passes the groups of a packed batch to `reader`.
   ///
-  /// @throws IOException if the bytes are damaged; nothing has been passed on then
+  /// @throws IOException if the checksum does not match, in which case `reader` is not called
   static void read(byte[] packed, Reader reader) throws IOException {
     ByteBuffer in = ByteBuffer.wrap(unpacked(packed));
     while (in.hasRemaining()) {
@@ -215,7 +218,7 @@ final class RowBatch {
       long checksum = all.readLong();
       byte[] rows = all.readAllBytes();
       if (checksum != checksum(rows)) {
-        throw new IOException("a part of the copy was damaged on the way");
+        throw new IOException("a part of the snapshot was corrupted in transit");
       }
       return rows;
     }
@@ -230,7 +233,8 @@ final class RowBatch {
         in.get(blob);
         yield blob;
       }
-      default -> throw new IOException("a part of the copy has a value of an unknown type");
+      default ->
+          throw new IOException("a part of the snapshot contains a value of an unknown type");
     };
   }
 

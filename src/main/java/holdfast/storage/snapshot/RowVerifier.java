@@ -7,19 +7,21 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Verifies the messages of a copy against the sender's index of conversations. A copy gets a new
-/// index, built from its rows. That would confirm a wrong conversation in a row, and show the
-/// message to strangers. For one thread at a time.
+/// Verifies the messages of a snapshot against the sender's conversation index. The receiver builds
+/// a new index from the rows. That index would confirm a corrupt conversation id, and the message
+/// would be shown to the wrong users. Not thread-safe.
 final class RowVerifier {
-  /// The number of ids that one look-up reads. A copy visits each conversation in order.
+  /// The number of ids that one lookup reads. A snapshot visits the messages of each conversation
+  /// in order.
   private static final int WINDOW_IDS = 120;
 
-  /// The number of conversations whose ids are cached: at most 8 MiB.
+  /// The number of conversations whose ids are cached, which takes at most 8 MiB.
   private static final int WINDOWS_MAX = 8_192;
 
   private final Path database;
 
-  /// The id of a seq never changes, so windows outlive the transaction that read them.
+  /// The cached ids by conversation. The id for a seq never changes, so they stay valid across
+  /// transactions.
   private final Map<ConversationId, Window> windows = new HashMap<>();
 
   /// The ids of consecutive messages of one conversation.
@@ -33,9 +35,9 @@ final class RowVerifier {
     this.database = database;
   }
 
-  /// Verifies the conversation and seq of a message. A disagreement is reported as index damage.
+  /// Verifies the conversation and seq of a message. A mismatch is reported as index corruption.
   ///
-  /// @param index as the transaction that read the row sees it
+  /// @param index the index as seen by the transaction that read the row
   /// @throws DiskFailedException if row and index disagree, unless other servers have confirmed the
   ///   rows
   void verify(IndexRows index, long id, long low, long high, long seq) {
@@ -47,7 +49,7 @@ final class RowVerifier {
     String fault = index.damage().reportDisagreement(low, high, seq);
     throw new DiskFailedException(
         database,
-        "%s, so it is not copied until other servers confirm its rows. Start any server that is down; if no other server has a database, stop all and run `restore %s`"
+        "%s, so this database cannot be copied until other servers confirm its rows. Start any server that is down; if no other server has a database, stop all servers and run `restore %s`"
             .formatted(fault, database));
   }
 

@@ -29,21 +29,24 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Copies the readable rows of a damaged database into a new one, makes them consistent, and says
-/// what is missing. All derived data is rebuilt. The damaged file is not changed.
+/// Copies the readable rows of a corrupt database into a new one, makes them consistent, and
+/// reports what is missing. All derived data is rebuilt. The corrupt file is not modified.
+///
+/// A server uses the result at startup only if nothing is missing. Otherwise an operator must run
+/// `restore`.
 public final class Salvage {
   private static final int CACHE_KIB = 8 * 1024;
 
-  /// Statements for rows that cannot be decoded, or whose account or room is lost.
+  /// Repairs for rows that cannot be decoded, or whose account or room is lost.
   private static final List<Repair> REPAIRS =
       List.of(
           new Repair(
               "mark",
-              "invalid rows of table mark, left out",
+              "invalid rows dropped from table mark",
               "DELETE FROM mark WHERE " + MessageSalvage.INVALID_PLACE + " OR account < 1"),
           new Repair(
               "message_change",
-              "invalid rows of table message_change, left out",
+              "invalid rows dropped from table message_change",
               "DELETE FROM message_change WHERE "
                   + MessageSalvage.INVALID_PLACE
                   + " OR kind NOT BETWEEN 0 AND 5"),
@@ -57,24 +60,24 @@ public final class Salvage {
               "UPDATE room_member SET role = 0 WHERE role NOT BETWEEN 0 AND 2"),
           new Repair(
               "room_event",
-              "invalid rows of table room_event, left out",
+              "invalid rows dropped from table room_event",
               "DELETE FROM room_event WHERE change NOT IN " + namesOf(RoomChange.values())),
           new Repair(
               "admin_action",
-              "invalid rows of table admin_action, left out",
+              "invalid rows dropped from table admin_action",
               "DELETE FROM admin_action WHERE kind NOT IN " + namesOf(AdminAction.Kind.values())),
           new Repair(
               "import_item",
-              "invalid rows of table import_item, left out",
+              "invalid rows dropped from table import_item",
               "DELETE FROM import_item WHERE low NOT BETWEEN 0 AND high OR (locked AND high = 0)"),
           new Repair(
               "request",
-              "refused requests whose reason is lost",
+              "rejected requests whose reason is lost",
               "UPDATE request SET code = '%s' WHERE code <> '' AND code NOT IN %s"
                   .formatted(RejectionCode.BAD_REQUEST, namesOf(RejectionCode.values()))),
           new Repair(
               "room_option",
-              "rooms that have lost who may post in them, now archived",
+              "rooms whose posting permission is lost, now archived",
               "UPDATE room_option SET posting = '%s' WHERE posting NOT IN %s"
                   .formatted(Posting.NOBODY, namesOf(Posting.values()))),
           new Repair(
@@ -87,7 +90,7 @@ public final class Salvage {
               """),
           new Repair(
               "account",
-              "accounts that are lost, now without a password and named lost-ID",
+              "lost accounts, recreated as lost-ID without a password",
               """
               INSERT INTO account(id, username, password_hash, generation, created, last_seen)
                 SELECT account, 'lost-' || account, '%s', 0, 0, 0 FROM (
@@ -99,7 +102,7 @@ public final class Salvage {
                   .formatted(Webhook.NO_PASSWORD)),
           new Repair(
               "room",
-              "rooms whose number of members has changed",
+              "rooms whose member count was corrected",
               """
               UPDATE room SET members = (SELECT count(*) FROM room_member WHERE room = id)
                 WHERE closed = 0 AND members <> (SELECT count(*) FROM room_member WHERE room = id)
@@ -116,13 +119,13 @@ public final class Salvage {
     this.target = target;
   }
 
-  /// The names of `constants`, as an SQL list.
+  /// Returns the names of `constants` as an SQL list.
   private static String namesOf(Enum<?>[] constants) {
     return Stream.of(constants).map(Enum::name).collect(Collectors.joining("', '", "('", "')"));
   }
 
-  /// Whether `file` is a database of Holdfast that a server has found damaged, or that is found
-  /// damaged now. Reads all of it.
+  /// Returns whether `file` is a Holdfast database that is corrupt, or that a server has found
+  /// corrupt before. May read the whole file.
   public static boolean isNeeded(Path file) throws IOException {
     if (Schema.MAIN.versionInHeader(file).isEmpty()) {
       return false;
@@ -140,27 +143,28 @@ public final class Salvage {
     }
   }
 
-  /// Writes the new database `target`, which is on disk when this returns. Returns sentences that
-  /// say what it lacks; none if only derived data was damaged.
+  /// Writes the new database `target`, which is on disk when this returns. Returns a description of
+  /// each loss, or an empty list if only derived data was corrupt.
   ///
-  /// @throws StoreException if nothing can be read, or there is no room for two copies
+  /// @throws StoreException if nothing can be read, or there is not enough disk space for two
+  ///   copies
   public static List<String> run(Path source, Path target) throws IOException, StoreException {
     int version =
         Schema.MAIN
             .versionOfCorrupt(source)
-            .orElseThrow(() -> StoreException.refused(source + " is no database of Holdfast"));
+            .orElseThrow(() -> StoreException.refused(source + " is not a Holdfast database"));
     DataDirectory.delete(target);
     List<String> losses;
     try {
       new SpareRoom(target.toAbsolutePath().getParent())
-          .require("saving a damaged database", 2 * Files.size(source));
+          .require("salvaging a corrupt database", 2 * Files.size(source));
       DataDirectory.create(target);
       losses = copy(source, target, version);
     } catch (DiskFullException e) {
-      throw StoreException.disk(target + " cannot be written", e);
+      throw StoreException.disk("cannot write " + target, e);
     } catch (DiskFailedException e) {
       throw StoreException.refused(
-          "nothing can be saved from %s: %s".formatted(source, e.getMessage()));
+          "nothing can be salvaged from %s: %s".formatted(source, e.getMessage()));
     }
     SnapshotFiles.force(target);
     return losses;
@@ -182,7 +186,7 @@ public final class Salvage {
   }
 
   private void copyAll() {
-    // The schema may be an earlier one.
+    // An earlier schema version lacks some tables.
     List<String> known = Schema.definitions(target).stream().map(Schema.Definition::name).toList();
     SnapshotTables.ALL.stream().filter(known::contains).forEach(this::copyTable);
     repairState();
@@ -214,22 +218,22 @@ public final class Salvage {
     long saved = target.number("SELECT count(*) FROM " + table);
     if (gap.isPresent()) {
       losses.add(
-          "table %s: saved %,d rows; some or all are missing of %s"
+          "table %s: salvaged %,d rows; %s may be missing"
               .formatted(table, saved, describe(gap.get())));
     } else if (saved < read[0] || !source.isSound(table)) {
       losses.add(
-          "table %s: saved %,d rows; it is damaged, so others may be missing"
+          "table %s: salvaged %,d rows; the table is corrupt, so others may be missing"
               .formatted(table, saved));
     }
   }
 
   private static String describe(DamagedFile.Gap gap) {
     if (gap.from() == Long.MIN_VALUE) {
-      return gap.to() == Long.MAX_VALUE ? "the others" : "those before id " + gap.to();
+      return gap.to() == Long.MAX_VALUE ? "other rows" : "rows before id " + gap.to();
     }
     return gap.to() == Long.MAX_VALUE
-        ? "those after id " + gap.from()
-        : "those between the ids %d and %d".formatted(gap.from(), gap.to());
+        ? "rows after id " + gap.from()
+        : "rows between ids %d and %d".formatted(gap.from(), gap.to());
   }
 
   private static void insert(PreparedQuery insert, ResultSet row, int columns) throws SQLException {
@@ -245,7 +249,8 @@ public final class Salvage {
     insert.update();
   }
 
-  /// Derives the position of the last command from the rows if it is lost or contradicts itself.
+  /// Derives the position of the last command from the rows, if the stored one is missing or
+  /// inconsistent.
   private void repairState() {
     boolean isValid =
         target
@@ -278,6 +283,6 @@ public final class Salvage {
             EntryId.timelineOf(id) << EntryId.TERM_BITS | 1,
             RunningDigest.BYTES)
         .update();
-    losses.add("table state: the position in the log is lost, and taken from the newest row");
+    losses.add("table state: the log position was lost, and has been derived from the newest row");
   }
 }

@@ -19,15 +19,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Builds a copy of a server's state from its parts, in a file of its own. Each part is one
-/// transaction, which also records how far the copy has got, so that it can be continued later. For
-/// one thread at a time.
+/// Assembles a copy of a server's state from its parts, in a separate file. Each part is stored in
+/// one transaction together with the cursor, so that the copy can be resumed later. Not
+/// thread-safe.
 ///
-/// All methods may throw DiskFullException, when the copy would take room that the log may need.
+/// All methods may throw DiskFullException if the copy would use the disk space that is reserved
+/// for the log.
 public final class SnapshotBuilder implements AutoCloseable {
   private static final int CACHE_KIB = 8 * 1024;
 
-  /// How much of a copy is synced at a time. More would delay the syncs of the server's log.
+  /// The number of bytes between two fsyncs of a copy. More would delay the fsyncs of the server's
+  /// log.
   static final int SYNC_BYTES = 4 << 20;
 
   private static final List<String> CRASH_SAFE =
@@ -36,10 +38,11 @@ public final class SnapshotBuilder implements AutoCloseable {
           "synchronous=NORMAL",
           "wal_autocheckpoint=" + SYNC_BYTES / Schema.PAGE_BYTES);
 
-  /// Writes each page once instead of twice.
+  /// Pragmas that write each page once instead of twice, at the cost of crash safety.
   private static final List<String> DISPOSABLE = List.of("journal_mode=MEMORY", "synchronous=OFF");
 
-  /// The rows that one statement inserts. A call of the driver costs as much as a row.
+  /// The number of rows that one statement inserts. A call to the driver costs as much as inserting
+  /// a row.
   private static final int INSERT_ROWS = 32;
 
   private static final String JOB = "a copy of the database";
@@ -48,22 +51,22 @@ public final class SnapshotBuilder implements AutoCloseable {
   private final SpareRoom room;
   private final List<String> pragmas;
 
-  /// Open while the copy has begun.
+  /// The connection to the copy, or empty if the copy has not begun.
   private Optional<Sqlite> sqlite = Optional.empty();
 
   private final Map<String, PreparedQuery> statements = new HashMap<>();
   private String reached = "";
 
-  /// Whether there is known to be room for the rest.
+  /// True once the disk space for the whole copy has been checked.
   private boolean fits;
 
-  /// Continues the copy in `file`, or begins one there.
+  /// Resumes the copy in `file`, or begins a new one there.
   public SnapshotBuilder(Path file, SpareRoom room) throws IOException {
     this(file, room, CRASH_SAFE);
   }
 
-  /// Begins a copy that is never continued, because a crash may damage it. The caller syncs `file`
-  /// as it grows.
+  /// Begins a copy that cannot be resumed, because a crash may corrupt it. The caller must fsync
+  /// `file` as it grows.
   static SnapshotBuilder disposable(Path file, SpareRoom room) throws IOException {
     DataDirectory.delete(file);
     return new SnapshotBuilder(file, room, DISPOSABLE);
@@ -80,7 +83,7 @@ public final class SnapshotBuilder implements AutoCloseable {
         reached =
             found.prepare("SELECT reached FROM progress").first(row -> row.getString(1)).orElse("");
       } catch (DiskFailedException e) {
-        // It has no such table, or is damaged.
+        // The file has no `progress` table, or is corrupt.
         drop();
       }
     }
@@ -90,16 +93,17 @@ public final class SnapshotBuilder implements AutoCloseable {
     return Sqlite.open(file, CACHE_KIB, pragmas.toArray(String[]::new));
   }
 
-  /// How far the copy has got, for the sender; empty: it has not begun.
+  /// Returns the cursor from which the sender should continue, or an empty string if the copy has
+  /// not begun.
   public String reached() {
     return reached;
   }
 
-  /// Adds a part. Returns whether the copy is consistent now. A part that does not follow is
-  /// ignored.
+  /// Adds a part, and returns whether the copy is now complete. A part that does not start at the
+  /// current cursor is ignored.
   ///
-  /// @throws StoreException if the sender's tables are of a newer version
-  /// @throws IOException if the part was damaged on the way
+  /// @throws StoreException if the sender has a newer schema version
+  /// @throws IOException if the part was corrupted in transit
   public boolean add(SnapshotPart part) throws IOException, StoreException {
     if (!part.from().equals(reached)) {
       return false;
@@ -108,12 +112,12 @@ public final class SnapshotBuilder implements AutoCloseable {
       begin(part.schema());
     }
     try {
-      // The whole is checked once, and the room for each part.
+      // Check the space for the whole copy once, and afterwards only for each part.
       room.require(JOB, fits ? part.rows().length : missing(part));
       fits = true;
       store(part);
     } catch (DiskFullException e) {
-      // SQLite does not say how much is missing.
+      // SQLite's error does not say how much space is needed.
       room.require(JOB, missing(part));
       throw e;
     }
@@ -175,7 +179,7 @@ public final class SnapshotBuilder implements AutoCloseable {
         case Long number -> statement.set(i + 1, number);
         case String text -> statement.set(i + 1, text);
         case byte[] blob -> statement.set(i + 1, blob);
-        default -> Check.that(false, "a value of a row is a %s", values.get(i).getClass());
+        default -> Check.that(false, "unsupported column type %s", values.get(i).getClass());
       }
     }
     statement.update();
@@ -188,7 +192,7 @@ public final class SnapshotBuilder implements AutoCloseable {
             .prepare("SELECT name FROM pragma_table_info(?) WHERE cid = 0")
             .set(1, table)
             .first(row -> row.getString(1))
-            .orElseThrow(() -> new DiskFailedException(file, "it has no table " + table));
+            .orElseThrow(() -> new DiskFailedException(file, "table " + table + " is missing"));
     return switch (action) {
       case ADD -> {
         String row = "(" + String.join(", ", Collections.nCopies(columns, "?")) + ")";
@@ -205,12 +209,12 @@ public final class SnapshotBuilder implements AutoCloseable {
     return statements.computeIfAbsent(sql, _ -> database().prepare(sql));
   }
 
-  /// The copy, which must have begun.
+  /// Returns the connection to the copy, which must have begun.
   Sqlite database() {
     return sqlite.orElseThrow();
   }
 
-  /// Ends a consistent copy: it becomes one file, which is on disk when this returns.
+  /// Finishes a complete copy. It becomes a single file, which is on disk when this returns.
   public void finish() throws IOException {
     database().run("DROP TABLE progress");
     database().run("PRAGMA journal_mode=DELETE");
@@ -224,7 +228,7 @@ public final class SnapshotBuilder implements AutoCloseable {
     DataDirectory.delete(file);
   }
 
-  /// Keeps the copy to be continued later.
+  /// Closes the copy, and keeps it so that it can be resumed.
   @Override
   public void close() {
     statements.clear();

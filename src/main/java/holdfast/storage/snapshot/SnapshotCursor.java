@@ -5,21 +5,22 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
-/// How far a copy of the state has got. The receiver stores it as text, which only senders read.
+/// The progress of a snapshot transfer. The receiver stores it as opaque text, which only senders
+/// parse.
 ///
-/// Rows are sent in the order of the commands that made them. Their ids ascend in log order, so one
-/// id says what has arrived.
+/// Rows are sent in the order of the commands that created them. Command ids ascend in log order,
+/// so a single id describes what has arrived.
 ///
 /// @param sender the member key of the server that sent the last part
-/// @param term its term then
-/// @param schema the version of the copy's tables; a sender with another version starts over
-/// @param begunId the sender's last applied command when the copy began: the copy has every change
-///   of a message up to it
-/// @param id the copy has the rows of all commands up to this one
+/// @param term the sender's term at that time
+/// @param schema the schema version of the copy; a sender with a different version starts over
+/// @param begunId the sender's last applied command when the copy began; the copy includes every
+///   change to a message up to that command
+/// @param id the copy contains the rows of all commands up to this one
 /// @param readIndex the applied index at which the last part was read
-/// @param digest the running digest at `readIndex`, hex
+/// @param digest the running digest at `readIndex`, in hex
 /// @param withLog whether the copy includes log entries
-/// @param chunk how much of the sender's `SnapshotTail` has arrived
+/// @param chunk the number of chunks of the sender's `SnapshotTail` that have arrived
 public record SnapshotCursor(
     String sender,
     long term,
@@ -30,12 +31,12 @@ public record SnapshotCursor(
     String digest,
     boolean withLog,
     int chunk) {
-  /// Before the first part.
+  /// The cursor before the first part.
   public static final SnapshotCursor START = new SnapshotCursor("", 0, 0, 0, 0, 0, "", false, 0);
 
   private static final int FIELDS = 9;
 
-  /// Reads a cursor. Text that is none counts as the beginning.
+  /// Parses a cursor. Returns `START` if the text is not a valid cursor.
   public static SnapshotCursor parse(String text) {
     String[] fields = text.split(" ", -1);
     try {
@@ -72,9 +73,9 @@ public record SnapshotCursor(
         .formatted(sender, term, schema, begunId, id, readIndex, digest, withLog, chunk);
   }
 
-  /// Whether a primary can continue the copy: it sent the last part itself, or had the same running
-  /// digest at that index. A copy with rows of another history, or of a server whose tables differ,
-  /// begins anew (DESIGN, rule 19).
+  /// Returns whether a primary can resume the copy. It can if it sent the last part itself in this
+  /// term, or had the same running digest at that index. A copy with rows from another history, or
+  /// from a server whose tables differ, must start over (DESIGN, rule 19).
   ///
   /// @param self the primary's member key
   public boolean canBeContinuedBy(
@@ -83,8 +84,8 @@ public record SnapshotCursor(
         || digestAt.apply(readIndex).map(HexFormat.of()::formatHex).equals(Optional.of(digest));
   }
 
-  /// Whether a primary in this term will have applied everything that the copy has, although it has
-  /// not yet. In another timeline it may never.
+  /// Returns whether the copy is ahead of a primary that will eventually catch up with it. A
+  /// primary in another timeline may never do so.
   public boolean isAheadOf(long appliedIndex, long inTerm) {
     return readIndex > appliedIndex
         && EntryId.timelineOfTerm(term) == EntryId.timelineOfTerm(inTerm);

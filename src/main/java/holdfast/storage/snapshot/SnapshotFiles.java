@@ -14,10 +14,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 
-/// The files of a data directory for snapshots: one that arrives, and a complete one, to be
-/// installed at the next start.
+/// The snapshot files of a data directory: the incoming snapshot, and a complete one that will be
+/// installed at the next startup.
 final class SnapshotFiles {
-  /// The prefix of the names of files for `SnapshotTail`.
+  /// The file name prefix of the temporary files of `SnapshotTail`.
   static final String TAIL = "snapshot-tail-";
 
   private static final String ARRIVING = "snapshot-arriving.db";
@@ -41,17 +41,19 @@ final class SnapshotFiles {
     return data.file("snapshot.installed");
   }
 
-  /// The complete snapshot that waits in `directory`. The directory need not be open.
+  /// Returns the complete snapshot that awaits installation in `directory`, if any. The directory
+  /// need not be locked.
   static Optional<Path> waitingIn(Path directory) {
     return Optional.of(directory.resolve(READY)).filter(Files::exists);
   }
 
-  /// Marks the arriving snapshot, which is complete and synced, for installation at the next start.
+  /// Schedules the incoming snapshot, which must be complete and on disk, for installation at the
+  /// next startup.
   void markReady() throws IOException {
     rename(arriving(), ready());
   }
 
-  /// The index of the last command in the snapshot that was installed last; 0: none.
+  /// Returns the last log index of the most recently installed snapshot, or 0 if there is none.
   long installed() throws IOException {
     if (!Files.exists(installedMark())) {
       return 0;
@@ -77,9 +79,9 @@ final class SnapshotFiles {
     data.sync();
   }
 
-  /// Deletes files of the last process that are no longer useful. An arriving snapshot is kept if
-  /// the disk has room for it; a complete one always, since the log may already follow it. Must run
-  /// before anything is written to the directory: the files may have filled the disk.
+  /// Deletes the previous process's leftover files. An incoming snapshot is kept if there is enough
+  /// disk space. A complete one is always kept, because the log may already depend on it. Must run
+  /// before anything is written to the directory, because these files may have filled the disk.
   static void tidy(DataDirectory data, SpareRoom room) throws IOException {
     SnapshotFiles files = new SnapshotFiles(data);
     files.deleteAll(TAIL);
@@ -97,7 +99,8 @@ final class SnapshotFiles {
     }
   }
 
-  /// Copies a database that nobody writes to, with its write-ahead log, as far as they exist.
+  /// Copies a database and its write-ahead log, skipping either if it does not exist. Nothing may
+  /// write to the database meanwhile.
   static void copyDatabase(Path from, Path to) throws IOException {
     for (String suffix : List.of("", "-wal")) {
       if (Files.exists(DataDirectory.besides(from, suffix))) {
@@ -106,8 +109,8 @@ final class SnapshotFiles {
     }
   }
 
-  /// Copies a file, which must not change during that, to a new file for its owner only, and syncs
-  /// it.
+  /// Copies a file to a new one that only its owner can access, and fsyncs the copy. The source
+  /// must not change meanwhile.
   static void copy(Path from, Path to) throws IOException {
     DataDirectory.create(to);
     try (FileChannel in = FileChannel.open(from, StandardOpenOption.READ);
@@ -121,7 +124,7 @@ final class SnapshotFiles {
     }
   }
 
-  /// Syncs a file, which no database connection may have open.
+  /// Fsyncs a file. No database connection may have it open.
   static void force(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true);

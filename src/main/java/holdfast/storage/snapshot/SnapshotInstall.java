@@ -23,16 +23,17 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Installs a complete snapshot at the start, before any connection is open: the log is made to
-/// include the snapshot's position, then one rename replaces the database. After a crash the next
-/// start does the rest.
+/// Installs a complete snapshot at startup, before any connection is open. First the log is made to
+/// include the snapshot's position, then one rename replaces the database. After a crash, the next
+/// startup completes the installation.
 ///
-/// A log that has the snapshot's position is kept, because this server may have acknowledged later
-/// entries. The entries of any other log can never be committed, and it is replaced. If they are of
-/// an earlier timeline, clients' writes among them are rescued first (`TimelineMove`). The old
-/// database is put aside: see `DatabaseTrust`.
+/// A log that contains the snapshot's position is kept, because this server may have acknowledged
+/// later entries. Any other log is replaced, because its entries can never be committed. If it
+/// belongs to an earlier timeline, the client writes in it are rescued first (`TimelineMove`). The
+/// old database is kept under another name: see `DatabaseTrust`.
 public final class SnapshotInstall {
-  /// The tables in which a copy carries its part of the sender's log: a `LogSummary`, and entries.
+  /// The tables in which a snapshot carries data from the sender's log: a `LogSummary`, and
+  /// entries.
   static final List<String> COPIED_LOG =
       List.of(
           "CREATE TABLE copied_summary(one INTEGER PRIMARY KEY, summary BLOB NOT NULL) STRICT",
@@ -47,12 +48,12 @@ public final class SnapshotInstall {
 
   private SnapshotInstall() {}
 
-  /// Whether a complete snapshot waits.
+  /// Returns whether a complete snapshot awaits installation.
   public static boolean isReady(DataDirectory data) {
     return SnapshotFiles.waitingIn(data.directory()).isPresent();
   }
 
-  /// Installs the waiting snapshot, if there is one and it is useful. Otherwise deletes it.
+  /// Installs the complete snapshot, if there is one. Deletes it instead if it is unusable.
   public static void runIfReady(
       DataDirectory data,
       LogFiles.Settings settings,
@@ -82,7 +83,7 @@ public final class SnapshotInstall {
       files.noteInstalled(position.index());
       DataDirectory.delete(data.search());
       Path aside = data.file(differs ? DatabaseTrust.REPLACED : DatabaseTrust.BEHIND);
-      // An unconfirmed copy is worth less than the database that it has replaced.
+      // If the current database is itself an unconfirmed snapshot, keep its predecessor instead.
       if (hasRows && !(trust.isUnconfirmed() && Files.exists(aside))) {
         files.rename(data.main(), aside);
       }
@@ -95,7 +96,7 @@ public final class SnapshotInstall {
           && !failure.damagedFile().equals(Optional.of(ready))) {
         throw failure;
       }
-      log.error("the snapshot is not installed: {}", e.getMessage());
+      log.error("cannot install the snapshot: {}", e.getMessage());
       DataDirectory.delete(ready);
     }
   }
@@ -106,7 +107,7 @@ public final class SnapshotInstall {
     }
   }
 
-  /// Makes `own` include the position of the snapshot, and returns that.
+  /// Makes the log `own` include the position of the snapshot, and returns that position.
   private static LogPosition fitLog(
       LogFiles own, Sqlite copy, DataDirectory data, WriteCodec writes)
       throws IOException, StoreException {
@@ -141,21 +142,22 @@ public final class SnapshotInstall {
     return LogSummary.decode(
         copy.query("SELECT summary FROM copied_summary")
             .first(row -> row.getBytes(1))
-            .orElseThrow(() -> new DiskFailedException(copy.file(), "it has no log summary")));
+            .orElseThrow(() -> new DiskFailedException(copy.file(), "the log summary is missing")));
   }
 
-  /// Rejects a snapshot that this server cannot use. If it is of a later timeline, returns the last
-  /// entry that both logs have.
+  /// Rejects a snapshot that this server cannot use. If the snapshot is from a later timeline,
+  /// returns the last entry that both logs contain.
   ///
-  /// A server without a log has nothing to lose, whatever its term: a restored cluster commits
-  /// nothing in its own timeline before most servers have its state, which is of an earlier one.
+  /// A server with an empty log accepts any timeline, because it has nothing to lose. A restored
+  /// cluster needs this: it commits nothing in its new timeline until a majority has its state,
+  /// which is from an earlier timeline.
   static Optional<LogPosition> checkUseful(LogFiles own, LogSummary theirs) throws StoreException {
     int course =
         own.last().index() == 0
             ? 0
             : Timeline.of(theirs.last().term()).compareTo(Timeline.of(own.hardState().term()));
     if (course < 0) {
-      throw StoreException.refused("the snapshot is of an earlier timeline");
+      throw StoreException.refused("the snapshot is from an earlier timeline");
     }
     if (course == 0 && theirs.last().index() < own.start().index()) {
       throw StoreException.refused("the snapshot is older than this server's log");
@@ -168,7 +170,7 @@ public final class SnapshotInstall {
             .lastCommon(theirs)
             .orElseThrow(() ->
                 StoreException.refused(
-                    "the log here and that of the later timeline have no common entry left, so the writes that only this server has cannot be determined: keep a copy of its data directory, and replace this server with a new member")));
+                    "cannot determine which writes only this server has, because its log no longer shares an entry with the later timeline: keep a copy of its data directory, and replace this server with a new member")));
   }
 
   private static List<LogEntry> entriesAfter(Sqlite copy, long index) {
@@ -184,7 +186,7 @@ public final class SnapshotInstall {
     return entries;
   }
 
-  /// Deletes the tables that only a copy has.
+  /// Drops the tables that only a snapshot has.
   public static void dropCopiedLog(Sqlite database) {
     database.run("DROP TABLE IF EXISTS copied_summary");
     database.run("DROP TABLE IF EXISTS copied_log");

@@ -28,33 +28,35 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Reads the applied state of a running server in parts, each in its own short read transaction, so
-/// that the write-ahead log does not grow. Nothing is written but a large `SnapshotTail`.
+/// Reads the applied state of a running server in parts. Each part has its own short read
+/// transaction, so that the write-ahead log does not grow. Nothing is written to disk, except for a
+/// large `SnapshotTail`.
 ///
-/// - Nearly all rows are only ever appended. They are sent in the order of the commands that made
-///   them, which is the same on every server.
-/// - Messages and reactions can change. Those that changed after they were sent are sent again,
-///   with the row of `message_change` that names them.
-/// - When little is left, it follows together with the small tables, as of one moment.
+/// - Nearly all rows are append-only. They are sent in the order of the commands that created them,
+///   which is the same on every server.
+/// - Messages and reactions can change. If one changes after it was sent, it is sent again together
+///   with its row of `message_change`.
+/// - The last few rows and the small tables form the *tail*, which is read in a single transaction.
 ///
-/// A message that the index contradicts ends the copy (`RowVerifier`). A migration restarts it.
+/// A message that contradicts the index aborts the snapshot (`RowVerifier`). A schema migration
+/// restarts it.
 ///
-/// A copy carries the `LogSummary` up to its last command, and the entries, too, if servers may
-/// have to move to a later timeline. For one thread at a time, except `yieldRoom`.
+/// A snapshot carries the `LogSummary` up to its last command. It also carries the entries if
+/// servers may have to move to a later timeline. Not thread-safe, except for `releaseSpace`.
 final class SnapshotSource implements SnapshotStore.Source {
   private static final int CACHE_KIB = 4 * 1024;
 
-  /// The size of a chunk of the tail, as a multiple of one table's rows in a part.
+  /// The size of a chunk of the tail, as a multiple of `partBytes`.
   private static final int CHUNK_TABLES = 2;
 
-  /// While people write, a pause lasts this many times as long as the reading before it. Sending
-  /// and storing a part take about as long, perhaps on this machine.
+  /// The length of a pause while clients are writing, as a multiple of the preceding read. It also
+  /// has to cover sending and storing the part, which may happen on this machine.
   private static final int PAUSE_FACTOR = 5;
 
   /// Less than every key.
   private static final long NO_KEY = -1;
 
-  // The columns of table `message` that say where a message belongs.
+  // The columns of table `message` that hold a message's conversation and seq.
   private static final int LOW_COLUMN = 2;
   private static final int HIGH_COLUMN = 3;
   private static final int SEQ_COLUMN = 4;
@@ -78,15 +80,17 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// When the last part was returned.
   private long returnedNanos = System.nanoTime();
 
-  /// The size of one table's rows in the part that is read.
+  /// The target size of each table's rows in the current part.
   private long partBytes;
 
   private volatile Optional<Tail> tail = Optional.empty();
 
-  /// @param from the cursor before it, as the receiver has it
-  /// @param begins whether the copy begins with it
-  /// @param base the cursor within it, but for the chunk
-  /// @param end the cursor after it
+  /// The tail of the snapshot, which is sent in chunks.
+  ///
+  /// @param from the receiver's cursor before the tail
+  /// @param begins whether the tail is also the first part of the snapshot
+  /// @param base the cursor between two chunks, apart from the chunk number
+  /// @param end the cursor after the last chunk
   private record Tail(
       String from,
       boolean begins,
@@ -95,7 +99,8 @@ final class SnapshotSource implements SnapshotStore.Source {
       LogPosition position,
       SnapshotTail chunks) {
 
-    /// The chunk that follows `cursor`, if it is one of these.
+    /// Returns the number of the chunk that follows `cursor`, or empty if the cursor is not within
+    /// this tail.
     Optional<Integer> after(String reached, SnapshotCursor cursor) {
       int size = chunks.size();
       if (size > 0 && reached.equals(from)) {
@@ -113,13 +118,13 @@ final class SnapshotSource implements SnapshotStore.Source {
     SnapshotPart pack(boolean compresses);
   }
 
-  /// What the open transaction sees.
+  /// The applied state that the open transaction sees.
   private record Now(long index, long id, String digest) {}
 
-  /// @param term with the member key, names this server in cursors
-  /// @param withLog whether the copy includes the log up to the last applied command
-  /// @param tableBytes the size of one table's rows in a part; the rows of one command are not
-  ///   separated
+  /// @param term identifies this server in cursors, together with its member key
+  /// @param withLog whether the snapshot includes the log up to the last applied command
+  /// @param tableBytes the maximum size of each table's rows in a part; the rows of one command are
+  ///   never split
   SnapshotSource(
       DataDirectory data,
       SpareRoom room,
@@ -186,7 +191,7 @@ final class SnapshotSource implements SnapshotStore.Source {
     return part;
   }
 
-  /// Reads a part in one transaction. Damage is reported, so that another server becomes the
+  /// Reads a part in one transaction. Reports any corruption, so that another server becomes the
   /// source.
   private Optional<Unpacked> readOrReport(String reached, SnapshotCursor cursor) {
     try {
@@ -215,7 +220,7 @@ final class SnapshotSource implements SnapshotStore.Source {
     long begunId = begins ? now.id() : cursor.begunId();
     long copied = EntryId.indexOf(cursor.id());
     RowBatch rows = new RowBatch();
-    // What a tail brought that was not completed.
+    // Delete any rows that the receiver has from an incomplete tail.
     appended.keySet().forEach(table -> rows.deleteAfter(table, cursor.id()));
     rows.deleteAfter("copied_log", copied);
     long upTo = now.id();
@@ -241,8 +246,8 @@ final class SnapshotSource implements SnapshotStore.Source {
     return Optional.of(_ -> chunk(made, 0, reached));
   }
 
-  /// Adds rows of whole commands until there are enough. Returns the last command's id, or `upTo`
-  /// if all rows up to there are added.
+  /// Adds the rows of whole commands until the size limit is reached. Returns the id of the last
+  /// command added, or `upTo` if all rows fit.
   private long append(
       RowBatch rows, IndexRows indexed, String table, PreparedQuery query, long upTo) {
     long enough = rows.bytes() + partBytes;
@@ -294,8 +299,8 @@ final class SnapshotSource implements SnapshotStore.Source {
     return id;
   }
 
-  /// Adds messages that were sent before, up to `sent`, and changed by commands after `after`.
-  /// Returns as `append`.
+  /// Adds the current version of each message with an id up to `sent` that a command after `after`
+  /// has changed. Returns the id of the last command covered, or `upTo` if all changes fit.
   private long repeatChanged(RowBatch rows, IndexRows indexed, long sent, long after, long upTo) {
     long enough = rows.bytes() + partBytes;
     Set<Long> repeated = new HashSet<>();
@@ -364,7 +369,7 @@ final class SnapshotSource implements SnapshotStore.Source {
     return new SnapshotPart(reached, to.toString(), begins ? to.schema() : 0, last, bytes, rows);
   }
 
-  /// Gives back the room that it takes on the disk. For any thread.
+  /// Frees the disk space that the tail uses. Thread-safe.
   void yieldRoom() {
     tail.filter(t -> t.chunks().isOnDisk()).ifPresent(t -> t.chunks().close());
   }

@@ -4,9 +4,9 @@ import holdfast.replication.log.LogPosition;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Sqlite;
 
-/// What a database has applied.
+/// The cluster and the applied position of a database.
 ///
-/// @param clusterId empty if the cluster is not founded
+/// @param clusterId empty if the cluster has not been bootstrapped
 /// @param position the position of the last applied command
 /// @param appliedId that command's id
 public record SnapshotState(

@@ -6,27 +6,29 @@ import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Snapshots of the state: read in parts for members that are too far behind, and built from parts,
-/// to be installed at the next start. For one sending and one receiving thread. All methods may
-/// throw DiskFullException and DiskFailedException, which concern the snapshot only.
+/// Sends and receives snapshots. A snapshot is read in parts for a member that is too far behind.
+/// The receiver assembles the parts, and installs the result at its next startup. Supports one
+/// sending and one receiving thread.
+///
+/// All methods may throw DiskFullException and DiskFailedException, which affect only the snapshot.
 public interface SnapshotStore {
-  /// Reads this server's applied state in parts. For one thread at a time.
+  /// Reads this server's applied state in parts. Not thread-safe.
   interface Source extends AutoCloseable {
-    /// The part that follows `reached`, the receiver's answer to the last one. Empty if this server
-    /// has not yet applied everything that the receiver has rows of. Pauses while people write.
+    /// Returns the part that follows the receiver's cursor `reached`, or empty if the receiver is
+    /// ahead of this server's applied state. Pauses while clients are writing.
     ///
-    /// @param continues whether the receiver's rows fit this server's history; else the copy begins
-    ///   anew
-    /// @param bytes how large it should be, roughly, before it is compressed
+    /// @param continues whether the receiver's rows match this server's history; if not, the
+    ///   snapshot starts over
+    /// @param bytes the approximate size of the part before compression
     Optional<SnapshotPart> next(String reached, boolean continues, long bytes);
 
-    /// Returns the next part, limited only by the size that suits a disk.
+    /// Returns the next part, with the maximum size.
     default Optional<SnapshotPart> next(String reached, boolean continues) {
       return next(reached, continues, Long.MAX_VALUE);
     }
 
-    /// The last command in the copy, once its last part has been read: the receiver will need the
-    /// log after it.
+    /// Returns the position of the snapshot, once its last part has been read. The receiver will
+    /// need the log entries after it.
     Optional<LogPosition> position();
 
     @Override
@@ -36,38 +38,39 @@ public interface SnapshotStore {
   /// Begins to read the state.
   ///
   /// @param term the primary's term, for `SnapshotCursor`
-  /// @param withLog whether to include the log up to the last applied command. Members of other
-  ///   timelines need it, and members that may found one
+  /// @param withLog whether to include the log up to the last applied command. Members need it if
+  ///   they are in another timeline, or may start one
   Source source(long term, boolean withLog);
 
-  /// The index of the last command in the snapshot that was installed last; 0 if there was none.
+  /// Returns the last log index of the most recently installed snapshot, or 0 if there is none.
   long installed();
 
-  /// How far the arriving snapshot has got; empty: it has not begun.
+  /// Returns the cursor of the incoming snapshot, or an empty string if it has not begun.
   String reached() throws IOException;
 
-  /// Adds the next part of the arriving snapshot. Returns whether it is complete.
+  /// Adds the next part of the incoming snapshot. Returns whether the snapshot is complete.
   boolean add(SnapshotPart part) throws IOException, StoreException;
 
-  /// Verifies the complete snapshot and builds its index. Does not install it yet. May take long.
+  /// Verifies the complete snapshot and builds its index, which may take a long time. Does not
+  /// install it.
   ///
-  /// @throws StoreException if it is damaged, of another cluster or of an earlier timeline, or of a
-  ///   later one without a common log entry
+  /// @throws StoreException if the snapshot is corrupt, or is from another cluster, from an earlier
+  ///   timeline, or from a later timeline that shares no log entry with this server
   LogPosition prepare(Optional<String> clusterId) throws IOException, StoreException;
 
-  /// Makes the next start of this directory install the prepared snapshot.
+  /// Schedules the prepared snapshot for installation at the next startup.
   void installAtNextStart() throws IOException;
 
-  /// Deletes the arriving snapshot.
+  /// Deletes the incoming snapshot.
   void drop() throws IOException;
 
-  /// Closes the arriving snapshot, which can be continued later.
+  /// Closes the incoming snapshot, which can be resumed later.
   void pause();
 
-  /// Deletes what is kept for copies if the log may need its room. Called regularly by the
-  /// receiving thread.
+  /// Deletes temporary snapshot data if the log may need the disk space. The receiving thread calls
+  /// this regularly.
   ///
-  /// @throws DiskFullException if an arriving snapshot was deleted; the message says how much room
-  ///   is missing
+  /// @throws DiskFullException if an incoming snapshot was deleted; the message says how much space
+  ///   is needed
   void yieldRoom() throws IOException;
 }

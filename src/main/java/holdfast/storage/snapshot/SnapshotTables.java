@@ -3,14 +3,15 @@ package holdfast.storage.snapshot;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The tables of the main file by how their rows change, which decides how they are copied.
+/// The replicated tables, grouped by how their rows change. That determines how a snapshot copies
+/// them.
 public final class SnapshotTables {
   /// Tables whose rows are never changed or deleted and whose `id` ascends.
   public static final List<String> APPENDED =
       List.of("mark", "room_event", "request", "message_change", "mention", "announcement", "file");
 
-  /// Tables whose rows change only together with a row of `message_change` that names their
-  /// message. Their keys ascend, too.
+  /// Tables whose rows change only together with a new row of `message_change` for their message.
+  /// Their keys ascend, too.
   public static final List<String> OF_MESSAGES = List.of("message", "reaction");
 
   /// Small tables that are copied as a whole.

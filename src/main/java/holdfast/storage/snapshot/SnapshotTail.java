@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The packed rows of the last part of a copy, which must be of one moment. They are read in one
-/// short transaction and kept until they are sent: in memory, or, what does not fit there, in a
-/// file that has no name and so ends with this process. Thread-safe.
+/// The packed rows at the end of a snapshot, which must all reflect the same moment. They are read
+/// in one short transaction, and buffered until they are sent. What does not fit in memory goes to
+/// an unlinked file, which disappears when the process exits. Thread-safe.
 final class SnapshotTail implements AutoCloseable {
   /// The maximum size of the chunks in memory.
   static final long MEMORY_BYTES_MAX = 8L << 20;
@@ -26,7 +26,7 @@ final class SnapshotTail implements AutoCloseable {
   private long memoryBytes;
   private Optional<FileChannel> file = Optional.empty();
 
-  /// Where the chunks in the file end.
+  /// The end offset of each chunk in the file.
   private final List<Long> ends = new ArrayList<>();
 
   SnapshotTail(Path directory, SpareRoom room) {
@@ -34,16 +34,16 @@ final class SnapshotTail implements AutoCloseable {
     this.room = room;
   }
 
-  /// Adds packed rows.
+  /// Adds a chunk of packed rows.
   ///
-  /// @throws DiskFullException if the log may need the room for them
+  /// @throws DiskFullException if it would use the disk space that is reserved for the log
   synchronized void add(byte[] chunk) {
     if (file.isEmpty() && memoryBytes + chunk.length <= MEMORY_BYTES_MAX) {
       inMemory.add(chunk);
       memoryBytes += chunk.length;
       return;
     }
-    room.require("the last part of a copy of the database", chunk.length);
+    room.require("the last part of a snapshot", chunk.length);
     long end = ends.isEmpty() ? 0 : ends.getLast();
     ByteBuffer bytes = ByteBuffer.wrap(chunk);
     try {
@@ -60,7 +60,7 @@ final class SnapshotTail implements AutoCloseable {
   }
 
   private FileChannel open() throws IOException {
-    // The name is removed as soon as the file is open.
+    // The file is unlinked as soon as it is open.
     return FileChannel.open(
         Files.createTempFile(directory, SnapshotFiles.TAIL, ""),
         StandardOpenOption.READ,
@@ -68,7 +68,7 @@ final class SnapshotTail implements AutoCloseable {
         StandardOpenOption.DELETE_ON_CLOSE);
   }
 
-  /// The number of chunks; 0 after `close`.
+  /// Returns the number of chunks, which is 0 after `close`.
   synchronized int size() {
     return inMemory.size() + ends.size();
   }
@@ -92,7 +92,7 @@ final class SnapshotTail implements AutoCloseable {
     return bytes.array();
   }
 
-  /// Whether it takes room on the disk.
+  /// Returns whether any chunk is stored on disk.
   synchronized boolean isOnDisk() {
     return file.isPresent();
   }

@@ -17,13 +17,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Snapshots in a data directory.
+/// The [SnapshotStore] of a data directory.
 public final class Snapshots implements SnapshotStore {
-  /// The size of one table's rows in a part.
+  /// The maximum size of each table's rows in a part.
   private static final long TABLE_BYTES_MAX = 128 << 10;
 
-  final SpareRoom room; // tests measure it in another way
-  long tableBytes = TABLE_BYTES_MAX; // tests use less
+  final SpareRoom room; // tests replace how it is measured
+  long tableBytes = TABLE_BYTES_MAX; // tests lower it
 
   private final DataDirectory data;
   private final SnapshotFiles files;
@@ -34,7 +34,7 @@ public final class Snapshots implements SnapshotStore {
   /// The open sources.
   private final Set<SnapshotSource> sources = ConcurrentHashMap.newKeySet();
 
-  /// The arriving snapshot, once it was asked for.
+  /// The incoming snapshot, which is opened on first use.
   private Optional<SnapshotBuilder> arriving = Optional.empty();
 
   public Snapshots(DataDirectory data, SpareRoom room, LogFiles log, ConversationIndex index)
@@ -47,8 +47,8 @@ public final class Snapshots implements SnapshotStore {
     this.installed = files.installed();
   }
 
-  /// Deletes what an ended process has left on the side. Must run before anything is written to the
-  /// directory, because that may have filled the disk.
+  /// Deletes the previous process's leftover snapshot files. Must run before anything is written to
+  /// the directory, because they may have filled the disk.
   public static void tidy(DataDirectory data, SpareRoom room) throws IOException {
     SnapshotFiles.tidy(data, room);
   }
@@ -102,16 +102,16 @@ public final class Snapshots implements SnapshotStore {
     Schema.MAIN.upgrade(copy, files.arriving());
     SnapshotState state = SnapshotState.of(copy);
     if (clusterId.isPresent() && !clusterId.get().equals(state.clusterId())) {
-      throw StoreException.refused("the snapshot is of another cluster, " + state.clusterId());
+      throw StoreException.refused("the snapshot is from another cluster: " + state.clusterId());
     }
     Optional<LogPosition> _ = SnapshotInstall.checkUseful(log, SnapshotInstall.summaryOf(copy));
     room.require(
-        "the log of an arriving snapshot",
+        "the log of an incoming snapshot",
         copy.number("SELECT coalesce(sum(length(command)), 0) FROM copied_log"));
     ConversationIndex.build(
         copy,
         () -> {
-          room.require("the index of an arriving snapshot", 0);
+          room.require("the index of an incoming snapshot", 0);
           room.limit(copy);
         });
     return state.position();
@@ -141,7 +141,7 @@ public final class Snapshots implements SnapshotStore {
     }
     sources.forEach(SnapshotSource::yieldRoom);
     try {
-      room.require("an arriving snapshot", 0);
+      room.require("an incoming snapshot", 0);
     } catch (DiskFullException e) {
       if (Files.exists(files.arriving())) {
         drop();

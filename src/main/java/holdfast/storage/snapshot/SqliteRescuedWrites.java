@@ -26,17 +26,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// The rescued writes in `rescued.db`, which exists once this server has left a timeline. They are
-/// local to this server and never part of a snapshot. Every change is on disk when it returns.
+/// Stores the rescued writes in `rescued.db`, which exists once this server has left a timeline.
+/// They are local to this server, and never part of a snapshot. Every change is on disk when the
+/// method returns.
 public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   /// The reason for `unreplayable` when `translated` returns empty.
   public static final String NAMES_WHAT_IS_NOT_THERE =
-      "what it refers to could not be submitted again, or an operator has to decide it anew";
+      "it depends on a write that could not be resubmitted, or an operator has to make this decision again";
 
-  /// The values of `done`: waiting; applied, but kept for its id while others wait; unreplayable.
+  /// The value of the column `done` for an applied write, which is kept for its id while others
+  /// wait. A waiting write has 0.
   private static final int SETTLED = 1;
 
+  /// The value of the column `done` for an unreplayable write.
   private static final int GIVEN_UP = 2;
+
   private static final int CACHE_KIB = 1024;
   private static final int CHECKPOINT_PAGES = 256;
   static final String FILE = "rescued.db";
@@ -49,14 +53,15 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   private long waiting;
   private long unreplayableCount;
 
-  /// @param timelines those of the applied state
+  /// @param timelines supplies the timelines of the applied state
   public SqliteRescuedWrites(DataDirectory data, Supplier<Timelines> timelines, WriteCodec writes)
       throws IOException, StoreException {
     this.writes = writes;
     this.timelines = timelines;
     file = Files.exists(data.file(FILE)) ? Optional.of(open(data)) : Optional.empty();
     if (file.isPresent()) {
-      // If the move has failed, this server goes on in its old timeline, and must rescue again.
+      // If the move failed, this server continues in its old timeline, and the next move must
+      // rescue its writes again.
       rows().run("DELETE FROM move");
       waiting = rows().number("SELECT count(*) FROM rescued WHERE done = 0");
       unreplayableCount = rows().number("SELECT count(*) FROM unreplayable");
@@ -79,7 +84,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
         rows.inTransaction(() -> Schema.RESCUED.create(rows));
       }
       Schema.RESCUED.upgrade(rows, rows.file());
-      // Submitted writes are kept while others wait, because those may refer to what they created.
+      // Applied writes are kept while others wait, because those may refer to objects that they
+      // created.
       rows.run("DELETE FROM rescued WHERE NOT EXISTS (SELECT 1 FROM rescued WHERE done = 0)");
       return rows;
     } catch (StoreException | RuntimeException e) {
@@ -96,16 +102,17 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   interface Sink {
     /// Adds a write.
     ///
-    /// @param unreplayable the reason to list the write instead of submitting it
+    /// @param unreplayable if present, the reason why the write is listed for the operator instead
+    ///   of being resubmitted
     void add(long oldId, byte[] command, Optional<String> unreplayable);
   }
 
-  /// Adds writes after those that wait, in one transaction, and returns how many of them wait.
-  /// Writes that were submitted to the timeline that is left wait again.
+  /// Appends writes in one transaction, and returns how many of them are waiting. Writes that were
+  /// already resubmitted to the timeline being left go back to waiting.
   ///
-  /// @param move names this call, so that it has no effect when a start repeats it after a crash
+  /// @param move identifies this call, so that it has no effect if it is retried after a crash
   /// @param since see `RescuedCommand.since`
-  /// @param source passes on the writes
+  /// @param source supplies the writes
   static long add(DataDirectory data, long move, long since, Consumer<Sink> source)
       throws IOException, StoreException {
     try (Sqlite rows = open(data)) {
@@ -120,7 +127,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
       rows.inTransaction(() -> {
         if (rows.prepare("INSERT OR IGNORE INTO move VALUES (?)").with(move).update() > 0) {
           rows.run("UPDATE rescued SET done = 0 WHERE done = " + SETTLED);
-          // Those rescued earlier may have less in common with this timeline than with the last.
+          // Writes that were rescued earlier may share less history with the new timeline than with
+          // the previous one.
           rows.prepare("UPDATE rescued SET since = ?1 WHERE since > ?1").with(since).update();
           source.accept((oldId, command, unreplayable) -> {
             insert.with(++position[0], oldId, before + 1, since).set(5, command).update();
@@ -132,7 +140,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
     }
   }
 
-  /// The number of writes waiting in a stopped server's directory; 0 if they cannot be read.
+  /// Returns the number of waiting writes in a stopped server's directory, or 0 if they cannot be
+  /// read.
   public static long waitingIn(Path directory) {
     try (Sqlite sqlite = Sqlite.openUntouched(directory.resolve(FILE), CACHE_KIB)) {
       return sqlite.number("SELECT count(*) FROM rescued WHERE done = 0");
@@ -160,8 +169,9 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
         .map(command -> voidingUnknownSession(command, machine));
   }
 
-  /// A login session that began and ended in the lost timeline is unknown here, but its token is
-  /// signed, and would be valid again. So all tokens of the account are voided.
+  /// Turns the end of an unknown login session into revoking all tokens of the account. A session
+  /// that began and ended in the lost timeline is unknown here, so its signed token would be valid
+  /// again.
   private static Command.Write voidingUnknownSession(Command.Write command, ChatMachine machine) {
     RequestKey key = command.request();
     if (command instanceof Command.EndSession end
@@ -178,11 +188,13 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
     return command;
   }
 
-  /// The present id of what the write `naming` calls `id`. If it was lost together with `naming`,
-  /// the write that created it was rescued with it; if it was lost later, it is among those rescued
-  /// later; otherwise it is not lost, unless the log no longer had that write. An id whose timeline
-  /// is part of this history may still be lost: an entry that was never committed can have the same
-  /// id as another one that was.
+  /// Translates an `id` that the write `referrer` uses into the current timeline. Returns empty if
+  /// it has no equivalent.
+  ///
+  /// If the id was lost, the write that created it was rescued together with `referrer` or later,
+  /// unless the log no longer had that write. The rescued writes are searched first, even if the
+  /// id's timeline is part of this history: an entry that was never committed can have the same id
+  /// as one that was.
   private Optional<Long> presentId(long id, RescuedCommand naming, ChatMachine machine) {
     Optional<RescuedCommand> made =
         rows()
@@ -198,7 +210,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
         .flatMap(SqliteRescuedWrites::made);
   }
 
-  /// Ends, because the account of a write was created before it.
+  /// Translates the request key of a rescued write. The recursion terminates, because a write's
+  /// account was created before the write.
   private Optional<RequestKey> presentKey(RescuedCommand made, ChatMachine machine) {
     return IdTranslation.of(
         made.command().request(),
@@ -246,7 +259,7 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
                 .with(how, position)
                 .update()
             == 1,
-        "nothing waits at %d",
+        "no waiting write at position %d",
         position);
   }
 

@@ -14,8 +14,6 @@ import java.nio.file.Path;
 /// A file with a complete copy of a cluster's state, such as a backup, or the database of a stopped
 /// server.
 ///
-/// @param file the path
-/// @param clusterId the id of its cluster
 /// @param position the position of the last applied command
 /// @param time the time of that command, ms since the epoch
 /// @param accounts the number of accounts
@@ -24,14 +22,15 @@ public record StateFile(
     Path file, String clusterId, LogPosition position, long time, long accounts, long messages) {
   private static final int CACHE_KIB = 8 * 1024;
 
-  /// Describes this copy after it has been moved to `moved`.
+  /// Returns this description with the new path `moved`.
   StateFile at(Path moved) {
     return new StateFile(moved, clusterId, position, time, accounts, messages);
   }
 
-  /// Opens `file` and checks all of it.
+  /// Opens `file` and checks all its pages.
   ///
-  /// @throws StoreException if it is no such copy, of an unknown version, or damaged
+  /// @throws StoreException if it is not a copy of a cluster's state, has an unknown version, or is
+  ///   corrupt
   public static StateFile verified(Path file) throws IOException, StoreException {
     if (!Files.isRegularFile(file)) {
       throw new StoreException(Kind.REFUSED, file + " does not exist or is not a file");
@@ -58,7 +57,7 @@ public record StateFile(
           sqlite.number("SELECT count(*) FROM message"));
     } catch (DiskFailedException e) {
       throw new StoreException(
-          Kind.REFUSED, "%s cannot be read as a backup: %s".formatted(file, e.getMessage()), e);
+          Kind.REFUSED, "cannot read %s as a backup: %s".formatted(file, e.getMessage()), e);
     }
   }
 }

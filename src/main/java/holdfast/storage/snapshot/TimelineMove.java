@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Rescues the writes that only this server has when it moves to a later timeline (survivor rule
-/// 7): clients' writes after the last common log entry, in log order.
+/// 7). These are the client writes after the last common log entry, in log order.
 ///
-/// Writes that were refused in the old timeline are not kept: the clients know that, and nothing
+/// Writes that were rejected in the old timeline are dropped: their clients know that, and nothing
 /// depends on them. Writes whose outcome is unknown (`LostOutcomes`) are only listed for the
-/// operator. Of writes that the log no longer has, only the messages are added; the old database,
-/// which has the rest, is kept beside the new one.
+/// operator. For writes that have been compacted out of the log, only the messages are rescued. The
+/// old database has the rest, and is kept next to the new one.
 final class TimelineMove {
   private static final Logger log = LoggerFactory.getLogger(TimelineMove.class);
   private static final int CACHE_KIB = 8 * 1024;
@@ -43,7 +43,7 @@ final class TimelineMove {
   private static final int STEP_BYTES = 1 << 20;
 
   private static final String OUTCOME_UNKNOWN =
-      "its server has lost its database, so it is unknown whether the write was acknowledged or rejected";
+      "the server lost its database, so it is unknown whether the write was acknowledged or rejected";
 
   private final Sqlite old;
   private final LogFiles entries;
@@ -55,9 +55,9 @@ final class TimelineMove {
     this.writes = writes;
   }
 
-  /// Adds the writes after `common` to those that wait to be submitted again.
+  /// Adds the writes after `common` to those that are waiting to be resubmitted.
   ///
-  /// @param snapshotId names the move, which does nothing if it is repeated after a crash
+  /// @param snapshotId identifies the move, so that a retry after a crash has no effect
   /// @throws StoreException if these writes cannot be determined
   static void rescue(
       DataDirectory data, LogFiles entries, LogPosition common, long snapshotId, WriteCodec writes)
@@ -68,7 +68,8 @@ final class TimelineMove {
         if (SnapshotState.of(old).position().index() > 0) {
           putAside(data.main(), entries.start());
         } else {
-          log.warn("writes of the split from before this log are only in the damaged database");
+          log.warn(
+              "some writes made during the split are no longer in the log, and exist only in the corrupt database");
         }
       }
       long count =
@@ -83,7 +84,8 @@ final class TimelineMove {
     }
   }
 
-  /// Imported messages that the log no longer has are left to a repetition of the import.
+  /// Passes on the writes after `common`. Imported messages that are no longer in the log are
+  /// skipped; running the import again restores them.
   private void rescueAfter(LogPosition common, SqliteRescuedWrites.Sink into) {
     LogPosition start = entries.start();
     old.prepare(
@@ -116,7 +118,7 @@ final class TimelineMove {
     }
   }
 
-  /// Gives the old database a second name, which stays when the new one takes its place.
+  /// Keeps the old database under a second name, which remains when the snapshot replaces it.
   private static void putAside(Path own, LogPosition start) throws StoreException {
     Path kept = own.resolveSibling("holdfast-before-%d.db".formatted(idOf(start)));
     try {
@@ -124,10 +126,10 @@ final class TimelineMove {
         link(kept, own);
       }
     } catch (IOException e) {
-      throw StoreException.refused("%s cannot be kept as %s: %s".formatted(own, kept, e));
+      throw StoreException.refused("cannot keep %s as %s: %s".formatted(own, kept, e));
     }
     log.warn(
-        "this server was alone for longer than its log is kept: people and rooms of that time are only in {}",
+        "this server ran alone for longer than its log reaches back: accounts and rooms created in that time exist only in {}",
         kept);
   }
 
@@ -135,7 +137,7 @@ final class TimelineMove {
     try {
       Files.createLink(kept, own);
     } catch (UnsupportedOperationException | IOException e) {
-      // A file system without links, and perhaps an interrupted copy.
+      // The file system does not support hard links, or an interrupted copy already has this name.
       SnapshotFiles.copy(own, kept);
     }
   }
@@ -147,8 +149,9 @@ final class TimelineMove {
         && !refused.contains(keyOf(entry, write.get()));
   }
 
-  /// Whether no client asked for it. A guest who has left this server may be at another one, and
-  /// the cluster may have a newer certificate: the present primary knows.
+  /// Returns whether a server issued the write, rather than a client. Such a write may be outdated:
+  /// a guest who left this server may be connected to another, and the cluster may have a newer
+  /// certificate. The current primary decides these again.
   private static boolean isOfServer(Command.Write write) {
     return write instanceof Command.DeleteAccount delete
         ? delete.isOfGuestWhoLeft()
@@ -160,7 +163,7 @@ final class TimelineMove {
         .key();
   }
 
-  /// The SEND that made a message, with its present text.
+  /// Reconstructs the SEND command of a message, with its current text.
   private static Command.Send sendOf(ResultSet row) throws SQLException {
     return new Command.Send(
         row.getLong(2),

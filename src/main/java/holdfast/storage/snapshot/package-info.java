@@ -1,17 +1,19 @@
-/// Whole copies of the state: snapshots for members that are too far behind, backups for operators,
-/// new clusters made from either, and the writes rescued from a lost timeline. Start with
-/// [Snapshots]; [BackupFile] writes a backup, and [Salvage] reads what is left of a damaged
-/// database.
+/// Complete copies of the state: snapshots for members that are too far behind, backups for
+/// operators, and new clusters that are restored from a copy. The writes rescued from a lost
+/// timeline are here, too. Start with [Snapshots]. [BackupFile] writes a backup, and [Salvage]
+/// reads what is left of a corrupt database.
 ///
-/// A copy is sent in parts: [SnapshotSource] reads them from a running server, each in a short
-/// transaction, and [SnapshotBuilder] puts them together on the receiver's disk, or in an
-/// operator's backup. Rows come in the order of the commands that made them, so any server with the
-/// same history can continue ([SnapshotCursor]). A received copy is verified, upgraded to this
-/// schema and given an index; then one rename at the next start installs it ([SnapshotInstall]).
-/// The receiver's identity, term and vote are written into it before. A crash at any instant leaves
-/// the old state or the new one.
+/// A copy is sent in parts. [SnapshotSource] reads them from a running server, each in a short
+/// transaction. It pauses only while clients are writing (`Pacer`), and compresses only on slow
+/// links ([CompressionChoice]). [SnapshotBuilder] assembles the parts on the receiver's disk, or in
+/// a backup. Rows are sent in the order of the commands that created them, so any server with the
+/// same history can resume a transfer ([SnapshotCursor]).
 ///
-/// A snapshot of a later timeline is a [TimelineMove]: client writes that only this server's log
-/// holds behind the last common entry are kept in the table `rescued`, and are logged again later,
-/// one at a time and under their own request ids (docs/DESIGN.md).
+/// A received snapshot is verified and indexed. At the next startup, one rename installs it
+/// ([SnapshotInstall]). It contains no identity, term or vote: the receiver keeps those in its log.
+/// A crash at any point leaves either the old state or the new one.
+///
+/// Installing a snapshot from a later timeline is a [TimelineMove]. The client writes after the
+/// last common log entry are saved in `rescued.db`. They are later resubmitted one at a time, under
+/// their original request ids (survivor rules 7 and 9).
 package holdfast.storage.snapshot;

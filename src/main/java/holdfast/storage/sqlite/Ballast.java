@@ -7,23 +7,24 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A file in the data directory that only takes up room. A server that finds its disk full when it
-/// starts deletes it, and can then open its database, answer reads, and say what is wrong.
+/// A file in the data directory that only reserves disk space. If the disk is full at startup, the
+/// server deletes this file. It can then open its database, serve reads and report the problem.
 public final class Ballast {
   private static final Logger log = LoggerFactory.getLogger(Ballast.class);
   private static final String FILE = "ballast";
 
-  /// Opening takes some pages of the write-ahead log and the shared-memory file.
+  /// Enough for what opening the database writes: the shared-memory file and part of the
+  /// write-ahead log.
   private static final int BYTES = 8 << 20;
 
   private static final int STEP_BYTES = 64 << 10;
 
-  /// At most this fraction of the free space is taken: one part in eight.
+  /// The file may use at most one eighth of the free space.
   private static final int SHARE_MAX = 8;
 
   private Ballast() {}
 
-  /// Creates the file if there is none and the disk has room enough.
+  /// Creates the file if it does not exist and the disk has enough free space.
   public static void create(Path directory) {
     Path file = directory.resolve(FILE);
     try {
@@ -38,7 +39,7 @@ public final class Ballast {
         }
       }
     } catch (IOException e) {
-      log.debug("no room is kept for a start on a full disk", e);
+      log.debug("cannot create the ballast file", e);
       drop(directory);
     }
   }
@@ -48,7 +49,7 @@ public final class Ballast {
     try {
       return Files.deleteIfExists(directory.resolve(FILE));
     } catch (IOException e) {
-      log.warn("{} cannot be deleted: {}", directory.resolve(FILE), e.toString());
+      log.warn("cannot delete {}: {}", directory.resolve(FILE), e.toString());
       return false;
     }
   }

@@ -21,34 +21,34 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A server's data directory, locked by this process while it is open. Directories and files are
-/// created for their owner only.
+/// A server's data directory, locked by this process while it is open. Only the owner can access
+/// the directories and files that it creates.
 public final class DataDirectory implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
 
   public static final String MAIN = "holdfast.db";
   public static final String LOG = "log";
 
-  /// The prefix of the names of databases that were put aside.
+  /// The file name prefix of quarantined databases.
   public static final String DAMAGED = "damaged-";
 
-  /// At most this fraction of the free space is reserved: one part in eight.
+  /// Preallocation may use at most one eighth of the free space.
   private static final int RESERVED_SHARE_MAX = 8;
 
-  /// The size of one page. Larger writes would be cached as larger units, and changing one byte
-  /// would then write the whole unit back.
+  /// The size of one page. The kernel would cache larger writes in larger units, and changing one
+  /// byte would then write back a whole unit.
   private static final int RESERVED_STEP_BYTES = 4_096;
 
   private static final int PID_BYTES_MAX = 20;
 
-  /// The number of attempts to take the lock. A process that only checks the lock holds it for a
-  /// moment.
+  /// The number of attempts to take the lock. A process that only tests the lock also holds it
+  /// briefly.
   private static final int LOCK_TRIES = 10;
 
   private static final long LOCK_PAUSE_NANOS = 5_000_000;
 
-  /// The directories open in this process. Checked before the lock file is opened, because closing
-  /// any other descriptor of a file drops this process's lock on it (POSIX).
+  /// The directories that this process has open. This set is checked before the lock file is
+  /// opened, because closing any descriptor of a file releases the process's lock on it (POSIX).
   private static final Set<Path> OPEN_HERE = ConcurrentHashMap.newKeySet();
 
   private final Path directory;
@@ -59,7 +59,7 @@ public final class DataDirectory implements AutoCloseable {
     this.lockFile = lockFile;
   }
 
-  /// Locks the directory for a server, unless this user must not run one there.
+  /// Locks the directory for a server. Fails if the current OS user must not run a server there.
   public static DataDirectory lockOwn(Path directory) throws IOException, StoreException {
     Optional<String> refusal = FileOwner.accessProblem(directory);
     if (refusal.isPresent()) {
@@ -85,7 +85,7 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       throw new StoreException(
           Kind.DISK,
-          "data directory %s cannot be used: %s".formatted(wanted, FileOwner.describe(e)),
+          "cannot use data directory %s: %s".formatted(wanted, FileOwner.describe(e)),
           e);
     }
   }
@@ -137,12 +137,12 @@ public final class DataDirectory implements AutoCloseable {
         text.matches("[0-9]+") ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty());
   }
 
-  /// Returns whether a process has `directory` open. Changes nothing.
+  /// Returns whether any process has locked `directory`. Does not modify it.
   public static boolean isTaken(Path directory) throws IOException {
     return user(directory).isPresent();
   }
 
-  /// Returns the process that has `directory` open. Changes nothing.
+  /// Returns the process that has locked `directory`, if any. Does not modify it.
   static Optional<DirectoryUser> user(Path directory) throws IOException {
     Path file = directory.resolve("lock");
     if (!Files.exists(file)) {
@@ -161,7 +161,7 @@ public final class DataDirectory implements AutoCloseable {
   private static StoreException taken(Path directory, DirectoryUser user) {
     return new StoreException(
         Kind.TAKEN,
-        "data directory %s is in use by %s: stop that server first, or give this one another data.dir"
+        "data directory %s is in use by %s: stop that server first, or set a different data.dir for this one"
             .formatted(directory, user));
   }
 
@@ -181,25 +181,24 @@ public final class DataDirectory implements AutoCloseable {
     return file("search.db");
   }
 
-  /// An exception that rejects a damaged file and leaves it unchanged.
+  /// Returns the exception that prevents startup with a corrupt file. The file is left unchanged.
   public static StoreException damaged(Path file, String reason) {
     return new StoreException(
         Kind.REFUSED,
-        "%s is damaged (%s): this server must not continue with it, because it may have lost a vote; keep the directory, and replace this server (`holdfast replace`) if a majority of the others runs. If not, see `restore`"
+        "%s is corrupt (%s): this server cannot safely continue, because it may have lost a vote. Keep the directory. If a majority of the servers is running, replace this server (`holdfast replace`); otherwise see `restore`"
             .formatted(file, reason));
   }
 
-  /// Deletes a database file that can be rebuilt, with SQLite's companion files. Works while the
-  /// file is open.
+  /// Deletes a database file together with SQLite's companion files. Works while the file is open.
   public static void delete(Path database) throws IOException {
-    // The database goes first: a write-ahead log without a database is ignored, but a database
-    // without its log is damaged.
+    // Delete the database first: SQLite ignores a write-ahead log without a database, but a
+    // database without its write-ahead log is corrupt.
     for (String suffix : new String[] {"", "-wal", "-shm", "-journal"}) {
       Files.deleteIfExists(besides(database, suffix));
     }
   }
 
-  /// Deletes a folder with all that it holds, if it exists.
+  /// Deletes a directory and its contents, if it exists.
   public static void deleteFolder(Path folder) throws IOException {
     if (Files.exists(folder)) {
       try (Stream<Path> files = Files.walk(folder)) {
@@ -210,14 +209,15 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// Creates an empty file for its owner only. SQLite's companion files inherit the permissions.
+  /// Creates an empty file that only its owner can access. SQLite's companion files inherit the
+  /// permissions.
   public static void create(Path file) throws IOException {
     OwnerOnly.createFile(file);
   }
 
-  /// Extends the empty write-ahead log of `main()` to this length with zeros, which SQLite treats
-  /// as an empty log. Does nothing if that would take too much of the free space. A failure only
-  /// costs speed.
+  /// Extends the empty write-ahead log of `main()` to `bytes` with zeros, which SQLite treats as an
+  /// empty log. Does nothing if that would use too much of the free space. A failure only affects
+  /// performance, and is logged.
   public void reserveLog(long bytes) {
     if (bytes == 0) {
       return;
@@ -239,7 +239,7 @@ public final class DataDirectory implements AutoCloseable {
         throw e;
       }
     } catch (IOException e) {
-      log.warn("{} cannot be reserved in advance, which costs speed: {}", wal, e.toString());
+      log.warn("cannot preallocate {}, so writes may be slower: {}", wal, e.toString());
     }
   }
 
@@ -253,13 +253,14 @@ public final class DataDirectory implements AutoCloseable {
     try {
       lockFile.close();
     } catch (IOException e) {
-      // The lock ends with the process at the latest.
+      // The lock is released when the process exits, at the latest.
     } finally {
       OPEN_HERE.remove(directory);
     }
   }
 
-  /// The companion file of `file` with this suffix, as SQLite names it.
+  /// Returns the path of `file` with `suffix` appended, which is how SQLite names its companion
+  /// files.
   public static Path besides(Path file, String suffix) {
     return file.resolveSibling(file.getFileName() + suffix);
   }

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The process that has a server's data directory open. It is found through the lock on the
-/// directory, so a changed clock or a reused process id does not matter.
+/// The process that has locked a server's data directory. It is identified through the lock, so a
+/// clock change or a reused process id cannot cause a false match.
 ///
-/// @param pid empty while the process holds the lock but has not written its id yet
+/// @param pid empty if the process holds the lock but has not written its id yet
 public record DirectoryUser(OptionalLong pid) {
-  /// Returns the process that has `directory` open, if any. Changes nothing.
+  /// Returns the process that has locked `directory`, if any. Does not modify it.
   public static Optional<DirectoryUser> of(Path directory) throws IOException {
     return Files.isDirectory(directory) ? DataDirectory.user(directory) : Optional.empty();
   }
@@ -20,7 +20,7 @@ public record DirectoryUser(OptionalLong pid) {
     return pid.isPresent() && pid.getAsLong() == id;
   }
 
-  /// For example `process 4711`.
+  /// Returns a description such as `process 4711`.
   @Override
   public String toString() {
     return pid.isPresent() ? "process " + pid.getAsLong() : "another process";

@@ -11,15 +11,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
-/// The condition of a data directory's disk: how long syncs take, and whether there is free space.
-/// Used by the replica thread only, unless stated otherwise.
+/// Monitors the disk of a data directory: fsync latency and free space. Used only by the replica
+/// thread, unless stated otherwise.
 public final class DiskCondition {
   /// If a write fails with less free space than this, the disk counts as full.
   static final long ROOM_MIN_BYTES = 1 << 20;
 
   private static final int PROBE_STEP_BYTES = 64 << 10;
 
-  /// The number of syncs that are remembered.
+  /// The number of recent fsync durations that are kept.
   private static final int REMEMBERED = 5;
 
   private final Path directory;
@@ -27,7 +27,7 @@ public final class DiskCondition {
   private int next;
   private final Histogram syncTimes =
       Latencies.histogram(
-          "holdfast_log_sync_seconds", "Time to write entries of the log to this server's disk");
+          "holdfast_log_sync_seconds", "Time to write log entries to this server's disk");
 
   public DiskCondition(Path directory) {
     this.directory = directory;
@@ -42,13 +42,13 @@ public final class DiskCondition {
     next = (next + 1) % REMEMBERED;
   }
 
-  /// How long each sync of the log took. Any thread may read it.
+  /// Returns the histogram of the log's fsync durations. Any thread may read it.
   public Histogram syncTimes() {
     return syncTimes;
   }
 
-  /// How long the log's syncs take, in ms: the fastest of the last five, so that single slow ones
-  /// do not count. 0 before the fifth.
+  /// Returns the log's fsync latency in ms, or 0 before the fifth fsync. It is the minimum of the
+  /// last five, so that outliers are ignored.
   public long syncMs() {
     return Arrays.stream(syncNanos).min().orElse(0) / 1_000_000;
   }
@@ -58,8 +58,9 @@ public final class DiskCondition {
     return hasRoom(directory) && takesMore(directory.resolve("any"));
   }
 
-  /// Returns whether a trial write succeeds beside `file`. A quota does not show in the free space.
-  /// One thread at a time: the room that a probe takes is room that another one lacks.
+  /// Returns whether a trial write next to `file` finds enough space. This detects an exhausted
+  /// quota, which the free space does not reflect. Synchronized, because concurrent probes would
+  /// take space from each other.
   static synchronized boolean takesMore(Path file) {
     Path probe = file.resolveSibling("room-probe");
     try (FileChannel written =
@@ -78,14 +79,14 @@ public final class DiskCondition {
     }
   }
 
-  /// Returns whether a write to the disk of `path` failed because the disk is full. If a quota is
-  /// exhausted, only the system's message says so.
+  /// Returns whether a write to the disk of `path` failed because the disk is full. An exhausted
+  /// quota can only be recognized by the operating system's error message.
   public static boolean isFull(Path path, IOException failure) {
     String message = String.valueOf(failure.getMessage());
     return message.contains("No space left") || message.contains("quota") || !hasRoom(path);
   }
 
-  /// Translates a failure to use the disk of `path`.
+  /// Converts an I/O error on the disk of `path` to a DiskFullException or a DiskFailedException.
   public static RuntimeException failure(Path path, IOException cause) {
     String message = path + ": " + cause.getMessage();
     return isFull(path, cause)

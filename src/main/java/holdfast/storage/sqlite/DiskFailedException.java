@@ -4,45 +4,45 @@ import holdfast.util.ProcessEnd.DataLoss;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The disk or a file on it failed. After a failed sync, earlier writes may be lost although a
-/// second sync succeeds. So the server must stop at once, without retrying or acknowledging
-/// anything more.
+/// Thrown when the disk fails or a file is corrupt. After a failed fsync, earlier writes may be
+/// lost even if a second fsync succeeds. The server must therefore stop immediately, without
+/// retrying or acknowledging anything else.
 public final class DiskFailedException extends RuntimeException implements DataLoss {
   private static final long serialVersionUID = 1L;
 
   private final transient Optional<Path> damagedFile;
 
-  /// An operation of the disk failed.
+  /// Creates an exception for a failed disk operation.
   public DiskFailedException(String message, Throwable cause) {
     super(message, cause);
     damagedFile = Optional.empty();
   }
 
-  /// The content of `file` is damaged.
+  /// Creates an exception for a corrupt `file`. The message is used as it is.
   DiskFailedException(Path file, String message, Throwable cause) {
     super(message, cause);
     damagedFile = Optional.of(file);
   }
 
-  /// The content of `file` is damaged.
+  /// Creates an exception for a corrupt `file`. The message is prefixed with the path.
   public DiskFailedException(Path file, String message) {
     super(file + ": " + message);
     damagedFile = Optional.of(file);
   }
 
-  /// The damaged file, if a file's content is the reason.
+  /// Returns the corrupt file, or empty if the failure is not caused by corruption.
   public Optional<Path> damagedFile() {
     return damagedFile;
   }
 
-  /// Whether only a value of one row is invalid. Copies may have the same value, so neither a copy
-  /// nor new indexes are a remedy; a comparison of the rows finds out.
+  /// Returns whether the failure is only an invalid value in one row. Other servers may have the
+  /// same value, so a snapshot or a reindex may not help. Only a comparison of the rows can tell.
   public boolean isInvalidRow() {
     return damagedFile.isPresent() && getCause() instanceof RuntimeException;
   }
 
-  /// Only for the log: a database is replaced by the next start, and a disk that was gone may be
-  /// back.
+  /// Returns advice only for a corrupt log. A corrupt database is replaced at the next startup, and
+  /// a failed disk may work again by then.
   @Override
   public Optional<String> remedy() {
     return damagedFile

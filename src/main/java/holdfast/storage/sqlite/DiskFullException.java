@@ -1,7 +1,7 @@
 package holdfast.storage.sqlite;
 
-/// The disk is full, and nothing of the transaction is kept. After `SqliteStore.rollback` the state
-/// is that before the transaction, and the store can be used again once there is space.
+/// Thrown when the disk is full. The open transaction is lost. `SqliteStore.rollback` restores the
+/// state before that transaction, and the store is usable again once there is space.
 public final class DiskFullException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

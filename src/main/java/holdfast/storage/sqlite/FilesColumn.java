@@ -8,15 +8,15 @@ import java.util.stream.Collectors;
 
 /// The format of the column `message.files`.
 public final class FilesColumn {
-  /// Between the fields of an attachment in the column. Attachments are separated by newlines.
+  /// Separates the fields of an attachment. Attachments are separated by newlines.
   private static final String TAB = "\t";
 
-  /// The last field of a removed attachment. No single wrong bit can produce it.
+  /// The extra last field that marks an attachment as removed. A single bit flip cannot produce it.
   private static final String REMOVED = "removed";
 
   private FilesColumn() {}
 
-  /// The value of the column `message.files`.
+  /// Returns the value of the column `message.files` for `files`.
   public static String encode(List<Attachment> files) {
     return files.stream()
         .map(file ->
@@ -32,8 +32,8 @@ public final class FilesColumn {
         .collect(Collectors.joining("\n"));
   }
 
-  /// Like `decode`, but a damaged value has no files. One such row must not stop the search index;
-  /// the comparison of rows finds it.
+  /// Decodes the column like `decode`, but returns an empty list if the value is corrupt. One
+  /// corrupt row must not stop the search indexer; the scrubber will find it.
   public static List<Attachment> decodeLeniently(String column) {
     try {
       return decode(column);
@@ -42,7 +42,7 @@ public final class FilesColumn {
     }
   }
 
-  /// Reads the column `message.files`.
+  /// Decodes the column `message.files`.
   public static List<Attachment> decode(String column) {
     if (column.isEmpty()) {
       return List.of();

@@ -1,10 +1,10 @@
 package holdfast.storage.sqlite;
 
-/// Lets a read that cannot be split into short transactions give way to writes. While a read
-/// transaction is open, SQLite cannot write the write-ahead log from its start again, so that the
-/// log grows with every write. Used by one thread.
+/// Runs a long read transaction, and aborts it if too much is written meanwhile. While a read
+/// transaction is open, SQLite cannot reset the write-ahead log, so the log grows with every write.
+/// Not thread-safe.
 public final class LongRead implements AutoCloseable {
-  /// A read ends when the write-ahead log has grown by this much since it began.
+  /// A read is aborted once the write-ahead log has grown by this many bytes since the read began.
   public static final long LOG_GROWTH_BYTES_MAX = 128L << 20;
 
   private static final int CACHE_KIB = 64;
@@ -14,14 +14,15 @@ public final class LongRead implements AutoCloseable {
   private final Sqlite observer;
   private long pagesBefore;
 
-  /// @param reader a connection in WAL mode, which the reads use
+  /// @param reader the connection that the reads use, in WAL mode
   public LongRead(Sqlite reader, long growthBytesMax) {
     this.reader = reader;
     this.growthPagesMax = growthBytesMax / Schema.PAGE_BYTES;
     this.observer = Sqlite.openToRead(reader.file(), CACHE_KIB);
   }
 
-  /// Runs `read`. Returns false if it was ended because of writes; its transaction is then undone.
+  /// Runs `read`. Returns false if it was aborted because of concurrent writes, in which case its
+  /// transaction is rolled back.
   public boolean run(Runnable read) {
     pagesBefore = logPages();
     reader.interruptIf(this::mustEnd);

@@ -2,10 +2,11 @@ package holdfast.storage.sqlite;
 
 import java.util.List;
 
-/// A change of the schema that is applied with a log entry, so that every server makes it at the
-/// same log index. It runs on the replica thread, so it must not read or rewrite table `message`.
+/// A schema change that is applied with a log entry, so that every server makes it at the same log
+/// index. It runs on the replica thread, so it must not read or rewrite the large table `message`.
 ///
-/// @param commandVersion the entry that raises the command version to this one applies it
+/// @param commandVersion the migration runs when a log entry raises the command version to this
+///   value
 /// @param columns the columns to add
 /// @param sql statements that run after the columns are added
 record Migration(int commandVersion, List<Column> columns, String sql) {
@@ -24,8 +25,8 @@ record Migration(int commandVersion, List<Column> columns, String sql) {
   }
 
   /// Adds a column in constant time. On a STRICT table, ALTER TABLE would verify every row. So it
-  /// runs on an empty table, whose new definition is then stored as described at the end of
-  /// sqlite.org/lang_altertable.html#otheralter.
+  /// is run on an empty copy of the table, and the resulting definition is stored directly, as
+  /// described at the end of sqlite.org/lang_altertable.html#otheralter.
   private static void add(Sqlite sqlite, Column column) {
     String definition;
     try (Sqlite empty = Sqlite.inMemory(sqlite)) {
@@ -53,6 +54,7 @@ record Migration(int commandVersion, List<Column> columns, String sql) {
         .query("SELECT sql FROM sqlite_master WHERE type = 'table' AND name = ?")
         .set(1, table)
         .first(row -> row.getString(1))
-        .orElseThrow(() -> new DiskFailedException(sqlite.file(), "it has no table " + table));
+        .orElseThrow(
+            () -> new DiskFailedException(sqlite.file(), "table " + table + " is missing"));
   }
 }

@@ -13,30 +13,30 @@ import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.core.NativeDB;
 import org.sqlite.util.LibraryLoaderUtil;
 
-/// Loads SQLite's native library, which must be in a file. The driver would copy it from its jar to
-/// the temporary folder and remove it when the program ends, so every killed process would leave a
-/// megabyte. Here the copy is removed right after loading. If the temporary folder does not allow
-/// executing files, the database's own folder is used.
+/// Loads SQLite's native library, which must be extracted to a file first. The driver would copy it
+/// to the temporary directory and delete it on exit, so every killed process would leave a megabyte
+/// behind. This class deletes the copy right after loading it. If the temporary directory does not
+/// allow execution, the database's directory is used.
 ///
-/// The library must be loaded only once per process. With two copies, JNI binds each native method
-/// to either of them, and functions of one copy would get objects of the other, which can crash the
-/// process. So nothing is loaded if the driver was used before.
+/// The library must be loaded only once per process. With two copies, JNI may bind each native
+/// method to either one. Functions of one copy would then receive objects of the other, which can
+/// crash the process. So nothing is loaded if the driver has already been used.
 final class NativeLibrary {
-  /// The driver's property for a folder that already has the library.
+  /// The driver's system property for the directory that contains the library.
   private static final String FOLDER = "org.sqlite.lib.path";
 
-  /// The driver's property for the folder where it removes copies left by killed programs.
+  /// The driver's system property for the directory in which it cleans up after killed processes.
   private static final String LEFT_IN = "org.sqlite.tmpdir";
 
   private static boolean loaded;
 
   private NativeLibrary() {}
 
-  /// Loads the library, unless it is loaded.
+  /// Loads the library, unless it is already loaded.
   ///
-  /// @param file a database; its folder is used if the temporary folder is not suitable
-  /// @throws IOException if it can be loaded from neither folder, or the driver has no library for
-  ///   this platform
+  /// @param file a database; its directory is used if the temporary directory is not suitable
+  /// @throws IOException if the library cannot be loaded from either directory, or the driver has
+  ///   none for this platform
   static synchronized void load(Path file) throws IOException {
     if (loaded || System.getProperty(FOLDER) != null) {
       return;
@@ -51,8 +51,8 @@ final class NativeLibrary {
     System.load(copy.toString());
   }
 
-  /// Loads the library with `loader` from the first suitable folder, unless the driver has loaded
-  /// it.
+  /// Loads the library with `loader` from the first suitable directory, unless the driver has
+  /// already loaded it.
   @SuppressWarnings("LockOnNonEnclosingClassLiteral") // The driver's own lock for loading.
   static void load(List<Path> folders, Consumer<Path> loader) throws IOException {
     synchronized (SQLiteJDBCLoader.class) {
@@ -65,7 +65,7 @@ final class NativeLibrary {
       try {
         SQLiteJDBCLoader.initialize();
       } catch (Exception e) {
-        throw new IOException("SQLite's native library cannot be used: " + e.getMessage(), e);
+        throw new IOException("cannot initialize SQLite's native library: " + e.getMessage(), e);
       } finally {
         System.clearProperty(FOLDER);
         System.clearProperty(LEFT_IN);
@@ -82,11 +82,12 @@ final class NativeLibrary {
     } catch (UnsatisfiedLinkError e) {
       return false;
     } catch (SQLException e) {
-      throw new IOException("SQLite's driver cannot be used: " + e.getMessage(), e);
+      throw new IOException("cannot initialize the SQLite driver: " + e.getMessage(), e);
     }
   }
 
-  /// Copies the library to a new folder in the first of `folders` from which `loader` can load it.
+  /// Copies the library to a new subdirectory of each candidate in turn, until `loader` can load
+  /// it. Returns the loaded copy.
   static Path copyAndLoad(List<Path> folders, Consumer<Path> loader) throws IOException {
     List<String> reasons = new ArrayList<>();
     for (Path folder : folders) {
@@ -104,9 +105,9 @@ final class NativeLibrary {
       }
     }
     throw new IOException(
-        "SQLite's native library cannot be loaded from any of "
+        "cannot load SQLite's native library from any of "
             + folders
-            + "; name a folder that may be written to and executed from"
+            + "; specify a directory that is writable and allows execution"
             + " (JDK_JAVA_OPTIONS=-Djava.io.tmpdir=DIR): "
             + String.join("; ", reasons));
   }
@@ -116,7 +117,7 @@ final class NativeLibrary {
     String resource = LibraryLoaderUtil.getNativeLibResourcePath() + "/" + name;
     try (InputStream library = SQLiteJDBCLoader.class.getResourceAsStream(resource)) {
       if (library == null) {
-        throw new IOException("the driver has no library for this platform, " + resource);
+        throw new IOException("the SQLite driver has no library for this platform: " + resource);
       }
       Path copy =
           Files.createTempDirectory(folder.toAbsolutePath(), "holdfast-sqlite-").resolve(name);

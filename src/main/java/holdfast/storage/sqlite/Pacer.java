@@ -3,18 +3,18 @@ package holdfast.storage.sqlite;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Paces a job that reads a whole database, such as a copy or a check. While people write, it
-/// pauses after its steps, to leave disk and processors to them. On a quiet server it does not. For
-/// one thread at a time.
+/// Throttles a job that reads a whole database, such as a snapshot or a check. While clients are
+/// writing, the job pauses between its steps to leave them disk and CPU time. On an idle server it
+/// runs at full speed. Not thread-safe.
 public final class Pacer {
-  /// A server counts as quiet after this long without a commit.
+  /// A server counts as idle after this long without a commit.
   static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// Steps are added up to this much work before a pause. With a pause after each small part, the
-  /// send window of a snapshot would never fill, and so never grow.
+  /// The minimum amount of work between two pauses. With a pause after each small part, the send
+  /// window of a snapshot would never fill, and so never grow.
   static final long WORK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
 
-  /// The longest pause. A step may only seem long because the process stood still.
+  /// The longest pause. A step can appear very long if the process was suspended during it.
   static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
   private final LongSupplier dataVersion;
@@ -29,7 +29,7 @@ public final class Pacer {
     this(() -> sqlite.query("PRAGMA data_version").number(), pauseFactor, System.nanoTime());
   }
 
-  /// @param dataVersion changes with each commit of another connection
+  /// @param dataVersion returns a value that changes whenever another connection commits
   Pacer(LongSupplier dataVersion, int pauseFactor, long nowNanos) {
     this.dataVersion = dataVersion;
     this.pauseFactor = pauseFactor;
@@ -39,7 +39,7 @@ public final class Pacer {
 
   /// Pauses, if necessary, after a step that began at `begunNanos`. No transaction may be open.
   ///
-  /// @throws InterruptedException also if there is no pause
+  /// @throws InterruptedException if the thread is interrupted, even if no pause is due
   public void afterStep(long begunNanos) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
@@ -47,7 +47,7 @@ public final class Pacer {
     TimeUnit.NANOSECONDS.sleep(pauseNanos(begunNanos, System.nanoTime()));
   }
 
-  /// Counts a step, and returns how long to pause after it.
+  /// Records a step, and returns how long to pause after it.
   long pauseNanos(long begunNanos, long nowNanos) {
     workNanos += nowNanos - begunNanos;
     if (workNanos < WORK_NANOS_MIN) {

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A prepared statement for repeated use. Every result is closed here, because an open one would
+/// A reusable prepared statement. This class closes every result set, because an open one would
 /// keep a read transaction open. Each use must set all parameters.
 public final class PreparedQuery {
   private final Path file;
@@ -18,12 +18,12 @@ public final class PreparedQuery {
   private final String sql;
   private PreparedStatement statement;
 
-  /// The driver closes a statement whose execution failed. It is prepared again, because it is
-  /// needed once a full disk has space.
+  /// True if the last execution failed. The driver then closes the statement, so it is prepared
+  /// again before the next use, for example once a full disk has space again.
   private boolean failed;
 
-  /// A visitor has its rows. It must not use this statement, which it shares with all code that has
-  /// the same text.
+  /// True while a visitor iterates over the rows. The visitor must not use this statement, which is
+  /// shared by all callers with the same SQL.
   private boolean isVisited;
 
   PreparedQuery(Path file, Connection connection, String sql) throws SQLException {
@@ -34,7 +34,7 @@ public final class PreparedQuery {
   }
 
   private PreparedStatement statement() throws SQLException {
-    Check.that(!isVisited, "a statement is used while its rows are visited");
+    Check.that(!isVisited, "statement reused while iterating over its rows");
     if (failed) {
       statement.close();
       statement = connection.prepareStatement(sql);
@@ -97,7 +97,8 @@ public final class PreparedQuery {
     }
   }
 
-  /// Rows have no checksum, so a value that cannot be converted is damage.
+  /// Converts a row. Rows have no checksum, so a value that cannot be converted is treated as
+  /// corruption.
   private <T> T convert(RowReader<T> reader, ResultSet row) throws SQLException {
     try {
       return reader.read(row);
@@ -108,7 +109,8 @@ public final class PreparedQuery {
     }
   }
 
-  /// The first row, if any. `reader` only converts it, here and in `list`.
+  /// Returns the first row, if any. Here and in `list`, `reader` must only convert the row: any
+  /// exception that it throws is treated as corruption.
   public <T> Optional<T> first(RowReader<T> reader) {
     try (ResultSet row = statement().executeQuery()) {
       return row.next() ? Optional.of(convert(reader, row)) : Optional.empty();
@@ -142,7 +144,7 @@ public final class PreparedQuery {
     }
   }
 
-  /// The first column of the only row.
+  /// Returns the first column of the only row.
   public long number() {
     return first(row -> row.getLong(1)).orElseThrow();
   }

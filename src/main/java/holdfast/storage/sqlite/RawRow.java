@@ -7,9 +7,9 @@ import org.sqlite.SQLiteException;
 import org.sqlite.core.CoreStatement;
 import org.sqlite.core.DB;
 
-/// The current row of a result, read from the driver without JDBC, for jobs that read millions of
-/// rows. JDBC's `getObject` boxes numbers, decodes texts and locks for each value, which takes more
-/// than twice as long. Columns count from 1.
+/// The current row of a result set, read directly from the driver, for jobs that read millions of
+/// rows. JDBC's `getObject` boxes numbers, decodes text and takes a lock for each value, which is
+/// more than twice as slow. Columns are numbered from 1.
 public final class RawRow {
   private static final Type[] TYPES = Type.values();
   private static final byte[] NO_BYTES = {};
@@ -42,7 +42,7 @@ public final class RawRow {
         .pointer.safeRun((db, statement) -> reader.read(new RawRow(db, statement)));
   }
 
-  /// The failure for a row that is damaged, although SQLite can read it.
+  /// Returns an exception for a row that is corrupt although SQLite can read it.
   public static SQLException damaged(String message) {
     return new SQLiteException(message, SQLiteErrorCode.SQLITE_CORRUPT);
   }
@@ -51,7 +51,7 @@ public final class RawRow {
     return db.column_count(statement);
   }
 
-  /// The type of a value. Must be called before the value is read, which may convert it.
+  /// Returns the type of a value. Call it before reading the value, because reading may convert it.
   public Type type(int column) throws SQLException {
     return TYPES[db.column_type(statement, column - 1) - 1];
   }
@@ -60,7 +60,7 @@ public final class RawRow {
     return db.column_long(statement, column - 1);
   }
 
-  /// A blob, or any other value as UTF-8 text. NULL is empty.
+  /// Returns the bytes of a blob, or any other value as UTF-8 text. NULL yields an empty array.
   public byte[] bytes(int column) throws SQLException {
     byte[] bytes = db.column_blob(statement, column - 1);
     return bytes == null ? NO_BYTES : bytes;

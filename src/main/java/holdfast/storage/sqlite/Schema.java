@@ -14,12 +14,12 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The tables of the database files, and the numbers in a file's header that identify them. There
-/// are no downgrades.
+/// The schema of one kind of database file, with the application id and version that identify it in
+/// the file header. There are no downgrades.
 ///
 /// A file is created with the *base* version, or upgraded to it when it is opened. Each later
-/// version is a [Migration], which the log applies. Code must therefore read every version from the
-/// base on.
+/// version is a [Migration], which is applied with a log entry. Code must therefore work with every
+/// version from the base version on.
 public final class Schema {
   /// `holdfast.db`, snapshots and backups. "HOL1".
   public static final Schema MAIN =
@@ -70,7 +70,8 @@ public final class Schema {
     return steps.size();
   }
 
-  /// The version of a database. Outside a transaction, a migration may raise it at any time.
+  /// Returns the schema version of a database. Outside a transaction, a migration may raise it at
+  /// any time.
   public static int versionOf(Sqlite sqlite) {
     return Math.toIntExact(sqlite.query("PRAGMA user_version").number());
   }
@@ -80,8 +81,8 @@ public final class Schema {
     return versionOf(sqlite) >= version;
   }
 
-  /// Creates the tables of the base version and sets the numbers in the header, in the open
-  /// transaction. Runs all steps, so that a new file equals an upgraded one.
+  /// Creates the tables of the base version and sets the application id and version, in the open
+  /// transaction. Runs all steps, so that a new file is identical to an upgraded one.
   public void create(Sqlite sqlite) {
     create(sqlite, baseVersion());
   }
@@ -93,7 +94,7 @@ public final class Schema {
     }
   }
 
-  /// Turns the version before `version` into that one, in the open transaction.
+  /// Changes the schema from `version - 1` to `version`, in the open transaction.
   private void advance(Sqlite sqlite, int version) {
     if (version <= baseVersion()) {
       sqlite.runAll(steps.get(version - 1));
@@ -107,7 +108,7 @@ public final class Schema {
     return migrations.get(version - baseVersion() - 1);
   }
 
-  /// Runs the migrations up to `commandVersion` that the database lacks, in the open transaction.
+  /// Runs the pending migrations up to `commandVersion`, in the open transaction.
   public void migrate(Sqlite sqlite, int commandVersion) {
     for (int next = versionOf(sqlite) + 1;
         next <= version() && migrationTo(next).commandVersion() <= commandVersion;
@@ -117,13 +118,14 @@ public final class Schema {
     }
   }
 
-  /// The command version that a server must know to use this database.
+  /// Returns the command version that a server must support to use this database.
   public int commandVersionNeeded(Sqlite sqlite) {
     int version = versionOf(sqlite);
     return version > baseVersion() ? migrationTo(version).commandVersion() : 1;
   }
 
-  /// The default of a column as an SQL literal, if a migration adds that column.
+  /// Returns the default value of a column as an SQL literal, or empty if no migration adds that
+  /// column.
   public Optional<String> defaultOfAdded(String table, String column) {
     return migrations.stream()
         .flatMap(migration -> migration.columns().stream())
@@ -132,13 +134,14 @@ public final class Schema {
         .findFirst();
   }
 
-  /// Creates the tables as another server has them, in the open transaction.
+  /// Creates the tables of the given schema version, to match another database, in the open
+  /// transaction.
   ///
-  /// @throws StoreException if its version is unknown
+  /// @throws StoreException if the version is unknown
   public void createAs(Sqlite sqlite, int version) throws StoreException {
     if (version < 1 || version > version()) {
       throw StoreException.refused(
-          "the tables of the other server have version %d, but this program supports up to %d: install the same version of Holdfast on both"
+          "the other server has schema version %d, but this program supports up to %d: install the same version of Holdfast on both"
               .formatted(version, version()));
     }
     create(sqlite, version);
@@ -148,7 +151,7 @@ public final class Schema {
     return sqlite.number("PRAGMA application_id") == BEFORE_VERSION_1;
   }
 
-  /// The refusal of a file that a build before version 1 wrote.
+  /// Returns the exception for a file that was written by a build before version 1.
   public static StoreException beforeVersion1(Path file) {
     return StoreException.refused(
         file
@@ -161,14 +164,14 @@ public final class Schema {
         && sqlite.number("SELECT count(*) FROM sqlite_master") == 0;
   }
 
-  /// Rejects a file of another program or of an unknown version. An older version is accepted,
-  /// because the caller reads only tables that every version has.
+  /// Rejects a file that belongs to another program or has an unknown version. An older version is
+  /// accepted, because the caller only reads tables that every version has.
   public void verifyKnown(Sqlite sqlite, Path file) throws StoreException {
     knownVersion(sqlite, file);
   }
 
-  /// The version of a file of this kind, read without SQLite, which may refuse the file. Empty for
-  /// any other file, and for an unknown version.
+  /// Reads the schema version directly from the file header, because SQLite may reject a corrupt
+  /// file. Returns empty if the file is of another kind or has an unknown version.
   public OptionalInt versionInHeader(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       return OptionalInt.empty();
@@ -182,20 +185,20 @@ public final class Schema {
     }
   }
 
-  /// A table or an index, as `sqlite_master` has it.
+  /// A table or an index, as listed in `sqlite_master`.
   public record Definition(boolean isTable, String name, String sql) {}
 
-  /// The tables and indexes of a database.
+  /// Returns the tables and indexes of a database.
   public static List<Definition> definitions(Sqlite sqlite) {
     return sqlite
         .query("SELECT type = 'table', name, coalesce(sql, '') FROM sqlite_master")
         .list(row -> new Definition(row.getBoolean(1), row.getString(2), row.getString(3)));
   }
 
-  /// Checks that a file of a known version defines its tables and indexes as that version does. One
-  /// wrong bit there renames a column, or changes a default.
+  /// Checks that the table and index definitions of a file match its schema version. A single bit
+  /// flip in them can rename a column or change a default.
   ///
-  /// @throws DiskFailedException if it does not
+  /// @throws DiskFailedException if they do not match
   public void checkDefinitions(Sqlite sqlite) {
     List<Definition> missing = missing(sqlite, versionOf(sqlite));
     if (!missing.isEmpty()) {
@@ -204,13 +207,14 @@ public final class Schema {
     }
   }
 
-  /// The definitions of `version` that a database lacks.
+  /// Returns the definitions of `version` that a database lacks.
   private List<Definition> missing(Sqlite sqlite, int version) {
     List<Definition> found = definitions(sqlite);
     return definitions(sqlite, version).stream().filter(one -> !found.contains(one)).toList();
   }
 
-  /// The tables and indexes of `version`. Failures name the file of `beside`.
+  /// Returns the tables and indexes of `version`. `reference` only supplies the path for error
+  /// messages.
   private List<Definition> definitions(Sqlite beside, int version) {
     try (Sqlite model = Sqlite.inMemory(beside)) {
       create(model, version);
@@ -218,9 +222,10 @@ public final class Schema {
     }
   }
 
-  /// The version of a file that may be corrupt: the one with which it has the most definitions in
-  /// common. Its header may be wrong, or older than a migration in the write-ahead log, so it
-  /// decides only if the definitions cannot be read. Empty as for [#versionInHeader].
+  /// Determines the schema version of a possibly corrupt file: the version with which it shares the
+  /// most definitions. The header may be corrupt, or older than a migration in the write-ahead log,
+  /// so it only breaks ties and serves as a fallback. Returns empty in the same cases as
+  /// [#versionInHeader].
   public OptionalInt versionOfCorrupt(Path file) throws IOException {
     OptionalInt inHeader = versionInHeader(file);
     if (inHeader.isEmpty()) {
@@ -238,8 +243,8 @@ public final class Schema {
     }
   }
 
-  /// Upgrades a file to the base version, each step in one transaction. Rejects a file of another
-  /// program or of an unknown version and leaves it unchanged.
+  /// Upgrades a file to the base version, with one transaction per step. Rejects a file that
+  /// belongs to another program or has an unknown version, and leaves it unchanged.
   public void upgrade(Sqlite sqlite, Path file) throws StoreException {
     for (int from = knownVersion(sqlite, file); from < baseVersion(); from++) {
       log.info("{}: upgrading schema from version {} to {}", file, from, from + 1);
@@ -257,7 +262,7 @@ public final class Schema {
     if (foundId != applicationId) {
       throw new StoreException(
           StoreException.Kind.REFUSED,
-          "%s is a database of another program (application id %d): move it away, or set another data.dir for this server"
+          "%s is a database of another program (application id %d): move it away, or set a different data.dir for this server"
               .formatted(file, foundId));
     }
     long found = sqlite.number("PRAGMA user_version");

@@ -4,12 +4,13 @@ import holdfast.chat.Command;
 import holdfast.storage.sqlite.Migration.Column;
 import java.util.List;
 
-/// The SQL of each schema version, from 1. A released step is never changed, because files made by
-/// it exist. A step may use only the rows that it finds, so that every server gets the same result.
-/// From version 3 on, each version of the main file is a [Migration].
+/// The SQL of each schema version, starting with 1. A released step must never change, because
+/// existing files were created with it. A step may depend only on the rows in the database, so that
+/// every server gets the same result. From version 3 on, each version of the main file is a
+/// [Migration].
 final class SchemaSteps {
-  /// Times are ms since the epoch. An id or a time of 0, and an empty text, mean none. `low` and
-  /// `high` are a `ConversationId` or a `Digest`.
+  /// Times are ms since the epoch. An id or time of 0 and an empty text mean "none". `low` and
+  /// `high` are the two halves of a `ConversationId` or a `Digest`.
   private static final String MAIN_1 =
       """
       -- See AppliedState.
@@ -22,7 +23,7 @@ final class SchemaSteps {
         held_since INTEGER NOT NULL DEFAULT 0, held_until INTEGER NOT NULL DEFAULT 0) STRICT;
       -- Every timeline but the first, with its first command.
       CREATE TABLE timeline(timeline INTEGER PRIMARY KEY, first_id INTEGER NOT NULL) STRICT;
-      -- The outcomes of requests other than stored messages. No code: done.
+      -- The outcomes of requests other than stored messages. An empty code means success.
       CREATE TABLE request(id INTEGER PRIMARY KEY, time INTEGER NOT NULL,
         principal INTEGER NOT NULL, key_high INTEGER NOT NULL, key_low INTEGER NOT NULL,
         payload_high INTEGER NOT NULL, payload_low INTEGER NOT NULL,
@@ -36,7 +37,7 @@ final class SchemaSteps {
       CREATE INDEX guest ON account(id) WHERE password_hash = '' AND deleted = 0;
       CREATE INDEX deleted_account ON account(deleted) WHERE deleted > 0;
       CREATE INDEX account_with_password ON account(id) WHERE password_hash <> '';
-      -- The face comes last, so that reading a name does not load it.
+      -- The avatar (face) comes last, so that reading a name does not load it.
       CREATE TABLE profile(account INTEGER PRIMARY KEY, name TEXT NOT NULL, folded TEXT NOT NULL,
         since INTEGER NOT NULL, names INTEGER NOT NULL, faces INTEGER NOT NULL,
         face_id INTEGER NOT NULL, face TEXT NOT NULL) STRICT;
@@ -56,7 +57,7 @@ final class SchemaSteps {
       CREATE TABLE saved(account INTEGER NOT NULL, message INTEGER NOT NULL,
         PRIMARY KEY (account, message)) STRICT, WITHOUT ROWID;
 
-      -- closed: a time. pins: seqs with spaces between them.
+      -- closed: when the room was closed. pins: seqs, separated by spaces.
       CREATE TABLE room(id INTEGER PRIMARY KEY, name TEXT NOT NULL, topic TEXT NOT NULL,
         private INTEGER NOT NULL, closed INTEGER NOT NULL, members INTEGER NOT NULL,
         pins TEXT NOT NULL DEFAULT '') STRICT;
@@ -89,7 +90,7 @@ final class SchemaSteps {
       CREATE TABLE announcement(id INTEGER PRIMARY KEY, time INTEGER NOT NULL, text TEXT NOT NULL,
         until INTEGER NOT NULL DEFAULT 0) STRICT;
 
-      -- Appended in log order, without another index: five times cheaper than touching a random
+      -- Appended in log order, with no secondary index: five times cheaper than writing a random
       -- page for each message. A row changes only together with a new row of message_change.
       CREATE TABLE message(id INTEGER PRIMARY KEY, low INTEGER NOT NULL, high INTEGER NOT NULL,
         seq INTEGER NOT NULL, sender INTEGER NOT NULL, time INTEGER NOT NULL, text TEXT NOT NULL,
@@ -131,8 +132,9 @@ final class SchemaSteps {
         high INTEGER NOT NULL, PRIMARY KEY (account, low, high)) STRICT, WITHOUT ROWID;
       """;
 
-  /// Release 1.1. Servers run it at different log indexes, so it changes no replicated row: `reply`
-  /// is derived, and the other tables stay empty until all members have them.
+  /// Release 1.1. Servers run this step at different log indexes, so it must not change any
+  /// replicated row. `reply` is derived, and the other tables stay empty until all members have
+  /// them.
   private static final String MAIN_2 =
       """
       -- flag: see MessageFlag.
@@ -160,7 +162,7 @@ final class SchemaSteps {
         root_seq INTEGER NOT NULL, sender INTEGER NOT NULL,
         PRIMARY KEY (low, high, seq)) STRICT, WITHOUT ROWID;
       CREATE INDEX reply_of_thread ON reply(low, high, root_seq, seq, sender);
-      -- First each reply names its parent. Then the replies to replies get their roots.
+      -- First store each reply's parent as its root, then resolve the roots of nested replies.
       INSERT OR IGNORE INTO reply SELECT low, high, seq, reply_to_seq, sender FROM message
         WHERE reply_to_seq > 0 AND reply_to_seq < seq;
       WITH RECURSIVE tree(low, high, seq, root_seq) AS (
@@ -184,7 +186,7 @@ final class SchemaSteps {
               new Column("reply", "broadcast", "INTEGER", "0"),
               new Column("account", "identity", "TEXT", "''")),
           """
-          -- As a blob, because substr ends a text at a NUL. '*': see Account.SSO_PASSWORD_HASH.
+          -- Cast to a blob, because substr stops at a NUL in text. '*': see Account.SSO_PASSWORD_HASH.
           UPDATE account SET identity = CAST(substr(CAST(password_hash AS BLOB), 6) AS TEXT),
             password_hash = '*' WHERE password_hash GLOB 'oidc *';
           DROP INDEX account_by_identity;
@@ -195,7 +197,7 @@ final class SchemaSteps {
 
   private static final String SEARCH_1 =
       """
-      -- id: everything up to it is in message_words. member_key: the directory of this file.
+      -- id: the last id indexed in message_words. member_key: the owning data directory.
       CREATE TABLE searched(one INTEGER PRIMARY KEY CHECK (one = 1), id INTEGER NOT NULL,
         member_key TEXT NOT NULL) STRICT;
       -- rowid: the message's id. Records which messages have which words, but not where.

@@ -4,15 +4,15 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
-/// The free space that a data directory has for side jobs: copies of the database, arriving
-/// snapshots, and the indexes built for them. A reserve is left to the server's own log, so that a
-/// side job never costs a write. Thread-safe.
+/// The free disk space that a data directory can spare for background jobs: database copies,
+/// incoming snapshots and their indexes. A reserve is kept for the server's log, so that a
+/// background job never makes a client's write fail. Thread-safe.
 public final class SpareRoom {
-  /// Free space that side jobs leave. It holds the write-ahead logs of both databases, which grow
-  /// to 32 MiB and more, and what the log grows by between two checks.
+  /// The free space that background jobs must leave. It covers the write-ahead logs of both
+  /// databases, which grow to 32 MiB and more, and the growth of the log between two checks.
   public static final long RESERVE_BYTES = 128L << 20;
 
-  /// The largest number of pages of a database, SQLite's own limit.
+  /// SQLite's limit on the number of pages in a database.
   private static final long PAGES_MAX = 4_294_967_294L;
 
   private final Path directory;
@@ -25,31 +25,33 @@ public final class SpareRoom {
     this.freeBytes = () -> freeBytes(directory);
   }
 
-  /// Unlimited if it cannot be measured. `Files.getFileStore` would read all mounts at each call.
+  /// Returns the free space, or `Long.MAX_VALUE` if it cannot be measured. Avoids
+  /// `Files.getFileStore`, which reads the whole mount table on each call.
   private static long freeBytes(Path directory) {
     File folder = directory.toFile();
     long usable = folder.getUsableSpace();
     return usable == 0 && !folder.exists() ? Long.MAX_VALUE : usable;
   }
 
-  /// Measures the free space in another way.
+  /// Replaces the function that measures the free space. For tests.
   public void measuredBy(LongSupplier bytes) {
     freeBytes = bytes;
   }
 
-  /// The number of bytes that side jobs may write now; negative if they must give some back.
+  /// Returns the number of bytes that background jobs may write now. It is negative if they must
+  /// free some space.
   public long bytes() {
     return freeBytes.getAsLong() - RESERVE_BYTES;
   }
 
-  /// Checks that there is room for `needed` more bytes of `job`.
+  /// Checks that `job` may write `needed` more bytes.
   ///
-  /// @throws DiskFullException if there is not; the message says how much is missing
+  /// @throws DiskFullException if it may not; the message says how much space is needed
   public void require(String job, long needed) {
     long spare = bytes();
     if (spare < needed) {
       throw new DiskFullException(
-          "no room for %s: it needs %d MiB more, and %d MiB are kept for the log, but %s has %d MiB free"
+          "not enough disk space for %s: it needs %d MiB more, plus %d MiB reserved for the log, but %s has only %d MiB free"
               .formatted(
                   job,
                   mebibytes(needed),
@@ -60,12 +62,13 @@ public final class SpareRoom {
     }
   }
 
-  /// Rounds up.
+  /// Converts bytes to MiB, rounding up.
   private static long mebibytes(long bytes) {
     return (bytes + (1 << 20) - 1) >> 20;
   }
 
-  /// Limits the size that `database` can grow to, as of now: beyond it SQLite reports a full disk.
+  /// Limits the growth of `database` to the current spare space. Beyond that, SQLite reports a full
+  /// disk.
   public void limit(Sqlite database) {
     long pages = database.number("PRAGMA page_count") + Math.max(0, bytes()) / Schema.PAGE_BYTES;
     database.run("PRAGMA max_page_count=" + Math.min(pages, PAGES_MAX));

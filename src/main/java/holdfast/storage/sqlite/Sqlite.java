@@ -22,33 +22,33 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 import org.sqlite.SQLiteOpenMode;
 
-/// A connection to a database file, used by one thread at a time. JDBC's transactions are not used:
-/// they start the next one with each commit, and `synchronous` cannot be changed inside a
-/// transaction. Each statement outside a transaction is its own transaction.
+/// A connection to a database file, used by one thread at a time. JDBC transactions are not used,
+/// because each commit would start the next transaction, and `synchronous` cannot be changed inside
+/// one. A statement outside an explicit transaction commits immediately.
 public final class Sqlite implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Sqlite.class);
 
-  /// A file up to this size is read completely at each start. Damage in a larger one is found when
-  /// it is used, or by `check`.
+  /// Files up to this size are checked in full at each startup. Corruption in a larger file is
+  /// found when the affected page is read, or by `check`.
   public static final long CHECKED_BYTES_MAX = 32L << 20;
 
   /// How long a connection waits for a lock, in milliseconds. In WAL mode only opening, closing,
   /// recovery and other writers take locks that others must wait for.
   private static final int BUSY_TIMEOUT_MS = 5_000;
 
-  /// The size that a write-ahead log shrinks to after a long read, which lets it grow. More than
-  /// checkpoints leave it otherwise, since a growing file takes longer to sync.
+  /// The size to which a write-ahead log is truncated after a long read has let it grow. It exceeds
+  /// the log's usual size, because a growing file takes longer to fsync.
   static final long WAL_BYTES_KEPT = 64L << 20;
 
-  /// The number of instructions, or of pages in an integrity check, between two calls of
-  /// `interruptIf`.
+  /// The number of SQLite instructions, or of pages in an integrity check, between two tests of the
+  /// `interruptIf` condition.
   private static final int PROGRESS_STEPS = 4_000;
 
-  /// File systems that write a changed page to a new place. On a full disk a change of SQLite's
-  /// memory-mapped index of the write-ahead log (`-shm`) then kills the process by SIGBUS.
+  /// Copy-on-write file systems. When such a disk is full, a write to SQLite's memory-mapped WAL
+  /// index (`-shm`) kills the process with SIGBUS.
   private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "bcachefs");
 
-  /// Keeps that index in the memory of this process, which alone can then open the file.
+  /// Makes SQLite keep the WAL index on the heap. No other process can then open the file.
   private static final String ALONE = "?vfs=unix-excl";
 
   private final Path file;
@@ -60,13 +60,12 @@ public final class Sqlite implements AutoCloseable {
     this.connection = connection;
   }
 
-  /// Opens `file`, without checking its content, with a page cache of `cacheKib`, and runs
-  /// `pragmas`.
+  /// Opens `file` with a page cache of `cacheKib`, and runs `pragmas`. Does not check the content.
   public static Sqlite open(Path file, int cacheKib, String... pragmas) {
     return open(file, isCopiedOnWrite(file), cacheKib, pragmas);
   }
 
-  /// @param alone whether no other process may open the file
+  /// @param exclusive whether to prevent other processes from opening the file
   static Sqlite open(Path file, boolean alone, int cacheKib, String... pragmas) {
     SQLiteConfig config = new SQLiteConfig();
     config.setBusyTimeout(BUSY_TIMEOUT_MS);
@@ -100,18 +99,19 @@ public final class Sqlite implements AutoCloseable {
     return sqlite;
   }
 
-  /// Opens `file` for reading. This connection cannot change it.
+  /// Opens `file` with a connection that rejects all statements that write.
   public static Sqlite openToRead(Path file, int cacheKib) {
     return open(file, cacheKib, "query_only=ON");
   }
 
-  /// Opens `file` without ever changing it: a write-ahead log left by a crashed process is not
-  /// copied into it either. Large results go to temporary files.
+  /// Opens `file` in read-only mode. Unlike `openQueryOnly`, this never modifies the file, not even
+  /// to checkpoint the write-ahead log of a crashed process. Large results spill to temporary
+  /// files.
   public static Sqlite openUntouched(Path file, int cacheKib) {
     return openUntouched(file, "cache_size=-" + cacheKib);
   }
 
-  /// As `openUntouched`, but tolerates invalid definitions of tables and indexes.
+  /// Opens `file` like `openReadOnly`, but tolerates invalid table and index definitions.
   static Sqlite openUntouchedTolerantly(Path file) {
     return openUntouched(file, "writable_schema=ON");
   }
@@ -135,7 +135,7 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Opens a scratch copy of a damaged file: its schema may be invalid, and may be changed.
+  /// Opens a scratch copy of a corrupt file. Its schema may be invalid, and is writable.
   public static Sqlite openDamaged(Path file) {
     Sqlite sqlite = connect(file, url(file));
     try {
@@ -148,7 +148,7 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Opens an empty database in memory. Its failures name the file of `beside`.
+  /// Opens an empty in-memory database. `reference` only supplies the path for error messages.
   static Sqlite inMemory(Sqlite beside) {
     return connect(beside.file, "jdbc:sqlite::memory:");
   }
@@ -166,12 +166,13 @@ public final class Sqlite implements AutoCloseable {
     try {
       return COPY_ON_WRITE.contains(Files.getFileStore(file.toAbsolutePath().getParent()).type());
     } catch (IOException e) {
-      // The file cannot be opened either, which says more.
+      // Opening the file will fail too, with a better error message.
       return false;
     }
   }
 
-  /// A URI, because the driver treats everything after a `?` in a plain path as settings.
+  /// Returns the JDBC URL of `file`. It uses a URI, because the driver treats everything after a
+  /// `?` in a plain path as settings.
   private static String url(Path file) {
     return "jdbc:sqlite:" + file.toUri();
   }
@@ -188,8 +189,8 @@ public final class Sqlite implements AutoCloseable {
     return file;
   }
 
-  /// The statement with this text, which is prepared at its first use and kept. So there must be
-  /// few texts: values are parameters.
+  /// Returns the cached statement for `sql`, and prepares it on first use. The cache is never
+  /// evicted, so pass values as parameters instead of building them into the SQL.
   public PreparedQuery query(String sql) {
     PreparedQuery known = statements.get(sql);
     return known != null ? known : statements.computeIfAbsent(sql, this::prepare);
@@ -213,21 +214,21 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Runs statements, each of which ends with a semicolon at the end of a line.
+  /// Runs a script. Its statements are separated by a semicolon at the end of a line.
   void runAll(String script) {
     Stream.of(script.split(";\n")).forEach(this::run);
   }
 
-  /// Begins a transaction that writes. As long as another program has one open, this thread waits:
-  /// the disk is sound, and the other servers go on without this one.
+  /// Begins a write transaction. Waits for as long as another program has one open. That is not a
+  /// disk failure, and the other servers continue without this one.
   public void begin() {
     begin(() ->
         log.warn(
-            "{}: another program has a transaction open, and this server waits for its end; `backup` makes a copy to work on",
+            "{}: waiting for another program to end its transaction; use `backup` to get a copy that other programs can work on",
             file));
   }
 
-  /// @param onLocked called after each attempt for which another program left no room
+  /// @param onLocked called after each attempt that fails because another program holds the lock
   void begin(Runnable onLocked) {
     while (true) {
       try (Statement statement = connection.createStatement()) {
@@ -242,7 +243,7 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Runs `work` in a transaction that writes. Rolls it back if that throws.
+  /// Runs `work` in a write transaction, and rolls back if `work` throws.
   public void inTransaction(Runnable work) {
     begin();
     try {
@@ -264,7 +265,7 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Whether a statement has failed because it violates a constraint.
+  /// Returns whether `failure` is a constraint violation.
   public static boolean isViolation(RuntimeException failure) {
     return failure.getCause() instanceof SQLiteException sqlite
         && (sqlite.getResultCode().code & 0xff) == SQLiteErrorCode.SQLITE_CONSTRAINT.code;
@@ -286,9 +287,9 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Reads the whole file.
+  /// Checks the structure of every page of the file.
   ///
-  /// @throws DiskFailedException if its structure is damaged
+  /// @throws DiskFailedException if a page is corrupt
   public void checkPages() {
     String verdict = query("PRAGMA quick_check(1)").first(row -> row.getString(1)).orElseThrow();
     if (!verdict.equals("ok")) {
@@ -296,7 +297,8 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Rolls back the open transaction. A full disk may have made SQLite do so already.
+  /// Rolls back the open transaction, if any. SQLite may already have done so because of a full
+  /// disk.
   public void rollBack() {
     try (Statement statement = connection.createStatement()) {
       statement.execute("ROLLBACK");
@@ -310,8 +312,8 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Lets statements fail with InterruptedQueryException once `mustEnd` returns true. It is called
-  /// often, on the thread that runs the statement.
+  /// Makes statements fail with InterruptedQueryException once `shouldAbort` returns true. The
+  /// condition is tested frequently, on the thread that runs the statement.
   void interruptIf(BooleanSupplier mustEnd) {
     ProgressHandler handler =
         new ProgressHandler() {
@@ -356,24 +358,26 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Translates a failure of the driver.
+  /// Converts an exception of the driver to the matching exception of this package.
   static RuntimeException failure(Path file, SQLException e) {
     String message = file + ": " + e.getMessage();
     if (!(e instanceof SQLiteException sqlite)) {
       return new DiskFailedException(message, e);
     }
     SQLiteErrorCode code = sqlite.getResultCode();
-    // Only for its shared-memory file does SQLite report a full disk as an I/O error.
+    // SQLite reports a full disk as an I/O error only for its shared-memory file.
     if (code == SQLiteErrorCode.SQLITE_FULL || code == SQLiteErrorCode.SQLITE_IOERR_SHMSIZE) {
       return new DiskFullException(message, e);
     }
-    // A quota that is used up is an I/O error to SQLite.
+    // SQLite reports an exhausted quota as an I/O error.
     if (code == SQLiteErrorCode.SQLITE_IOERR_WRITE && !DiskCondition.takesMore(file)) {
       return new DiskFullException(message, e);
     }
     if (isLocked(e)) {
       return new DiskFailedException(
-          file + ": another process uses it; of a running server `backup` makes a copy", e);
+          file
+              + " is in use by another process; use `backup` to copy the database of a running server",
+          e);
     }
     if (code == SQLiteErrorCode.SQLITE_INTERRUPT) {
       return new InterruptedQueryException(message, e);
@@ -394,10 +398,11 @@ public final class Sqlite implements AutoCloseable {
     TRUNCATE
   }
 
-  /// The pages in the write-ahead log, and how many of them are copied into the file.
+  /// The number of pages in the write-ahead log, and how many of them have been copied into the
+  /// file.
   public record WalState(long pages, long copied) {}
 
-  /// A statement was ended by `Sqlite.interruptIf`.
+  /// Thrown when a statement is aborted by `Sqlite.interruptIf`.
   static final class InterruptedQueryException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

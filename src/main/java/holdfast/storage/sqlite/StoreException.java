@@ -3,7 +3,8 @@ package holdfast.storage.sqlite;
 import holdfast.util.FileOwner;
 import java.nio.file.AccessDeniedException;
 
-/// A data directory could not be opened. The message says what to do.
+/// Thrown when a data directory, snapshot or backup cannot be used. The message tells the operator
+/// what to do.
 public final class StoreException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -19,12 +20,12 @@ public final class StoreException extends Exception {
     this.kind = kind;
   }
 
-  /// A refusal by a user of the store.
+  /// Returns an exception of kind `REJECTED`.
   public static StoreException refused(String sentence) {
     return new StoreException(Kind.REFUSED, sentence);
   }
 
-  /// A disk failure in a user of the store.
+  /// Returns an exception of kind `DISK`, with the reason from `cause` appended to the message.
   public static StoreException disk(String sentence, Exception cause) {
     // The message of an AccessDeniedException is only a path.
     String reason =
@@ -42,10 +43,10 @@ public final class StoreException extends Exception {
   public enum Kind {
     /// Another process uses the directory.
     TAKEN,
-    /// The content belongs to another program, is newer than this program, or is damaged. Nothing
+    /// The content belongs to another program, is newer than this program, or is corrupt. Nothing
     /// was changed.
     REFUSED,
-    /// The disk failed, or this user may not use it.
+    /// The disk failed, or the current user lacks permission.
     DISK
   }
 }

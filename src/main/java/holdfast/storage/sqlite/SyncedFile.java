@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 
-/// A file of SQLite, opened a second time so that another thread can sync it.
+/// A second descriptor of an SQLite file, which lets another thread fsync the file.
 ///
-/// Open a database before its connections and close it after them: when a process closes any
+/// Open it before the database's connections, and close it after them: when a process closes any
 /// descriptor of a file, it loses all its locks on that file (POSIX).
 public final class SyncedFile implements AutoCloseable {
   private final Path path;
@@ -19,13 +19,13 @@ public final class SyncedFile implements AutoCloseable {
     file = new RandomAccessFile(path.toFile(), "rw");
   }
 
-  /// Waits until everything written is on disk (`fsync`). Must be called by one thread only: the
-  /// system reports a failed write once per open file.
+  /// Waits until all writes are on disk (`fsync`). Only one thread may call this, because the
+  /// kernel reports a failed write only once per open file.
   public void sync() {
     try {
       file.getFD().sync();
     } catch (IOException e) {
-      throw new DiskFailedException(path + " cannot be synced: " + e.getMessage(), e);
+      throw new DiskFailedException("fsync failed for " + path + ": " + e.getMessage(), e);
     }
   }
 

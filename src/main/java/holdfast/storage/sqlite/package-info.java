@@ -1,5 +1,5 @@
-/// One SQLite database file: connection, prepared statements, schema, write-ahead log, the locked
-/// data directory, and how disk errors are told apart.
+/// Low-level access to SQLite files: connections, prepared statements, the schema, the locked data
+/// directory, and the classification of disk errors.
 ///
 /// Start with [DataDirectory] and [Sqlite]. [Schema] and [SchemaSteps] create and upgrade the
 /// tables.

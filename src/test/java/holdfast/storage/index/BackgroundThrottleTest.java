@@ -23,7 +23,7 @@ final class BackgroundThrottleTest {
     now.addAndGet(nanos);
   }
 
-  /// The pause after a step at the end of a second in which this many rows arrived.
+  /// Returns the pause after a step at the end of a second in which `newRows` rows arrived.
   private long restAfter(long cameMeanwhile) {
     rows.addAndGet(cameMeanwhile);
     now.addAndGet(SECOND - STEP);
@@ -39,12 +39,11 @@ final class BackgroundThrottleTest {
     assertEquals(BackgroundThrottle.WRITING * STEP, restAfter(BackgroundThrottle.WRITING_ROWS));
     assertEquals(BackgroundThrottle.WRITING * STEP, restAfter(BackgroundThrottle.FLOODED_ROWS - 1));
     assertEquals(BackgroundThrottle.FLOODED * STEP, restAfter(BackgroundThrottle.FLOODED_ROWS));
-    assertEquals(
-        BackgroundThrottle.CALM * STEP, restAfter(1), "a flood that is over must not count");
+    assertEquals(BackgroundThrottle.CALM * STEP, restAfter(1), "earlier heavy load must not count");
   }
 
   @Test
-  void aFewRowsInAnInstantDoNotCountAsFlooded() {
+  void aShortBurstOfRowsDoesNotCountAsHeavyLoad() {
     restAfter(0);
     throttle.begin();
     rows.addAndGet(BackgroundThrottle.FLOODED_ROWS);
@@ -54,7 +53,7 @@ final class BackgroundThrottleTest {
   }
 
   @Test
-  void aPausedProcessHasNotWorked() {
+  void timeWhileTheProcessIsSuspendedDoesNotCountAsWork() {
     restAfter(BackgroundThrottle.FLOODED_ROWS);
     throttle.begin();
     now.addAndGet(6 * SECOND);
@@ -62,7 +61,7 @@ final class BackgroundThrottleTest {
   }
 
   @Test
-  void pausesAfterEachPieceOfAStep() {
+  void pausesAfterEachTimeSliceOfAStep() {
     restAfter(BackgroundThrottle.WRITING_ROWS);
     throttle.begin();
     for (int i = 0; i < 4; i++) {

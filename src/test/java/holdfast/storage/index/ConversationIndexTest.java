@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The index equals the rows at every stage of a merge: for the writer with its open transaction,
+/// The index matches the rows at every stage of a merge: for the writer with its open transaction,
 /// for readers without it, and after rollbacks and restarts.
 final class ConversationIndexTest {
   private static final int SEEDS = Cases.of(12);
@@ -31,7 +31,7 @@ final class ConversationIndexTest {
   private Sqlite reader;
   private ConversationIndex index;
 
-  /// The messages and read marks; the id of each is its place, counted from 1.
+  /// The messages and read marks. The id of each is its position in this list, starting at 1.
   private final List<Row> rows = new ArrayList<>();
 
   private record Row(ConversationId conversation, long seq, long account, boolean isMessage) {}
@@ -76,7 +76,8 @@ final class ConversationIndexTest {
     index.committed();
   }
 
-  /// Most rows go to one conversation, so that it has several rows of ids in one memtable.
+  /// Adds a random row. Most go to one conversation, so that it has several rows of ids in one
+  /// memtable.
   private void addAny(RandomGenerator random) {
     long other = 2L + (random.nextInt(4) > 0 ? 0 : random.nextInt(CONVERSATIONS));
     ConversationId conversation = ConversationId.direct(1, other);
@@ -148,7 +149,7 @@ final class ConversationIndexTest {
   }
 
   @Test
-  void aStartMergesManyRowsSoThatTheNextOneNeedNotReadThem() {
+  void startupMergesALargeBacklogSoThatTheNextStartupNeedNotReadIt() {
     RandomGenerator random = new SplittableRandom(1);
     open("data", 1_000_000);
     main.begin();

@@ -53,8 +53,8 @@ final class DedupTableLoaderTest {
     }
   }
 
-  /// Stores and returns random requests with ids a few apart and sometimes a new timeline. Several
-  /// often have the same time.
+  /// Stores and returns random requests. Their ids have small gaps, and sometimes start a new
+  /// timeline. Many share a timestamp.
   private static List<DedupEntry> stored(Sqlite main, int count, RandomGenerator random) {
     List<DedupEntry> all = new ArrayList<>();
     long id = 0;

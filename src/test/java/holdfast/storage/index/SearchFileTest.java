@@ -31,7 +31,8 @@ final class SearchFileTest {
     }
   }
 
-  /// Up to which id a file that had reached 7 is complete when it is opened after the damage.
+  /// Indexes up to id 7, corrupts the file, reopens it, and returns the id up to which it is
+  /// indexed.
   private long searchedAfter(Damage damage) throws IOException {
     Path file = temp.resolve("search.db");
     try (SearchFile words = SearchFile.open(file, "key", 9)) {
@@ -50,7 +51,7 @@ final class SearchFileTest {
   }
 
   @Test
-  void aMissingDamagedOrForeignFileIsReplaced() throws IOException {
+  void aMissingCorruptOrForeignFileIsReplaced() throws IOException {
     assertEquals(0, searchedAfter(Files::delete));
     assertEquals(0, searchedAfter(file -> Files.writeString(file, "something else altogether")));
     assertEquals(0, searchedAfter(file -> Files.write(file, new byte[0])));
@@ -67,9 +68,9 @@ final class SearchFileTest {
     Files.write(file, bytes);
   }
 
-  /// FTS5 would merge 32 segments at once by itself.
+  /// By default, FTS5 would merge 32 segments at once.
   @Test
-  void segmentsOfWordsAreMergedInSmallPieces() throws Exception {
+  void segmentsAreMergedInSmallSteps() throws Exception {
     Path file = temp.resolve("words.db");
     int messages = 31;
     try (SearchFile words = SearchFile.open(file, "key", 0)) {

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The log's files against a list in memory, cut off at every write, and damaged.
+/// Compares the log files with an in-memory model, including after torn writes and corruption.
 final class LogFilesTest {
   private static final int SECTOR_BYTES = 512;
   private static final String FIRST = "0000000001";
@@ -55,7 +55,7 @@ final class LogFilesTest {
   private LogFiles.Settings settings;
   private LogFiles log;
 
-  /// All entries ever kept, from index 1.
+  /// The model: all entries from index 1, including compacted ones.
   private final List<LogEntry> entries = new ArrayList<>();
 
   private HardState hardState = HardState.INITIAL;
@@ -77,7 +77,7 @@ final class LogFilesTest {
     log.close();
   }
 
-  /// Appends a few entries. A new term replaces some that are not committed.
+  /// Appends a few entries. A new term replaces some uncommitted ones.
   private void step() {
     if (hardState.term() == 0 || random.nextInt(6) == 0) {
       hardState =
@@ -96,7 +96,7 @@ final class LogFilesTest {
     log.append(hardState, List.copyOf(entries.subList(before, entries.size())), committed);
   }
 
-  /// Everything that a start learns from a log.
+  /// Returns everything that startup reads from a log.
   private static List<Object> contentOf(LogFiles of) {
     long start = of.start().index();
     return List.of(
@@ -188,7 +188,7 @@ final class LogFilesTest {
     return copy;
   }
 
-  /// `before`, with any of the sectors that differ in `after`.
+  /// Returns `before`, with a random subset of its sectors taken from `after`.
   private byte[] torn(byte[] before, byte[] after) {
     byte[] mixed = Arrays.copyOf(before, Math.max(before.length, after.length));
     for (int at = 0; at < after.length; at += SECTOR_BYTES) {
@@ -199,7 +199,7 @@ final class LogFilesTest {
     return mixed;
   }
 
-  /// The offset after each record of a file, from its head on.
+  /// Returns the end offset of each record of a file, starting with the header.
   private static List<Integer> recordEnds(byte[] file) {
     List<Integer> ends = new ArrayList<>();
     ByteBuffer bytes = ByteBuffer.wrap(file);
@@ -215,8 +215,8 @@ final class LogFilesTest {
     return Arrays.copyOf(Arrays.copyOf(file, offset), file.length);
   }
 
-  /// A step writes its record, and perhaps a repeat. Before that it may write the next file's head,
-  /// then this file's seal.
+  /// A step writes its record, and possibly an empty step after it. Before that, it may write the
+  /// next file's header and then this file's seal.
   @Test
   void aPowerFailureDuringAnyWriteLeavesTheLogBeforeOrAfterTheStep() throws IOException {
     create(12 << 10);
@@ -248,7 +248,7 @@ final class LogFilesTest {
     assertTrue(rolls > 5, rolls + " new files");
   }
 
-  /// The log in `directory` has one of these contents, and keeps what is appended.
+  /// Asserts that the log in `directory` has one of the allowed contents, and retains new appends.
   private void assertContinues(Path directory, List<List<Object>> allowed) throws IOException {
     LogEntry next;
     try (LogFiles found = LogFiles.open(directory, settings, MEMBERSHIPS)) {
@@ -279,9 +279,10 @@ final class LogFilesTest {
     return LogFiles.look(copyOf(Map.of(FIRST, first)), MEMBERSHIPS);
   }
 
-  /// A round appends 1,064 bytes, an odd multiple of 8, so every field meets a sector's border.
+  /// Each round appends 1,064 bytes, an odd multiple of 8, so every field eventually lands on a
+  /// sector boundary.
   @Test
-  void everyChoiceOfSectorsIsATornRecordAtEveryAlignment() throws IOException {
+  void everySubsetOfSectorsIsATornRecordAtEveryAlignment() throws IOException {
     create(256 << 10);
     for (int round = 0; round < SECTOR_BYTES / Long.BYTES; round++) {
       int offset = appendLastRecord(300, 596);
@@ -321,7 +322,7 @@ final class LogFilesTest {
 
   /// Otherwise its remains would fill the missing sectors of the next torn record.
   @Test
-  void aTornRecordIsErasedAtTheStart() throws IOException {
+  void aTornRecordIsErasedAtStartup() throws IOException {
     create(12 << 10);
     int offset = appendLastRecord(3_000);
     byte[] torn = files().get(FIRST);
@@ -363,7 +364,7 @@ final class LogFilesTest {
     assertFalse(files().containsKey("0000000001"));
   }
 
-  // ---- damage
+  // ---- corruption
 
   private void assertRefused(Map<String, byte[]> disk, String what) throws IOException {
     Path copy = copyOf(disk);
@@ -371,7 +372,7 @@ final class LogFilesTest {
   }
 
   @Test
-  void everyWrongBitOfTheLastRecordIsDamage() throws IOException {
+  void everyBitFlipInTheLastRecordCountsAsCorruption() throws IOException {
     create(12 << 10);
     int offset = appendLastRecord(500, 4);
     byte[] whole = files().get(FIRST);
@@ -386,7 +387,7 @@ final class LogFilesTest {
   }
 
   @Test
-  void aDamagedLastRecordIsKeptAsEvidenceAndTheDoubtLastsUntilItIsEnded() throws IOException {
+  void aCorruptLastRecordIsQuarantinedAndTheLostTailIsRememberedUntilCleared() throws IOException {
     create(12 << 10);
     int offset = appendLastRecord(100);
     byte[] first = files().get(FIRST);
@@ -409,7 +410,7 @@ final class LogFilesTest {
   }
 
   @Test
-  void damageToTheLastRecordCostsNoVoteAndNoMembership() throws IOException {
+  void aCorruptLastRecordLosesNoVoteAndNoMembership() throws IOException {
     create(8 << 10);
     HardState voted = new HardState(3, Optional.of(new ServerId(2)));
     for (List<LogEntry> step : List.of(List.<LogEntry>of(), List.of(entry(1, 3, "members 2")))) {
@@ -424,9 +425,9 @@ final class LogFilesTest {
     }
   }
 
-  /// The server may act on the vote after the start, without saving it again.
+  /// The server may act on the vote after startup, without saving it again.
   @Test
-  void aVoteWhoseRepeatWasNotWrittenIsRepeatedAtTheStart() throws IOException {
+  void aVoteThatIsOnlyInTheLastRecordIsWrittenAgainAtStartup() throws IOException {
     create(8 << 10);
     log.append(new HardState(3, Optional.of(new ServerId(2))), List.of(), 0);
     byte[] whole = files().get(FIRST);
@@ -436,7 +437,7 @@ final class LogFilesTest {
   }
 
   @Test
-  void aStrayBitAfterTheLastRecordIsNoRecord() throws IOException {
+  void aStrayBitAfterTheLastRecordIsNotARecord() throws IOException {
     create(8 << 10);
     appendLastRecord(10);
     byte[] first = files().get(FIRST);
@@ -447,7 +448,7 @@ final class LogFilesTest {
 
   /// Version 1.0.0 wrote short records over a long torn one, and left the rest of it.
   @Test
-  void bytesThatAreNoRecordAreDamageUnlessVersion1BeganTheFile() throws IOException {
+  void garbageAfterTheLastRecordIsCorruptionUnlessVersion1CreatedTheFile() throws IOException {
     create(8 << 10);
     appendLastRecord(10);
     byte[] first = files().get(FIRST);
@@ -462,7 +463,7 @@ final class LogFilesTest {
   }
 
   @Test
-  void aMissingFileAndDamageWithinTheNewestAreRefused() throws IOException {
+  void aMissingFileOrCorruptionWithinTheNewestFileIsRejected() throws IOException {
     create(12 << 10);
     while (files().size() < 5) {
       step();
@@ -478,7 +479,7 @@ final class LogFilesTest {
     }
     Map<String, byte[]> disk = files();
     disk.get(newest)[LogFile.PAGE_BYTES + 30]++;
-    assertRefused(disk, "the head");
+    assertRefused(disk, "the header");
     disk = files();
     disk.get(newest)[new String(disk.get(newest), StandardCharsets.ISO_8859_1).indexOf("a vote")]++;
     assertRefused(disk, "a record before another");
@@ -488,10 +489,11 @@ final class LogFilesTest {
     assertRefused(Map.of(), "all files");
   }
 
-  /// In the seal, the head and a step; in older files and in the newest, which has no seal.
+  /// Corrupts the seal, the header or a step of an older file, or a step of the newest file, which
+  /// has no seal.
   @ParameterizedTest
   @CsvSource({"2, 20", "2, 4126", "2, -9", "4, -9"})
-  void aFileThatIsFoundDamagedIsDroppedWithThoseBeforeIt(int number, int at) throws IOException {
+  void aCorruptFileIsDroppedWithAllEarlierFiles(int number, int at) throws IOException {
     create(8 << 10);
     while (files().size() < 5) {
       step();
@@ -517,7 +519,7 @@ final class LogFilesTest {
   // ---- rules
 
   @Test
-  void gapsFallingTermsAndReplacedCommittedEntriesBreakAnInvariant() throws IOException {
+  void gapsDecreasingTermsAndReplacedCommittedEntriesBreakAnInvariant() throws IOException {
     create(8 << 10);
     log.append(hardState, List.of(entry(1, 2, "a"), entry(2, 2, "b")), 1);
     for (LogEntry wrong : List.of(entry(4, 2, "gap"), entry(3, 1, "older"), entry(1, 3, "other"))) {
@@ -548,7 +550,7 @@ final class LogFilesTest {
   }
 
   @Test
-  void oldFilesAreDeletedWhileTheNextCannotBeBegun() throws IOException {
+  void oldFilesAreDeletedEvenIfTheNextFileCannotBeCreated() throws IOException {
     create(1 << 20);
     for (int index = 1; index <= 3; index++) {
       log.append(hardState, List.of(entry(index, 1, "of a quiet day")), index);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Starts with a damaged log. File N has entry N; the first states the membership.
+/// Startup with a corrupt log. File N contains entry N, and the first entry is the membership.
 final class LogRepairTest {
   private static final LogFiles.Settings SETTINGS =
       new LogFiles.Settings(0, InstantSource.system(), false);
@@ -59,7 +59,8 @@ final class LogRepairTest {
         file(number), content.replace("an entry", "an entrz"), StandardCharsets.ISO_8859_1);
   }
 
-  /// Starts twice, which must make no difference, and never costs identity, vote or membership.
+  /// Opens the log twice. The second time must change nothing, and identity, vote and membership
+  /// must survive.
   private StoredLog start(LogPosition applied) throws IOException {
     StoredLog stored = startOnce(applied);
     assertEquals(stored, startOnce(applied));
@@ -101,7 +102,8 @@ final class LogRepairTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void aLogContinuesAfterADatabaseThatHasItsDamagedLastRecord(long term) throws IOException {
+  void theLogContinuesAfterADatabaseThatHasAppliedTheCorruptLastRecord(long term)
+      throws IOException {
     write(4, term);
     damageEntry(5);
     StoredLog stored = start(new LogPosition(term, 5));
@@ -125,7 +127,7 @@ final class LogRepairTest {
   }
 
   @Test
-  void committedEntriesThatTheDatabaseLacksArePutAsideAndASnapshotIsNeeded() throws IOException {
+  void committedEntriesThatTheDatabaseLacksAreQuarantinedAndASnapshotIsNeeded() throws IOException {
     write(4, 1);
     damageEntry(3);
     assertLog(3, 5, false, 0, start(LogPosition.NONE));
@@ -133,7 +135,7 @@ final class LogRepairTest {
   }
 
   @Test
-  void damageToEntriesThatMayNotBeCommittedLeavesTheServerInDoubt() throws IOException {
+  void corruptionOfPossiblyUncommittedEntriesIsRecordedAsALostTail() throws IOException {
     write(2, 1);
     damageEntry(4);
     assertLog(2, 2, true, 2, start(new LogPosition(1, 2)));

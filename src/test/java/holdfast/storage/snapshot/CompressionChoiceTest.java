@@ -6,13 +6,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Parts are compressed on slow lines only.
+/// Parts are compressed only on slow links.
 final class CompressionChoiceTest {
   private static final int PARTS = 100;
 
   private final CompressionChoice choice = new CompressionChoice();
 
-  /// Counts the compressed ones among parts that take a millisecond to read.
+  /// Returns how many parts are compressed if each takes a millisecond to read.
   private long compressed(long waitMs, int partsPerWait) {
     return IntStream.range(0, PARTS)
         .mapToLong(part -> part % partsPerWait == 0 ? TimeUnit.MILLISECONDS.toNanos(waitMs) : 0)
@@ -21,12 +21,12 @@ final class CompressionChoiceTest {
   }
 
   @Test
-  void aSlowLineGetsAllPartsCompressedEvenIfTheyLeaveInBursts() {
+  void allPartsAreCompressedOnASlowLinkEvenIfTheyAreSentInBursts() {
     assertEquals(PARTS, compressed(100, 4));
   }
 
   @Test
-  void theChoiceFollowsTheLine() {
+  void theChoiceAdaptsToTheLink() {
     compressed(2, 1);
     assertEquals(0, compressed(2, 1));
     compressed(20, 1);

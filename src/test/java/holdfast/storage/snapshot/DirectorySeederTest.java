@@ -93,7 +93,7 @@ final class DirectorySeederTest {
           StoredLog log = store.storedLog(StoreBench.membership(0, 3));
           assertEquals(stateFile.position(), log.compacted());
           assertEquals(stateFile.position(), log.last());
-          assertEquals(List.of(), log.memberships(), "the configured members are in force");
+          assertEquals(List.of(), log.memberships(), "the configured members apply");
           assertEquals(
               new HardState(EntryId.firstTermAfter(StoreBench.TERM), Optional.empty()),
               log.hardState());
@@ -108,7 +108,7 @@ final class DirectorySeederTest {
 
   /// The clocks of all old servers were ahead.
   @Test
-  void timesLaterThanTheNewClusterBecomeItsFirstMoment() throws Exception {
+  void futureTimesAreSetBackToTheStartOfTheNewCluster() throws Exception {
     try (StoreBench source = source()) {
       StateFile stateFile = backup(source);
       long middle = stateFile.time() / 2;
@@ -139,7 +139,7 @@ final class DirectorySeederTest {
   }
 
   @Test
-  void aRunningServersDatabaseOrADamagedFileIsNoBackup() throws Exception {
+  void aRunningServersDatabaseOrACorruptFileIsRejectedAsABackup() throws Exception {
     try (StoreBench source = source()) {
       backup(source);
       assertThrows(
@@ -153,7 +153,7 @@ final class DirectorySeederTest {
     StoreException damaged =
         assertThrows(StoreException.class, () -> StateFile.verified(temp.resolve("backup")));
     assertEquals(StoreException.Kind.REFUSED, damaged.kind());
-    assertTrue(damaged.getMessage().contains("cannot be read as a backup"), damaged::getMessage);
+    assertTrue(damaged.getMessage().contains("as a backup"), damaged::getMessage);
   }
 
   @Test

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Guests of a split cluster. Neither side deletes those who may be at the other one, see
-/// `GuestRegistry`.
+/// Guests in a split cluster. Neither side deletes guests who may be connected to the other side;
+/// see `GuestRegistry`.
 final class GuestsAfterASplitTest {
   private static final Command FOUND = TestCommands.bootstrap(1, "c1", new byte[32]);
   private static final Command ALONE = TestCommands.members(1, true);
@@ -83,11 +83,12 @@ final class GuestsAfterASplitTest {
     winner.write(FIRST, ALONE);
     winner.write(FIRST, say(guest, "I am here"));
     heal();
-    assertTrue(winner.store.reads().account(guest).orElseThrow().isGuest(), "thrown out");
+    assertTrue(
+        winner.store.reads().account(guest).orElseThrow().isGuest(), "the guest was deleted");
   }
 
   @Test
-  void aGuestWhoKeptTheNameOnTheLosingSideKeepsWhatFollowed() throws Exception {
+  void aGuestWhoRegisteredOnTheLosingSideKeepsTheirLaterWrites() throws Exception {
     loser.write(
         TERM,
         new Command.Register(

@@ -53,7 +53,8 @@ final class MigrationTest {
   private int requests;
   private long seq;
 
-  /// Writes what release 1.1 leaves: an identity as a password hash, and times in request ids.
+  /// Writes data as release 1.1 does: an identity in the password hash, and original times in
+  /// request ids.
   @BeforeEach
   void writeWithVersion2() {
     bench = new StoreBench(temp.resolve("server"));
@@ -112,7 +113,7 @@ final class MigrationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void commandsOfVersion2HaveTheSameOutcomesOnEitherSide(boolean isMigrated) {
+  void commandsOfVersion2HaveTheSameOutcomesBeforeAndAfterTheMigration(boolean isMigrated) {
     if (isMigrated) {
       bench.write(MIGRATE);
     }
@@ -173,7 +174,7 @@ final class MigrationTest {
   }
 
   @Test
-  void messagesHaveTheSameDigestOnEitherSide() throws Exception {
+  void messagesHaveTheSameDigestBeforeAndAfterTheMigration() throws Exception {
     long index = bench.store.appliedIndex();
     DatabaseCheck.Table before = bench.store.check().run(index).tables().getFirst();
     bench.write(List.of(MIGRATE, newMessage()));
@@ -265,7 +266,7 @@ final class MigrationTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void aWrongBitInTheSchemaVersionLosesNoColumn(int flipped) throws Exception {
+  void aBitFlipInTheSchemaVersionLosesNoColumn(int flipped) throws Exception {
     bench.write(List.of(MIGRATE, newMessage()));
     List<String> before = digests(bench.store);
     bench.close();
@@ -330,7 +331,7 @@ final class MigrationTest {
     return new Command.SsoRegister(TIME, key, identity, "", "");
   }
 
-  /// An imported message that uses both new columns.
+  /// Returns an imported message that uses both new columns.
   private Command newMessage() {
     return imported(Message.importedRequestId("new"), ORIGINAL_TIME + 1, true);
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A restore that is interrupted leaves the old cluster or the new one.
+/// An interrupted restore leaves either the old cluster or the new one.
 final class NewDirectoriesTest {
   private static final Instant NOW = Instant.parse("2026-12-22T03:10:00Z");
   private static final DirectorySeeder.NewCluster NEW = DirectorySeeder.NewCluster.random(NOW);
@@ -56,7 +56,7 @@ final class NewDirectoriesTest {
   }
 
   @Test
-  void beforeTheDecisionTheOldClusterIsUntouchedAndAnEmptyServerIsWarned() throws Exception {
+  void beforeTheCommitTheOldClusterIsUntouchedAndAnEmptyServerIsWarned() throws Exception {
     found(directory(1), "old");
     written(1, 2);
     assertEquals(Optional.empty(), NewDirectories.install(directory(1), NOW));
@@ -66,7 +66,7 @@ final class NewDirectoriesTest {
   }
 
   @Test
-  void afterTheDecisionEachServerTakesItsNewDatabase() throws Exception {
+  void afterTheCommitEachServerInstallsItsNewDatabase() throws Exception {
     found(directory(1), "old");
     written(1, 2).commit();
     Optional<Path> aside = NewDirectories.install(directory(1), NOW);
@@ -110,7 +110,7 @@ final class NewDirectoriesTest {
   }
 
   @Test
-  void anEmptyServerKnowsTheNewestDirectoryThatWasRenamed() throws Exception {
+  void anEmptyServerFindsTheNewestRenamedDirectory() throws Exception {
     assertEquals(Optional.empty(), NewDirectories.putAside(directory(1)));
     for (String name : List.of("server-1.old-1", "server-1.old-2", "server-2.old-3")) {
       found(temp.resolve("data").resolve(name), "old");
@@ -121,11 +121,11 @@ final class NewDirectoriesTest {
   }
 
   @Test
-  void aSummaryTellsHowMuchThereIs() throws Exception {
+  void aSummaryCountsEntriesAndAccounts() throws Exception {
     assertEquals(Optional.empty(), DirectorySummary.look(directory(1)));
     Files.createDirectories(temp.resolve("data"));
     new StoreBench(directory(1)).close();
-    assertEquals(Optional.empty(), DirectorySummary.look(directory(1)), "never founded");
+    assertEquals(Optional.empty(), DirectorySummary.look(directory(1)), "never bootstrapped");
     found(directory(1), "old");
     DirectorySummary summary = DirectorySummary.look(directory(1)).orElseThrow();
     assertEquals(1, summary.logEntries());

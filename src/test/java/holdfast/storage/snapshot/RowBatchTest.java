@@ -16,7 +16,7 @@ import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The bytes of a part of a copy, which servers of all versions exchange.
+/// The packed form of a snapshot part, which servers of all versions exchange.
 final class RowBatchTest {
   private static final String ROW = "-7, 'gr' || char(252, 0, 128512), '', x'00ff', x''";
 
@@ -77,7 +77,7 @@ final class RowBatchTest {
   }
 
   @Test
-  void aValueOfAWrongTypeIsNotCopied() {
+  void aValueOfTheWrongTypeIsNotCopied() {
     assertThrows(DiskFailedException.class, () -> batchOf("1, NULL"));
     assertThrows(DiskFailedException.class, () -> batchOf("1, 2.5"));
   }

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Snapshots on their way: parts from several servers that go on writing make one consistent copy.
+/// Snapshot transfers: parts from several servers that keep writing add up to one consistent copy.
 final class SnapshotStreamTest {
   private static final int SEEDS = Cases.of(8);
   private static final int COMMANDS = 1_000;
@@ -45,7 +45,7 @@ final class SnapshotStreamTest {
 
   @TempDir Path temp;
 
-  /// A server that applies the common log, perhaps later than the others.
+  /// A server that applies the shared log, possibly lagging behind the others.
   private final class Sender implements AutoCloseable {
     final StoreBench bench;
     final boolean withLog;
@@ -66,12 +66,12 @@ final class SnapshotStreamTest {
       }
     }
 
-    /// Deletes some of the log, which is copied at the same time.
+    /// Compacts part of the log while it is being copied.
     void compact(RandomGenerator random) {
       bench.store.compact(random.nextLong(bench.store.appliedIndex() + 1), 0);
     }
 
-    /// As after an election.
+    /// Restarts the transfer, as after an election.
     void restart() {
       source.close();
       source = bench.store.snapshots().source(++term, withLog);
@@ -84,7 +84,7 @@ final class SnapshotStreamTest {
     }
   }
 
-  /// Elections, lost and repeated parts, restarts of the receiver, and writes all the time.
+  /// Covers elections, lost and duplicate parts, restarts of the receiver, and continuous writes.
   @Test
   void partsOfSeveralServersMakeOneConsistentCopy() throws Exception {
     for (long seed = 0; seed < SEEDS; seed++) {
@@ -100,7 +100,7 @@ final class SnapshotStreamTest {
         assertTrue(parts > 8, parts + " parts");
         try (StoreBench installed = new StoreBench(directory, SETTINGS)) {
           other.follow(log, installed.store.appliedIndex());
-          // Both have applied the same, so all tables must be equal.
+          // Both have applied the same commands, so all tables must be equal.
           assertEqualTables(other.bench.store, installed.store, "seed " + seed);
           if (withLog) {
             assertEqualLogs(other.bench.store, installed.store);
@@ -110,7 +110,8 @@ final class SnapshotStreamTest {
     }
   }
 
-  /// Random commands. Unless its model follows them, a `RandomChat` only registers accounts.
+  /// Returns a source of random commands. They are also applied to a model, without which a
+  /// `RandomChat` would only register accounts.
   private static Supplier<Command> chat(RandomGenerator random) {
     ChatModel model = new ChatModel();
     RandomChat chat = new RandomChat(random, model);
@@ -132,7 +133,7 @@ final class SnapshotStreamTest {
     try (SqliteStore receiver = StoreBench.open(directory, SETTINGS)) {
       Sender sender = senders.getFirst();
       while (true) {
-        // The copy is much faster than the writes only in the end.
+        // Slow down the writes towards the end, so that the copy catches up.
         for (int i = random.nextInt(log.size() < COMMANDS ? 150 : 8); i > 0; i--) {
           log.add(chat.get());
         }
@@ -151,7 +152,7 @@ final class SnapshotStreamTest {
         }
         Optional<SnapshotPart> part = sender.source.next(receiver.snapshots().reached(), true);
         if (part.isEmpty() || random.nextInt(10) == 0) {
-          // Behind the other sender, or lost.
+          // This sender is behind the other one, or the part was lost.
           continue;
         }
         parts++;
@@ -185,10 +186,10 @@ final class SnapshotStreamTest {
     }
   }
 
-  // ---- who may continue
+  // ---- resuming
 
   @Test
-  void onlyAServerWithTheSameHistoryContinuesACopy() {
+  void onlyAServerWithTheSameHistoryResumesACopy() {
     try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS)) {
       source.write(List.of(new Command.Noop(), new Command.Noop()));
       Map<Long, byte[]> digests = new HashMap<>();
@@ -209,7 +210,7 @@ final class SnapshotStreamTest {
   }
 
   @Test
-  void aCopyOfAnotherHistoryBeginsAnew() throws Exception {
+  void aCopyOfAnotherHistoryStartsOver() throws Exception {
     try (StoreBench wrong = new StoreBench(temp.resolve("wrong"), SETTINGS);
         StoreBench right = new StoreBench(temp.resolve("right"), SETTINGS);
         SqliteStore receiver = StoreBench.open(temp.resolve("receiver"), SETTINGS)) {
@@ -233,7 +234,7 @@ final class SnapshotStreamTest {
   // ---- receiving
 
   @Test
-  void aDamagedPartIsRefusedAndTheCopyStays() throws Exception {
+  void aCorruptPartIsRejectedAndTheCopyIsKept() throws Exception {
     try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS);
         SqliteStore receiver = StoreBench.open(temp.resolve("receiver"), SETTINGS)) {
       source.write(List.of(new Command.Noop(), new Command.Noop()));
@@ -262,7 +263,7 @@ final class SnapshotStreamTest {
   }
 
   @Test
-  void aSnapshotOfAnotherClusterIsRefused() throws Exception {
+  void aSnapshotOfAnotherClusterIsRejected() throws Exception {
     try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS);
         SqliteStore receiver = StoreBench.open(temp.resolve("receiver"), SETTINGS)) {
       source.store.begin();
@@ -307,7 +308,7 @@ final class SnapshotStreamTest {
   @Test
   void tablesCopiedInPartsAreOnlyAppendedTo() throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("src/main/java/holdfast/storage"))) {
-      // A salvage changes a new file, which nobody copies meanwhile.
+      // Salvage modifies only a new file, which is not being copied.
       for (Path file :
           files
               .filter(Files::isRegularFile)

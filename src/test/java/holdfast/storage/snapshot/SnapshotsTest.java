@@ -35,8 +35,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Installing a snapshot: it leaves either the old state or the new one, and what belongs to the
-/// receiver.
+/// Snapshot installation. It leaves either the old state or the new one, and preserves the
+/// receiver's identity, term and vote.
 final class SnapshotsTest {
   @TempDir Path temp;
 
@@ -44,7 +44,8 @@ final class SnapshotsTest {
   private final ChatModel model = new ChatModel();
   private final RandomChat chat = new RandomChat(random, model);
 
-  /// A store that has applied this many random commands, as `model` has.
+  /// Returns a store that has applied `commands` random commands, which are also applied to
+  /// `model`.
   private StoreBench source(int commands) {
     StoreBench bench = new StoreBench(temp.resolve("source"), new StoreSettings(32, 10, 1 << 20));
     writeSome(bench, commands);
@@ -146,7 +147,7 @@ final class SnapshotsTest {
     }
   }
 
-  /// The files in the receiver's directory, without SQLite's companion files.
+  /// Returns the files in the receiver's directory, without SQLite's companion files.
   private List<String> mainFiles() throws IOException {
     try (Stream<Path> files = Files.list(temp.resolve("receiver"))) {
       return files
@@ -177,7 +178,7 @@ final class SnapshotsTest {
         append(receiver, entries);
         receive(receiver, source.store);
       }
-      // Starts again from the same state: an interrupted install does no harm.
+      // Restart from the same state: an interrupted installation must do no harm.
       try (SqliteStore installed = receiver()) {
         assertEquals(50, installed.appliedIndex());
         assertHoldsTheModel(installed);
@@ -286,7 +287,7 @@ final class SnapshotsTest {
 
   /// Every state of the directory that a crash during the install can leave.
   @Test
-  void anInterruptedInstallIsCompletedByTheNextStart() throws Exception {
+  void anInterruptedInstallationIsCompletedAtTheNextStartup() throws Exception {
     for (int step = 0; step < 5; step++) {
       Path directory = temp.resolve("cut" + step);
       String memberKey;
@@ -300,14 +301,14 @@ final class SnapshotsTest {
       SnapshotCourier.interruptInstall(
           directory, step, done -> StoreBench.open(done, StoreSettings.defaults()).close());
       try (SqliteStore installed = StoreBench.open(directory, StoreSettings.defaults())) {
-        assertEquals(3, installed.appliedIndex(), "cut short at step " + step);
+        assertEquals(3, installed.appliedIndex(), "interrupted at step " + step);
         assertEquals(memberKey, installed.memberKey());
       }
     }
   }
 
   @Test
-  void aDamagedReadySnapshotChangesNothing() throws Exception {
+  void aCorruptReadySnapshotChangesNothing() throws Exception {
     try (StoreBench source = source(50)) {
       try (SqliteStore receiver = receiver()) {
         append(receiver, entries(1, 2, StoreBench.TERM));

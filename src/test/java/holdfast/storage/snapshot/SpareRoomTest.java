@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Copies and arriving snapshots never take the last room on the disk from the log.
+/// Snapshots never use the disk space that is reserved for the log.
 final class SpareRoomTest {
   @TempDir Path temp;
 
@@ -63,7 +63,7 @@ final class SpareRoomTest {
   }
 
   @Test
-  void anArrivingSnapshotYieldsItsRoom() throws Exception {
+  void anIncomingSnapshotIsDeletedWhenSpaceRunsLow() throws Exception {
     try (StoreBench source = source()) {
       Snapshots snapshots = source.store.snapshots();
       snapshots.tableBytes = 1_000;
@@ -79,9 +79,9 @@ final class SpareRoomTest {
     }
   }
 
-  /// Small ones stay in memory.
+  /// A small tail stays in memory.
   @Test
-  void aLargeTailYieldsItsRoom() throws Exception {
+  void aLargeTailIsDeletedWhenSpaceRunsLow() throws Exception {
     SpareRoom room = new SpareRoom(temp);
     try (SnapshotTail tail = new SnapshotTail(temp, room)) {
       byte[] chunk = new byte[1 << 20];
@@ -95,7 +95,7 @@ final class SpareRoomTest {
         assertEquals(i + 1, tail.chunk(i)[0]);
       }
       assertEquals(77, tail.chunk(tail.size() - 1)[0]);
-      assertEquals(List.of(), filesOnTheSide(), "the file has no name");
+      assertEquals(List.of(), filesOnTheSide(), "the file is unlinked");
       room.measuredBy(() -> SpareRoom.RESERVE_BYTES);
       assertThrows(DiskFullException.class, () -> tail.add(chunk));
     }
@@ -103,7 +103,7 @@ final class SpareRoomTest {
 
   /// The leftovers may have filled the disk, so nothing may be written before they are gone.
   @Test
-  void aStartDeletesLeftoverCopiesFirst() throws Exception {
+  void startupDeletesLeftoverCopiesFirst() throws Exception {
     source().close();
     DataDirectory.deleteFolder(temp.resolve(DataDirectory.LOG));
     Files.writeString(temp.resolve("snapshot-tail-7"), "left over");

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Writes of a lost timeline that are submitted again: their ids, their order, and writes that
-/// cannot be submitted.
+/// Resubmitting the writes of a lost timeline: their ids, their order, and writes that cannot be
+/// resubmitted.
 final class SqliteRescuedWritesTest {
   private static final Command FOUND = TestCommands.bootstrap(1, "c1", new byte[32]);
   private static final Command ALONE = TestCommands.members(1, true);
@@ -68,7 +68,8 @@ final class SqliteRescuedWritesTest {
     return TestCommands.send(1, request(from), to, text, Optional.empty());
   }
 
-  /// The winner goes on alone, and writes something first, so that ids differ between the sides.
+  /// Lets the winner continue alone. It writes something first, so that ids differ between the
+  /// sides.
   private void split() {
     winner.write(TERM + 1, send(ALICE, ConversationId.direct(ALICE, ALICE), "here"));
     winner.write(FIRST, ALONE);
@@ -82,9 +83,10 @@ final class SqliteRescuedWritesTest {
     return loser.store.rescue().unreplayable(0, 100);
   }
 
-  /// It may be among those that the winner has forgotten, and must not be applied twice.
+  /// The winner may have applied the write and then forgotten its request id. It must not be
+  /// applied twice.
   @Test
-  void aWriteIsListedOnceTheWinnerHasForgottenRequestsSinceTheTimelinesParted() throws Exception {
+  void aWriteIsUnreplayableOnceTheWinnerHasForgottenRequestsSinceTheSplit() throws Exception {
     ConversationId notes = ConversationId.direct(ALICE, ALICE);
     Command.Send both = send(ALICE, notes, "on both sides");
     loser.write(TERM, both, send(ALICE, notes, "alone"));
@@ -145,7 +147,7 @@ final class SqliteRescuedWritesTest {
     }
   }
 
-  /// Who was locked out in the lost timeline stays locked out.
+  /// An account that was locked out in the lost timeline stays locked out.
   @Test
   void rescuedWritesThatRevokeAccessStayInForce() throws Exception {
     loser.write(
@@ -211,8 +213,8 @@ final class SqliteRescuedWritesTest {
   }
 
   @Test
-  void aRepeatOfAWinnersWriteIsSkippedAndItsMessageCanBeReferredTo() throws Exception {
-    // The client got no answer from one side and asked the other.
+  void aDuplicateOfAWinnersWriteIsSkippedAndItsMessageCanBeReferredTo() throws Exception {
+    // The client got no response from one side, and retried on the other.
     Command.Send asked = send(ALICE, ConversationId.direct(ALICE, ALICE), "once");
     long there = loser.made(TERM, asked);
     loser.write(
@@ -229,8 +231,8 @@ final class SqliteRescuedWritesTest {
   }
 
   @Test
-  void anIdUsedOnBothSidesMeansTheOneOfItsOwnSide() throws Exception {
-    // The winner was forced to go on alone and kept its uncommitted entries. They have the same
+  void anIdUsedOnBothSidesRefersToTheObjectOfItsOwnSide() throws Exception {
+    // The winner was forced to continue alone, and kept its uncommitted entries. They have the same
     // timeline and index as entries that were committed without it.
     long mine = loser.made(TERM, send(ALICE, ConversationId.direct(ALICE, ALICE), "mine"));
     long theirs = winner.made(TERM + 1, send(ALICE, ConversationId.direct(ALICE, ALICE), "theirs"));
@@ -250,9 +252,9 @@ final class SqliteRescuedWritesTest {
         reads.messageAt(ConversationId.direct(ALICE, ALICE), 2).orElseThrow().text());
   }
 
-  /// Otherwise a message would reach, or seem to come from, somebody else.
+  /// Otherwise a message would reach, or seem to come from, the wrong user.
   @Test
-  void anIdOfACommandThatTheLogNoLongerHasNeverMeansTheOneOfTheOtherSide() throws Exception {
+  void theIdOfACompactedCommandNeverRefersToAnObjectOfTheOtherSide() throws Exception {
     long bob = loser.made(TERM, TimelineServer.register("bob", "r"));
     loser.write(TERM, send(bob, ConversationId.direct(ALICE, bob), "secret"));
     loser.compact(4);
@@ -264,9 +266,9 @@ final class SqliteRescuedWritesTest {
     assertEquals(1, unreplayable().size());
   }
 
-  /// The primary cares for them: those of the other side may be older.
+  /// The primary maintains these preferences, and the losing side's values may be outdated.
   @Test
-  void preferencesOfTheClusterAreNotSubmittedAgain() throws Exception {
+  void clusterPreferencesAreNotResubmitted() throws Exception {
     loser.write(TERM, new Command.SetPreference(1, request(0), "certificate", Optional.of("old")));
     split();
     loser.moveTo(winner);
@@ -315,7 +317,8 @@ final class SqliteRescuedWritesTest {
       assertEquals("one", reads.messageAt(room, 1).orElseThrow().text());
       assertEquals("two", reads.messageAt(room, 2).orElseThrow().text());
       assertEquals(2, reads.lastSeq(room));
-      assertEquals(1, reads.lastSeq(ConversationId.direct(ALICE, ALICE)), "and what was there");
+      assertEquals(
+          1, reads.lastSeq(ConversationId.direct(ALICE, ALICE)), "earlier messages remain");
     }
   }
 }

@@ -47,14 +47,14 @@ final class TimelineMoveTest {
 
   @TempDir Path temp;
 
-  /// Numbers the writes, so that all differ.
+  /// A counter that makes all writes distinct.
   private int written;
 
   private TimelineServer server(String name) {
     return new TimelineServer(temp.resolve(name));
   }
 
-  /// A note of account 2 to itself.
+  /// Returns a message from account 2 to itself.
   private Command.Send note(String text) {
     written++;
     return TestCommands.send(
@@ -65,12 +65,12 @@ final class TimelineMoveTest {
         Optional.empty());
   }
 
-  /// A founded cluster with account 2.
+  /// Returns the commands that bootstrap a cluster and register account 2.
   private static Command[] beginning() {
     return new Command[] {FOUND, TimelineServer.register("alice", "r")};
   }
 
-  /// Creates servers with the same first entries.
+  /// Gives all servers the same first entries.
   private static void found(TimelineServer... servers) {
     for (TimelineServer server : servers) {
       server.write(TERM, beginning());
@@ -158,7 +158,7 @@ final class TimelineMoveTest {
   }
 
   @Test
-  void writesRefusedInTheOldTimelineAreNotKept() throws Exception {
+  void writesRejectedInTheOldTimelineAreNotKept() throws Exception {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
       found(winner, loser);
@@ -170,9 +170,9 @@ final class TimelineMoveTest {
     }
   }
 
-  /// Refusals are answered before their transaction is committed.
+  /// A rejection is sent before its transaction is committed.
   @Test
-  void refusalsThatACrashTookFromTheDatabaseAreNotKept() throws Exception {
+  void rejectedWritesAreNotKeptEvenIfACrashLostTheirOutcomes() throws Exception {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
       found(winner, loser);
@@ -185,7 +185,7 @@ final class TimelineMoveTest {
   }
 
   @Test
-  void aServerWithoutADatabaseFindsTheRefusalsInItsLog() throws Exception {
+  void aServerWithoutADatabaseFindsTheRejectionsInItsLog() throws Exception {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
       found(winner, loser);
@@ -239,8 +239,8 @@ final class TimelineMoveTest {
       second.write(TERM, note("c"));
       second.write(SECOND, ALONE);
       loser.moveTo(second);
-      // Writes submitted to a timeline that is lost, too, are submitted again, both in their
-      // original form and in the later one. The request id shows that they are the same.
+      // If the timeline to which writes were resubmitted is lost too, they are submitted again, in
+      // both their original and their later form. The request id identifies them as duplicates.
       assertEquals(List.of("a", "b", "a"), texts(loser.waiting()));
       assertEquals(List.of(1L, 2L, 3L), loser.waiting().stream().map(r -> r.position()).toList());
       Steps.until(() -> loser.store.rescue().waiting() == 0, () -> loser.bringIn(second, SECOND));
@@ -268,7 +268,7 @@ final class TimelineMoveTest {
       loser.receive(snapshot);
       loser.reopen();
       assertEquals(List.of("b"), texts(loser.waiting()));
-      assertEquals(winner.log(1), loser.log(1), "its log goes on from the snapshot");
+      assertEquals(winner.log(1), loser.log(1), "its log continues from the snapshot");
       loser.store.begin();
       loser.follow(winner);
       loser.store.commit();
@@ -278,7 +278,7 @@ final class TimelineMoveTest {
   }
 
   @Test
-  void aSnapshotOfAnEarlierTimelineIsRefused() throws Exception {
+  void aSnapshotOfAnEarlierTimelineIsRejected() throws Exception {
     try (TimelineServer earlier = server("earlier");
         TimelineServer later = server("later")) {
       found(earlier, later);
@@ -292,10 +292,10 @@ final class TimelineMoveTest {
     }
   }
 
-  /// A copy belongs to the founder's timeline only once the founding is applied. So a server that
-  /// moves always has the membership that the founding states.
+  /// A snapshot belongs to a new timeline only once the entry that creates the timeline is applied.
+  /// So a server that moves always has the membership in that entry.
   @Test
-  void aCopyMadeBeforeTheFoundingIsAppliedBelongsToTheOldTimeline() throws Exception {
+  void aSnapshotMadeBeforeTheNewTimelineIsAppliedBelongsToTheOldOne() throws Exception {
     try (TimelineServer founder = server("founder");
         TimelineServer loser = server("loser")) {
       found(founder, loser);
@@ -325,7 +325,7 @@ final class TimelineMoveTest {
       }
       winner.compact(6);
       winner.write(FIRST, ALONE);
-      // So does a server that got a copy.
+      // A server that got a snapshot remembers them, too.
       second.moveTo(winner);
       loser.moveTo(second);
       assertEquals(List.of("mine"), texts(loser.waiting()));
@@ -349,7 +349,7 @@ final class TimelineMoveTest {
     }
   }
 
-  /// The server continued between the snapshot's arrival and its own end.
+  /// The server kept running between the arrival of the snapshot and its restart.
   @Test
   void writesBeforeTheRestartAreKept() throws Exception {
     try (TimelineServer winner = server("winner");
@@ -523,7 +523,7 @@ final class TimelineMoveTest {
         }
         SnapshotCourier.interruptInstall(directory, step, done -> new TimelineServer(done).close());
         try (TimelineServer moved = new TimelineServer(directory)) {
-          assertEquals(List.of("a", "b"), texts(moved.waiting()), "cut short at step " + step);
+          assertEquals(List.of("a", "b"), texts(moved.waiting()), "interrupted at step " + step);
           assertEquals(SECOND, moved.storedLog().hardState().term());
           assertEquals(winner.log(1), moved.log(1));
         }

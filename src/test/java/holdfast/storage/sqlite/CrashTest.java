@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Stores that end at any moment: everything acknowledged is there, and the state is consistent.
+/// Crashes at arbitrary moments: everything acknowledged survives, and the state is consistent.
 final class CrashTest {
   private static final int KILLS = Cases.of(4);
   private static final int TRANSACTIONS = 60;
@@ -48,15 +48,15 @@ final class CrashTest {
   @TempDir Path temp;
 
   /// A process that writes until it is killed. Step n votes in term n, appends entry n and applies
-  /// it as a message. The process prints n once the step is saved; a database transaction has
-  /// several steps. With 0 it only opens the store.
+  /// it as a message. The process prints n once the step is saved; a database transaction spans
+  /// several steps. Asked for 0 steps, it only opens the store.
   static final class Writer {
     static final ConversationId TALK = ConversationId.direct(1, 2);
 
     private Writer() {}
 
     public static void main(String[] arguments) throws Exception {
-      // Small enough to begin many log files.
+      // Small enough to create many log files.
       StoreSettings settings = new StoreSettings(64, 10, 12 << 10).settling(Duration.ofMillis(2));
       SqliteStore store =
           SqliteStore.open(
@@ -72,7 +72,7 @@ final class CrashTest {
           store.commit();
         }
       }
-      // Until the process is killed.
+      // Block until the process is killed.
       System.in.read();
     }
 
@@ -82,7 +82,7 @@ final class CrashTest {
       apply(store, n);
     }
 
-    /// The log still has the chat commands that a crash undid.
+    /// Applies the entries that a crash removed from the database, but not from the log.
     static void applyRest(SqliteStore store) {
       store.begin();
       for (long n = store.appliedIndex() + 1; n <= store.lastIndex(); n++) {
@@ -167,9 +167,9 @@ final class CrashTest {
         for (int i = 0; i < enough; i++) {
           said = Long.parseLong(lines.readLine());
         }
-        // Killed by its handle, which leaves the stream open.
+        // Kill it through its handle, which leaves the stream open.
         writer.toHandle().destroyForcibly();
-        // Lines printed before its death count, too, except an incomplete one.
+        // Lines printed before the kill count too, except for an incomplete one.
         String line = lines.readLine();
         while (line != null) {
           said = line.equals(Long.toString(said + 1)) ? said + 1 : said;
@@ -189,14 +189,14 @@ final class CrashTest {
     }
   }
 
-  /// A power failure leaves any first part of the database's write-ahead log. The server's log has
-  /// the rest.
+  /// A power failure leaves an arbitrary prefix of the database's write-ahead log. The server's log
+  /// has the rest.
   @Test
-  void theLogCompletesWhatAPowerFailureTakesFromTheDatabase() throws IOException {
+  void theLogRestoresWhatTheDatabaseLosesInAPowerFailure() throws IOException {
     Path data = temp.resolve("data");
     RandomGenerator random = new SplittableRandom(5);
     List<Long> walBytesAfter = new ArrayList<>();
-    // No checkpoint may copy a part of the log that is cut off: it would have synced that first.
+    // Prevent checkpoints: a checkpoint would first fsync the part that this test truncates.
     try (SqliteStore store =
         StoreBench.open(
             data, new StoreSettings(16, 10, 16 << 10).running(InstantSource.system(), false))) {
@@ -281,7 +281,7 @@ final class CrashTest {
     }
   }
 
-  /// Copies what a start needs after a crash.
+  /// Copies the files that startup needs after a crash.
   private static void copyOf(Path from, Path to) throws IOException {
     Files.createDirectories(to.resolve("log"));
     try (Stream<Path> logFiles = Files.list(from.resolve("log"))) {

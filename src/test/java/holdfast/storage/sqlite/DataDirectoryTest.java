@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Directories that a store must refuse.
+/// Data directories that a store must reject or recover.
 final class DataDirectoryTest {
   private static final Membership NOBODY = new Membership(0, List.of());
 
@@ -76,14 +76,14 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aDirectoryInUseIsRefusedWithTheProcessId() {
+  void aDirectoryInUseIsRejectedWithTheProcessId() {
     SqliteStore store = open();
     StoreException taken = refusal();
     assertEquals(Kind.TAKEN, taken.kind());
     assertTrue(
         taken.getMessage().contains("process " + ProcessHandle.current().pid()),
         taken.getMessage());
-    // The refused attempt must not have released the first lock.
+    // The rejected attempt must not have released the first lock.
     assertEquals(Kind.TAKEN, refusal().kind());
     store.close();
     open().close();
@@ -104,7 +104,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void filesAreForTheirOwnerOnly() throws IOException {
+  void onlyTheOwnerCanAccessTheFiles() throws IOException {
     try (SqliteStore store = open()) {
       StoreBench.save(store, HardState.INITIAL);
       assertEquals(
@@ -121,7 +121,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aDatabaseOfAnotherProgramIsRefusedUnchanged() throws IOException {
+  void aDatabaseOfAnotherProgramIsRejectedUnchanged() throws IOException {
     Files.createDirectories(data());
     change(main(), "CREATE TABLE theirs(x)", "PRAGMA application_id=77");
     byte[] before = Files.readAllBytes(main());
@@ -132,7 +132,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aDatabaseWithoutAnApplicationIdIsRefused() throws IOException {
+  void aDatabaseWithoutAnApplicationIdIsRejected() throws IOException {
     Files.createDirectories(data());
     change(main(), "CREATE TABLE theirs(x)");
     StoreException refused = refusal();
@@ -141,7 +141,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aNewerSchemaIsRefusedWithItsNumberUnchanged() throws IOException {
+  void aNewerSchemaIsRejectedAndLeftUnchanged() throws IOException {
     open().close();
     int known = Schema.MAIN.version();
     change(main(), "PRAGMA user_version=" + (known + 1));
@@ -153,7 +153,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void anUnknownOldSchemaIsRefusedWithItsNumber() {
+  void anUnknownOldSchemaIsRejectedWithItsVersion() {
     open().close();
     change(main(), "PRAGMA user_version=0");
     StoreException refused = refusal();
@@ -162,12 +162,12 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aFileThatIsNoDatabaseIsRefusedUnchanged() throws IOException {
+  void aFileThatIsNotADatabaseIsRejectedUnchanged() throws IOException {
     Files.createDirectories(data());
     Files.writeString(main(), "my diary, do not delete");
     StoreException refused = refusal();
     assertEquals(Kind.REFUSED, refused.kind());
-    assertTrue(refused.getMessage().contains("is damaged"), refused.getMessage());
+    assertTrue(refused.getMessage().contains("corrupt"), refused.getMessage());
     assertEquals("my diary, do not delete", Files.readString(main()));
   }
 
@@ -188,7 +188,7 @@ final class DataDirectoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"deleted", "torn", "noise at the start", "noise in a table"})
-  void aLostDatabaseCostsNeitherIdentityNorLog(String how) throws IOException {
+  void identityAndLogSurviveTheLossOfTheDatabase(String how) throws IOException {
     writeThreeFiles(true);
     String key;
     StoredLog before;
@@ -213,7 +213,7 @@ final class DataDirectoryTest {
     }
   }
 
-  /// Leaves a database that its server has condemned for a bad page of an index.
+  /// Leaves a database that its server has marked as corrupt because of a bad index page.
   private void condemnForAnIndex(int servers) throws IOException {
     writeThreeFiles(true);
     try (SqliteStore store = open()) {
@@ -227,7 +227,8 @@ final class DataDirectoryTest {
     assertTrue(DatabaseFile.condemnIfDamaged(new DiskFailedException(main(), "a bad page")));
   }
 
-  /// A longer file is sparse, and SQLite ignores the part beyond its pages.
+  /// Changes the size of the database file. The extension is sparse, and SQLite ignores everything
+  /// after its pages.
   private void resize(long bytes) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(main().toFile(), "rw")) {
       file.setLength(bytes);
@@ -239,7 +240,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aSingleServerWithoutRoomForARebuildKeepsItsDatabaseAndSaysSo() throws IOException {
+  void aSingleServerWithoutSpaceForARebuildKeepsItsDatabaseAndReportsIt() throws IOException {
     condemnForAnIndex(1);
     long bytes = Files.size(main());
     outgrowTheDisk();
@@ -254,7 +255,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aMemberWithoutRoomForARebuildWaitsForASnapshot() throws IOException {
+  void aMemberWithoutSpaceForARebuildWaitsForASnapshot() throws IOException {
     condemnForAnIndex(3);
     outgrowTheDisk();
     try (SqliteStore store = open()) {
@@ -264,9 +265,9 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aCrashDuringARebuildDoesNotCondemnTheRebuiltDatabase() throws IOException {
+  void aCrashDuringARebuildDoesNotDiscardTheRebuiltDatabase() throws IOException {
     condemnForAnIndex(1);
-    // A folder with content cannot be deleted, so the start ends just before it deletes the mark.
+    // Make the marker a non-empty directory, so that startup fails just when it tries to delete it.
     Path mark = data().resolve("holdfast.db-damaged");
     Files.delete(mark);
     Files.createDirectories(mark.resolve("content"));
@@ -279,7 +280,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aDamagedKeySaltIsTakenFromTheLog() {
+  void aCorruptKeySaltIsRestoredFromTheLog() {
     writeThreeFiles(true);
     change(main(), "UPDATE state SET key_salt = 'c0fgee'");
     try (SqliteStore store = open()) {
@@ -289,7 +290,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aDamagedKeySaltInAYoungClusterHasTheFoundingAppliedAgain() throws IOException {
+  void aCorruptKeySaltInANewClusterIsRepairedByReplayingTheLog() throws IOException {
     try (StoreBench bench = new StoreBench(data())) {
       bench.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
     }
@@ -332,14 +333,14 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aDatabaseOfABuildBeforeVersion1IsRefusedWithTheWayToUpgrade() throws IOException {
+  void aDatabaseFromBeforeVersion1IsRejectedWithUpgradeInstructions() throws IOException {
     Files.createDirectories(data());
     change(main(), "CREATE TABLE log(x)", "PRAGMA application_id=" + 0x484F4C44);
     assertTrue(refusal().getMessage().contains("backup --last"));
   }
 
   @Test
-  void aLogThatIsMissingOrOlderThanTheDatabaseIsRefused() throws IOException {
+  void aLogThatIsMissingOrOlderThanTheDatabaseIsRejected() throws IOException {
     open().close();
     Path older = Files.move(data().resolve("log"), temp.resolve("older"));
     assertTrue(refusal().getMessage().contains("may have lost a vote"));
@@ -351,7 +352,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aMissingDatabaseWithAWriteAheadLogIsRefused() throws IOException {
+  void aMissingDatabaseWithAWriteAheadLogIsRejected() throws IOException {
     Files.createDirectories(data());
     Files.writeString(data().resolve("holdfast.db-wal"), "rest");
     StoreException refused = refusal();
@@ -376,7 +377,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aDirectoryLockedByAnotherProcessIsRefused() throws Exception {
+  void aDirectoryLockedByAnotherProcessIsRejected() throws Exception {
     open().close();
     Process holder =
         Processes.start(

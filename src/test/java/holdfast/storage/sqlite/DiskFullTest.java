@@ -19,8 +19,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A disk that is full for a while, simulated by SQLite's limit of pages, which causes the same
-/// error.
+/// A temporarily full disk, simulated with SQLite's page limit, which causes the same error.
 final class DiskFullTest {
   private static final OptionalLong NONE = OptionalLong.empty();
 

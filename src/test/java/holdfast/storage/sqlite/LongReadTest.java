@@ -11,7 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A read transaction lets the write-ahead log grow with every write, so a long one has to end.
+/// A read transaction makes the write-ahead log grow with every write, so a long one must be
+/// aborted.
 final class LongReadTest {
   private static final int CACHE_KIB = 100;
   private static final int MIB = 1 << 20;
@@ -41,7 +42,7 @@ final class LongReadTest {
     writer.close();
   }
 
-  /// Writes and copies the log, as a server does. Returns the length of the log.
+  /// Writes and runs a checkpoint, as a server does. Returns the length of the write-ahead log.
   private long write() {
     writer.run("DELETE FROM filling");
     writer.run("INSERT INTO filling VALUES (zeroblob(%d))".formatted(MIB));
@@ -70,7 +71,7 @@ final class LongReadTest {
   }
 
   @Test
-  void aLongReadEndsWhenTheLogHasGrownTooMuch() {
+  void aLongReadIsAbortedWhenTheLogHasGrownTooMuch() {
     long[] longest = {0};
     try (LongRead longRead = new LongRead(reader, 10 * MIB)) {
       assertFalse(longRead.run(() -> readWhileWriting(longest)));

@@ -18,7 +18,7 @@ final class NativeLibraryTest {
   @TempDir Path folder;
 
   @Test
-  void anUnsuitableFolderIsSkipped() throws IOException {
+  void anUnsuitableDirectoryIsSkipped() throws IOException {
     Path noExec = Files.createDirectory(folder.resolve("noexec"));
     Path good = Files.createDirectory(folder.resolve("good"));
     Consumer<Path> loader =
@@ -30,11 +30,11 @@ final class NativeLibraryTest {
         };
     Path copy = NativeLibrary.copyAndLoad(List.of(folder.resolve("none"), noExec, good), loader);
     assertTrue(copy.startsWith(good), copy.toString());
-    assertArrayEquals(new String[0], noExec.toFile().list(), "what is left of the copy");
+    assertArrayEquals(new String[0], noExec.toFile().list(), "the copy is deleted");
   }
 
   @Test
-  void withoutASuitableFolderAllReasonsAreReported() {
+  void withoutASuitableDirectoryAllReasonsAreReported() {
     Path none = folder.resolve("none");
     Consumer<Path> loader =
         copy -> {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// When a job that reads the whole database pauses.
+/// The pauses of a job that reads the whole database.
 final class PacerTest {
   private static final int FACTOR = 3;
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -23,7 +23,7 @@ final class PacerTest {
   }
 
   @Test
-  void itPausesFromTheFirstWriteUntilTheServerIsQuietAgain() {
+  void itPausesFromTheFirstWriteUntilTheServerIsIdleAgain() {
     assertEquals(0, pauseAfter(STEP_NANOS));
     commits++;
     assertEquals(FACTOR * STEP_NANOS, pauseAfter(STEP_NANOS));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Messages that nobody can read any more are found and deleted, and their space is used again.
+/// Messages that are no longer readable are found and deleted, and their space is reused.
 final class PurgedSpaceTest {
   private static final long ALICE = 1;
   private static final int MESSAGES = 2_000;
@@ -106,7 +106,7 @@ final class PurgedSpaceTest {
   }
 
   @Test
-  void theSpaceOfAClosedRoomIsUsedAgain() throws Exception {
+  void theSpaceOfAClosedRoomIsReused() throws Exception {
     closedRoom("#one");
     awaitIndexed();
     long full = inMain("PRAGMA page_count");
@@ -121,7 +121,7 @@ final class PurgedSpaceTest {
     assertTrue(inMain("SELECT count(*) FROM message_index") <= 1);
     closedRoom("#two");
     assertEquals(List.of(), bench.store.check().run(bench.store.appliedIndex()).faults());
-    // An index that is made anew knows only what is left.
+    // A rebuilt index contains only the remaining messages.
     purge();
     bench.store.close();
     try (Sqlite main = Sqlite.open(temp.resolve("data/holdfast.db"), 100)) {
@@ -131,7 +131,7 @@ final class PurgedSpaceTest {
     assertEquals(List.of(), bench.reads().oldest(ConversationId.room(2), SLICE));
   }
 
-  /// That a request was forgotten is known from the rows, and all servers must agree on it.
+  /// Whether a request was forgotten is derived from the rows, and all servers must agree on it.
   @Test
   void forgottenRequestsStayForgottenAfterARestart() {
     long last = closedRoom("#one");
@@ -147,7 +147,7 @@ final class PurgedSpaceTest {
   }
 
   @Test
-  void aSnapshotOnItsWayLosesTheMessagesToo() throws Exception {
+  void aSnapshotInProgressDropsThePurgedMessagesToo() throws Exception {
     closedRoom("#one");
     List<SnapshotPart> parts = new ArrayList<>();
     try (SnapshotStore.Source source = bench.store.snapshots().source(1, false)) {

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A restarted server gives the same answer about each request as one that was never restarted.
+/// A restarted server remembers the same requests as one that was never restarted.
 final class RequestsAfterRestartTest {
   private static final int SEEDS = Cases.of(12);
   private static final int STARTS = 6;
@@ -28,7 +28,7 @@ final class RequestsAfterRestartTest {
   private final List<RequestKey> keys = new ArrayList<>();
 
   @Test
-  void answersAboutRequestsSurviveRestarts() {
+  void rememberedRequestsSurviveRestarts() {
     for (long seed = 0; seed < SEEDS; seed++) {
       RandomGenerator random = new SplittableRandom(seed);
       ChatModel model = new ChatModel();

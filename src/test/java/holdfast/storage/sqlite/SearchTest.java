@@ -82,7 +82,7 @@ final class SearchTest {
     return bench.reads().search(account, parsed, Optional.empty(), before, limit);
   }
 
-  /// All messages found, page by page.
+  /// Returns all matching messages, read page by page.
   private List<Long> found(long account, String query) {
     List<Long> ids = new ArrayList<>();
     OptionalLong before = OptionalLong.of(Long.MAX_VALUE);
@@ -94,7 +94,7 @@ final class SearchTest {
     return ids;
   }
 
-  /// Waits until everything applied is indexed. The indexer looks at once when it starts.
+  /// Waits until all applied messages are indexed. The indexer runs a step as soon as it starts.
   private void awaitIndexed() {
     bench.reopen();
     try (Sqlite index = Sqlite.openToRead(temp.resolve("data/search.db"), 100)) {
@@ -139,7 +139,7 @@ final class SearchTest {
   }
 
   @Test
-  void editedAndDeletedMessagesAreFoundInTheirPresentState() {
+  void editedAndDeletedMessagesAreFoundInTheirCurrentState() {
     long one = send(TALK, "first squid");
     long two = send(TALK, "second squid");
     awaitIndexed();
@@ -157,10 +157,10 @@ final class SearchTest {
     }
   }
 
-  /// Changes messages found by an earlier read of the same step, by the same read, and at the
-  /// borders between reads.
+  /// Changes messages that an earlier read of the same step returned, that the same read returned,
+  /// and that lie on the boundary between two reads.
   @Test
-  void messagesChangedDuringIndexingAreFoundInTheirPresentState() {
+  void messagesChangedDuringIndexingAreFoundInTheirCurrentState() {
     List<Long> sent = new ArrayList<>();
     List<Long> edited = new ArrayList<>();
     for (int i = 0; i < 3 * SearchIndexer.READ_ROWS; i++) {
@@ -200,7 +200,7 @@ final class SearchTest {
   }
 
   @Test
-  void anIndexWithWordsOfAnotherVersionIsFilledAgain() {
+  void anIndexOfAnotherVersionIsRebuilt() {
     long street = send(TALK, "in der Straße");
     awaitIndexed();
     bench.store.close();
@@ -268,7 +268,7 @@ final class SearchTest {
     assertEquals(OptionalLong.empty(), search(BOB, "again", ids.getLast(), 5).next());
   }
 
-  /// Creates a room with alice in it, although these tests have lower limits.
+  /// Creates a room with alice in it, bypassing the lower limits of these tests.
   private long room(String name) {
     bench.store.begin();
     bench.appendCommands(List.of(new Command.Noop()));

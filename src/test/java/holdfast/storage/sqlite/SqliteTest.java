@@ -15,9 +15,10 @@ final class SqliteTest {
 
   @TempDir Path folder;
 
-  /// As on btrfs, where a full disk kills a process that maps a file into its memory.
+  /// Exclusive mode is used on btrfs, where a full disk kills a process that writes to a
+  /// memory-mapped file.
   @Test
-  void aProcessAloneNeedsNoSharedMemoryFile() {
+  void anExclusiveConnectionNeedsNoSharedMemoryFile() {
     Path file = folder.resolve("a.db");
     try (Sqlite writer = Sqlite.open(file, true, 100, "journal_mode=WAL");
         Sqlite reader = Sqlite.open(file, true, 100, "query_only=ON")) {
@@ -31,7 +32,7 @@ final class SqliteTest {
     }
   }
 
-  /// Somebody looks at the file with `sqlite3` and has changed a row.
+  /// An operator has opened the file with `sqlite3`, and changed a row without committing.
   @Test
   void aWriterWaitsForTheTransactionOfAnotherProgram() {
     Path file = folder.resolve("a.db");

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The table that finds a thread's replies: what it reads, how an upgrade fills it, and damage.
+/// The table that finds a thread's replies: which rows it reads, how an upgrade fills it, and how
+/// corruption is handled.
 final class ThreadIndexTest {
   private static final long ALICE = 1;
   private static final long BOB = 2;
@@ -61,7 +62,7 @@ final class ThreadIndexTest {
     return new RequestKey(account, Optional.empty(), "q" + requests++, DIGEST);
   }
 
-  /// @param parentSeq 0 for a message that is no reply
+  /// @param parentSeq 0 for a message that is not a reply
   private Command send(long sender, long parentSeq) {
     Optional<Long> parent = Optional.of(BEFORE_FIRST + parentSeq).filter(_ -> parentSeq > 0);
     return TestCommands.send(1, request(sender), ROOM, "text", parent);
@@ -95,8 +96,8 @@ final class ThreadIndexTest {
         .toList();
   }
 
-  /// SQLite asks whether to go on after every few thousand steps of a statement, so a statement
-  /// that read the other messages, or the other replies, would ask.
+  /// SQLite calls the progress handler every few thousand steps. A statement that scanned the other
+  /// messages or replies would therefore call it.
   @Test
   void openingAThreadReadsOnlyThatThread() {
     List<Command> commands = new ArrayList<>(List.of(send(ALICE, 0), send(BOB, 1), send(BOB, 0)));
@@ -122,7 +123,7 @@ final class ThreadIndexTest {
   }
 
   @Test
-  void theSchemaStepFindsTheThreadsThatWritingHasFound() throws Exception {
+  void theSchemaUpgradeBuildsTheSameIndexAsWritingDoes() throws Exception {
     writeRandomThreads(300);
     List<String> written = rows(bench.store.main);
     Path copy = copyAsVersion1();
@@ -158,7 +159,7 @@ final class ThreadIndexTest {
   }
 
   @Test
-  void aWrongRowPutsNoMessageIntoAThreadAndIsRebuilt() {
+  void aCorruptRowPutsNoMessageIntoAThreadAndIsRebuilt() {
     bench.write(List.of(send(ALICE, 0), send(ALICE, 0), send(BOB, 1), send(BOB, 2)));
     Sqlite main = bench.store.main;
     main.run("UPDATE reply SET root_seq = 1 WHERE seq = 4");
