@@ -14,19 +14,20 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 
-/// One client's commands of administrators, imports and single sign-on. These are the commands
-/// whose rules or rows depend on the command version. None keeps a new client from signing up.
+/// Generates one client's administrator, import and single sign-on commands. The rules or rows of
+/// these commands depend on the command version. None of them prevents a new client from signing
+/// up.
 final class AdminWorkload {
   private static final long SOURCE = 1;
   private static final long ORIGINAL_TIME = 1_500_000_000_000L;
 
-  /// So few that clients compete for them.
+  /// A small number, so that clients compete for the same identities.
   private static final int IDENTITIES = 3;
 
-  /// A write that lacks only its time and its request key.
+  /// A write without its timestamp and request key.
   ///
-  /// @param account who acts; 0: an operator
-  /// @param name begins the request id
+  /// @param account the acting account, or 0 for an operator
+  /// @param name the prefix of the request id
   record Draft(
       long account,
       Optional<String> username,
@@ -69,7 +70,7 @@ final class AdminWorkload {
     };
   }
 
-  /// Learns the ids of what a command has created.
+  /// Records the id of the object that a command has created.
   void onDone(Command.Write command, long id) {
     switch (command) {
       case Command.ImportRoom room -> {

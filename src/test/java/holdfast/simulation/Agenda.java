@@ -4,13 +4,13 @@ import holdfast.util.Check;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 
-/// Virtual time and what is to happen in it. Things due at the same microsecond happen in the order
-/// in which they were entered.
+/// Runs scheduled events in virtual time. Events that are due in the same microsecond run in the
+/// order in which they were scheduled.
 final class Agenda {
   static final long MS = 1_000;
   static final long SECOND = 1_000 * MS;
 
-  /// A hundred times what a run takes; more means that something goes round in circles.
+  /// A hundred times the number of events in a typical run. Exceeding it indicates a livelock.
   private static final long ITEMS_MAX = 1_000_000;
 
   private record Item(long at, long order, Runnable action) implements Comparable<Item> {
@@ -25,12 +25,12 @@ final class Agenda {
   private long now;
   private long order;
 
-  /// Microseconds since the beginning.
+  /// Returns the virtual time, in microseconds since the start.
   long now() {
     return now;
   }
 
-  /// How many things have happened so far.
+  /// Returns the number of events that have run.
   long happened() {
     return order - items.size();
   }
@@ -40,7 +40,7 @@ final class Agenda {
     items.add(new Item(now + delay, order++, action));
   }
 
-  /// Lets everything happen that is due up to `time`.
+  /// Runs all events that are due up to `time`.
   void runUntil(long time) {
     while (!items.isEmpty() && items.peek().at() <= time) {
       runNext();
@@ -48,7 +48,7 @@ final class Agenda {
     now = Math.max(now, time);
   }
 
-  /// Lets things happen until `done` or the deadline; whether `done`.
+  /// Runs events until `done` is true or the deadline is reached. Returns whether `done` is true.
   boolean runUntil(BooleanSupplier done, long deadline) {
     while (!done.getAsBoolean()) {
       if (items.isEmpty() || items.peek().at() > deadline) {
@@ -62,7 +62,7 @@ final class Agenda {
 
   private void runNext() {
     Item next = items.remove();
-    Violation.unless(happened() <= ITEMS_MAX, "more than %d things happen", ITEMS_MAX);
+    Violation.unless(happened() <= ITEMS_MAX, "livelock: more than %d events", ITEMS_MAX);
     now = next.at();
     next.action().run();
   }

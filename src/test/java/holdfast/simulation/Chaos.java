@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/// Makes things go wrong, as often and as long as the plan says, and then puts them right.
+/// Injects faults with the frequency and duration that the plan specifies, and repairs them
+/// afterwards.
 final class Chaos {
   private enum Fault {
     CRASH,
@@ -44,7 +45,7 @@ final class Chaos {
   private static final long SLOW_US_MAX = 900 * Agenda.MS;
   private static final long LASTS_US_MAX = 4 * Agenda.SECOND;
 
-  /// Longer than log entries are kept by their age.
+  /// Longer than the age at which log entries are deleted.
   private static final long OFF_MS_MAX = Duration.ofDays(10).toMillis();
 
   private final World world;
@@ -56,20 +57,19 @@ final class Chaos {
   private final long lastsUsMax;
   private boolean over;
 
-  /// Raised when something is healed: what was to be mended later then is not any more.
+  /// Incremented by each healing, which cancels all scheduled repairs.
   private int healings;
 
   Chaos(World world, Operator operator, RandomGenerator random) {
     this.world = world;
     this.operator = operator;
     this.random = random;
-    // Long enough for a voter to be put out, and for the next one to be missed.
+    // Long enough for one voter to be demoted and for the next one to be considered silent.
     this.lastsUsMax = LASTS_US_MAX * (world.plan().survivor() ? 4 : 1);
     this.newPrimaryPercent = random.nextInt(3) == 0 ? random.nextInt(80) : 0;
     for (Fault fault : Fault.values()) {
-      // Where there is no last survivor, `Clocks` may make some clocks wrong: together with days
-      // off
-      // nobody could tell which.
+      // Without survivor mode, `ClockFaults` may skew some clocks. After a long outage, the servers
+      // could not tell which clocks are wrong.
       boolean possible =
           fault == Fault.DAYS_OFF
               ? world.plan().survivor()
@@ -190,7 +190,8 @@ final class Chaos {
     primary.process().ifPresent(p -> p.arrive(() -> p.office().transferPrimary(target)));
   }
 
-  /// Office is most easily lost, and what it began left half done, right at its beginning.
+  /// Injects a fault right after an election, when a primary is most likely to leave work half
+  /// done.
   private void onElected(ServerProcess process) {
     if (over || random.nextInt(100) >= newPrimaryPercent) {
       return;
@@ -210,7 +211,7 @@ final class Chaos {
         });
   }
 
-  /// A vote that was given must not be forgotten, however soon after it the voter dies.
+  /// Crashes a voter right after its vote, which it must not forget.
   private void onVote(ServerId voter) {
     if (!over && random.nextInt(100) < newPrimaryPercent / 2) {
       Server server = world.server(voter);
@@ -230,17 +231,18 @@ final class Chaos {
         world.trace().line(world.agenda().now(), "%s loses its database", server.id());
         server.disk().loseDatabase();
       }
-      // One at a time, so that the others can elect a primary and no operator is needed.
+      // Only one server at a time, so that the others can elect a primary without an operator.
       if (world.plan().damagesLogs()
           && world.servers().stream().noneMatch(one -> one.disk().isInDoubt())
           && server.disk().damageLastRecord()) {
-        world.trace().line(world.agenda().now(), "%s has a damaged last record", server.id());
+        world.trace().line(world.agenda().now(), "%s has a corrupt last record", server.id());
       }
       later(lasts, () -> restart(server));
     }
   }
 
-  /// Whether another server has a database that all logs can complete.
+  /// Returns whether another server has a database that is recent enough to be completed from any
+  /// log.
   private boolean isReplaceable(Disk disk) {
     List<Disk> all = world.servers().stream().map(Server::disk).toList();
     long start = all.stream().mapToLong(one -> one.log().compacted().index()).max().orElseThrow();
@@ -255,7 +257,8 @@ final class Chaos {
     }
   }
 
-  /// Whether one more server may stop without a majority being down.
+  /// Returns whether a majority would still be running if one more server stopped, or the plan
+  /// allows outages.
   private boolean maySpare() {
     int running =
         (int) world.servers().stream().filter(s -> s.process().isPresent()).count() - paused.size();
@@ -301,7 +304,7 @@ final class Chaos {
 
   private void mend(Server from, Server to) {
     if (!world.network().reaches(from.id().value(), to.id().value())) {
-      world.trace().line(world.agenda().now(), "%s->%s is mended", from.id(), to.id());
+      world.trace().line(world.agenda().now(), "%s->%s is restored", from.id(), to.id());
       world.network().heal(from.id().value(), to.id().value());
       world.link(from, to);
       world.link(to, from);
@@ -331,12 +334,13 @@ final class Chaos {
     process.pause();
   }
 
-  /// Makes no more faults. What the faults until now did goes on until it is mended.
+  /// Stops injecting faults. Existing faults persist until they are repaired.
   void stop() {
     over = true;
   }
 
-  /// Mends links, disks and clocks. Who is down, stands still or waits for a snapshot goes on so.
+  /// Repairs links, disks and clocks. Servers that are down, paused or waiting for a snapshot stay
+  /// that way.
   void calm() {
     healings++;
     for (Server one : world.servers()) {
@@ -349,12 +353,13 @@ final class Chaos {
     }
   }
 
-  /// Whether a server runs and does not stand still.
+  /// Returns whether a server is running and not paused.
   boolean isUp(Server server) {
     return server.process().filter(process -> !paused.contains(process)).isPresent();
   }
 
-  /// Puts everything right among `some`; they run, and reach each other well.
+  /// Repairs all faults among the servers in `some`, so that they run and have perfect links to
+  /// each other.
   void heal(List<Server> some) {
     healings++;
     world.stallCopies(false);
@@ -372,7 +377,7 @@ final class Chaos {
     }
   }
 
-  /// Cuts `side` off from everybody else until it is mended.
+  /// Partitions `side` from all other servers until it is healed.
   void cutOff(List<Server> side) {
     for (Server one : side) {
       for (Server other : world.servers()) {

@@ -27,16 +27,16 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
-/// Somebody who chats: signs up, then writes through any server, a few requests in flight at a time
-/// and in order; when a server fails or does not answer, it repeats what is in flight elsewhere,
-/// with the same request ids.
+/// A simulated chat client. It signs up, and then sends ordered writes through any server, with a
+/// few in flight at a time. If the server fails or times out, it retries the writes in flight on
+/// another server, with the same request ids.
 final class Client {
   private static final long WIRE_US_MAX = 2 * Agenda.MS;
   private static final long BACKOFF_US_MAX = 60 * Agenda.MS;
   private static final long READ_NANOS_MAX = 5_000_000_000L;
   private static final int ROOM_NAMES = 4;
 
-  /// So many that two clients now and then take the same on two sides.
+  /// Few enough that clients on different sides of a partition sometimes choose the same name.
   private static final int SHARED_NAMES = 50;
 
   private static final List<RoomRole> ROLES = List.of(RoomRole.values());
@@ -44,7 +44,7 @@ final class Client {
       List.of(
           AckLevel.MAJORITY, AckLevel.MAJORITY, AckLevel.ALL, AckLevel.MAJORITY, AckLevel.MAJORITY);
 
-  /// A connection to one process: what is sent on it arrives in order, until one side is gone.
+  /// A connection to one process. Messages arrive in order until either side closes it.
   final class Connection {
     private final ServerProcess process;
     private final WriteSession session = new WriteSession();
@@ -79,7 +79,7 @@ final class Client {
               () -> process.arrive(() -> onArrival.accept(process)));
     }
 
-    /// Nothing more arrives once the client has left the connection.
+    /// Delivers a response, unless the client has closed the connection by then.
     void toClient(Consumer<Client> onArrival) {
       latestReply = Math.max(latestReply, wireTime());
       world
@@ -102,10 +102,10 @@ final class Client {
   private static final class InFlight {
     private final Request request;
 
-    /// No server may have it in its log.
+    /// Whether the write is certainly in no server's log.
     private boolean surelyNotDone = true;
 
-    /// Refused on this connection, and not sent again.
+    /// Whether the write was rejected on this connection and has not been resent.
     private boolean refused;
 
     InFlight(Request request) {
@@ -122,7 +122,7 @@ final class Client {
   private Optional<Connection> connection = Optional.empty();
   private Optional<Long> account = Optional.empty();
 
-  /// The last command that it has heard of.
+  /// The id of the latest command that this client has seen.
   private Optional<Long> known = Optional.empty();
 
   private int made;
@@ -142,17 +142,17 @@ final class Client {
     think();
   }
 
-  /// Makes no new requests; those in flight go on.
+  /// Stops creating requests. Requests in flight continue.
   void stop() {
     stopped = true;
   }
 
-  /// Whether everything it asked for is answered.
+  /// Returns whether all requests have completed.
   boolean satisfied() {
     return inFlight.isEmpty();
   }
 
-  /// Whether it could sign up.
+  /// Returns whether the client has signed up.
   boolean registered() {
     return account.isPresent();
   }
@@ -214,7 +214,7 @@ final class Client {
     });
   }
 
-  /// Takes the server's answer to a write.
+  /// Receives the server's response to a write.
   private record Reply(Connection over, Request request) implements WriteReply {
     @Override
     public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
@@ -223,7 +223,7 @@ final class Client {
 
     @Override
     public void accepted() {
-      throw new IllegalStateException(request.name() + " did not ask for that");
+      throw new IllegalStateException(request.name() + " did not request ack=primary");
     }
 
     @Override
@@ -252,10 +252,12 @@ final class Client {
       return;
     }
     InFlight write = found.get();
-    world.trace().line(world.agenda().now(), "client is refused %s: %s", request.name(), code);
+    world
+        .trace()
+        .line(world.agenda().now(), "client request %s is rejected: %s", request.name(), code);
     write.refused = true;
     write.surelyNotDone &= code != ErrorCode.TIMEOUT;
-    // The rest of the connection's writes are refused, too, so leaving it keeps the order.
+    // The connection's later writes are rejected too, so reconnecting preserves the order.
     boolean givesUp = write.surelyNotDone && account.isPresent() && random.nextInt(4) == 0;
     if (givesUp) {
       inFlight.remove(write);
@@ -263,13 +265,13 @@ final class Client {
         world.laws().givenUp(request);
       }
     }
-    // Once the replies that are on their way with this one have come.
+    // Wait for the other responses that are already in flight.
     world
         .agenda()
         .after(WIRE_US_MAX + random.nextLong(BACKOFF_US_MAX), () -> goOn(over, write, givesUp));
   }
 
-  /// Repeats what was refused, on the same connection or on another.
+  /// Retries the rejected writes, on the same connection or a new one.
   private void goOn(Connection over, InFlight refused, boolean gaveUp) {
     if (!connection.equals(Optional.of(over)) || (!gaveUp && !refused.refused)) {
       return;
@@ -291,7 +293,7 @@ final class Client {
     leave(Optional.empty());
   }
 
-  /// Whatever was not answered on this connection may be done.
+  /// Closes the connection and reconnects. Any write without a response may still take effect.
   private void leave(Optional<InFlight> refused) {
     Connection over = connection.orElseThrow();
     over.toServer(process -> process.office().pendingWrites().drop(over.session));
@@ -302,7 +304,7 @@ final class Client {
     dial();
   }
 
-  /// A server that was not tried since all were.
+  /// Returns a random server, trying every server once before repeating any.
   private Server nextServer() {
     untried.retainAll(world.servers());
     if (untried.isEmpty()) {
@@ -335,7 +337,7 @@ final class Client {
             });
   }
 
-  // ---- what it says
+  // ---- workload
 
   private Request register() {
     registers = true;
@@ -418,8 +420,8 @@ final class Client {
         : send(self, ConversationId.direct(self, other), Optional.empty());
   }
 
-  /// What names nothing that only one timeline has, since here ids are not translated: but a room's
-  /// name may be taken in the next.
+  /// Returns a write that refers to no timeline-specific id, because the simulation does not
+  /// translate ids. A room name may still be taken in the next timeline.
   private Request somethingOfAnyTimeline(long self) {
     if (random.nextInt(12) == 0) {
       String name = "#room" + made % SHARED_NAMES;
@@ -430,7 +432,8 @@ final class Client {
     return send(self, ConversationId.direct(self, other), Optional.empty());
   }
 
-  /// Which of them it is takes no chance, so that more kinds leave all else as it was.
+  /// Returns a write that affects another user. The choice consumes no random number, so adding
+  /// kinds does not change existing seeds.
   private Request somethingAboutSomebody(long self, long other, long room) {
     RoomRole role = ROLES.get(made % ROLES.size());
     String topic = "topic " + made;
@@ -452,7 +455,7 @@ final class Client {
 
   private Request somethingAboutItself(long self) {
     String value = "value " + made;
-    // The password is the one it signed up with, or another by now: both outcomes are met.
+    // The password may have changed since sign-up, so both outcomes are tested.
     Digest verified = new Account(self, "", "hash", 0, 0, 0).passwordDigest();
     String password = made % 2 == 0 ? "hash" : "another";
     return switch (made % 5) {
@@ -506,7 +509,7 @@ final class Client {
     };
   }
 
-  /// Whether its server's log allows the commands of `version`.
+  /// Returns whether the connected server's log allows commands of `version`.
   private boolean hasVersion(int version) {
     return connection
         .filter(over -> over.process.disk().chat().commandVersion() >= version)
@@ -548,7 +551,7 @@ final class Client {
       }
       case Outcome.Sent(long id, ConversationId conversation, _, _) ->
           world.directory().addMessage(conversation, id);
-      // An account that it does not know of may be there.
+      // After FORGOTTEN, the account may or may not exist, so sign up again under a new name.
       case Outcome.Rejected refused ->
           registers &= account.isPresent() || refused.code() != RejectionCode.FORGOTTEN;
     }

@@ -6,9 +6,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Moves the wall clocks of up to half of the servers, by hours to years, to and fro; or, if it
-/// finds none to move, now and then all together by days. Only where the voters stay the same are
-/// some wrong: else most of those that are left might be.
+/// Injects wall-clock faults. It skews the clocks of up to half of the servers by hours to years,
+/// in either direction. If it skews none, it may instead advance all clocks together by days.
+/// Clocks are skewed only if the membership is fixed, because otherwise a majority of the remaining
+/// voters could have wrong clocks.
 final class Clocks {
   private static final long EVERY_US_MAX = 2 * Agenda.SECOND;
   private static final long LEAP_MS_MAX = Duration.ofDays(5).toMillis();
@@ -47,7 +48,8 @@ final class Clocks {
     begin();
   }
 
-  /// Not before the founding: without a last entry nobody knows which of two clocks is right.
+  /// Skews one clock, but only after bootstrap: without a log entry, servers cannot tell which of
+  /// two clocks is right.
   private void move() {
     if (world.laws().membership().isBootstrapped()) {
       Server server = wrong.get(random.nextInt(wrong.size()));

@@ -9,12 +9,12 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/// All servers are off for longer than log entries are kept by their age, and one of them lacks the
-/// last entries. It still gets them from the log.
+/// All servers are down for longer than the age at which log entries are deleted, and one of them
+/// lacks the last entries. It must still get them from the log.
 final class DaysOffTest {
   private static final long PATIENCE_US = 100 * Agenda.SECOND;
 
-  /// Longer than a server takes to look for old entries.
+  /// Longer than the interval at which a server looks for expired entries.
   private static final long AT_WORK_US = 30 * Agenda.SECOND;
 
   private static final long OFF_MS = Duration.ofDays(5).toMillis();
@@ -33,8 +33,8 @@ final class DaysOffTest {
     world.agenda().runUntil(world.agenda().now() + us);
   }
 
-  /// Two clients write; server 3 misses the last seconds; then all are off for days, and servers 1
-  /// and 2 go on for a while.
+  /// Runs two writing clients, and crashes server 3 shortly before the others. Several days later,
+  /// restarts servers 1 and 2 and runs them for a while.
   private static void goOnAfterDaysOff(World world) {
     world.servers().forEach(world::start);
     world.newClient();
@@ -66,7 +66,7 @@ final class DaysOffTest {
     world.clients().forEach(Client::stop);
     await(world, "all are equal", () -> areEqual(world));
     assertEquals(0, world.laws().installs());
-    // What all have is deleted then.
+    // Entries that all servers have are then deleted.
     long start = world.servers().getFirst().disk().log().compacted().index();
     run(world, AT_WORK_US);
     assertTrue(world.servers().getFirst().disk().log().compacted().index() > start);
@@ -80,7 +80,7 @@ final class DaysOffTest {
     Server last = survivors.servers().get(1);
     await(
         survivors,
-        "server 2 goes on alone",
+        "server 2 continues alone",
         () -> last.process().map(p -> p.replica().isSolo()).orElse(false));
     survivors.start(survivors.servers().getFirst());
     survivors.start(survivors.servers().get(2));

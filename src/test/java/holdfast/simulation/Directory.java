@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/// What clients have been told exists: accounts, rooms and messages by their ids. All of it is
-/// committed, so it is the same for everyone.
+/// The ids of the accounts, rooms and messages whose creation was acknowledged to a client. They
+/// are all committed, so all clients can share them.
 final class Directory {
-  /// A message that somebody was told is stored.
+  /// An acknowledged message.
   record Known(ConversationId conversation, long id) {}
 
   private final List<Long> accounts = new ArrayList<>();

@@ -26,24 +26,24 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/// A store in memory, as strict as a disk. Log, hard state and commit index are synced before
-/// `save` returns; what is applied stands in transactions that several steps share, and that are
-/// durable only some time after they are settled. A crash loses what was not, from some transaction
-/// on.
+/// An in-memory store with the durability rules of a real disk. The log, the hard state and the
+/// commit index are synced before `save` returns. Applied commands are written in transactions that
+/// span several steps, and become durable only some time after they are committed. A crash loses a
+/// random suffix of the transactions that are not durable yet.
 class Disk implements Store {
   private static final long SETTLE_NANOS = 20_000_000;
 
-  /// Every so many settled transactions all of them become durable.
+  /// The database is synced after this many committed transactions.
   private static final int DURABLE_EVERY = 8;
 
   private final String key;
   private final World world;
   private final Server server;
 
-  /// Of log, hard state and commit index.
+  /// The undo journal for the log, the hard state and the commit index.
   private final Journal logJournal = new Journal();
 
-  /// Of what is applied.
+  /// The undo journal for the applied state.
   private final Journal journal = new Journal();
 
   private MemoryChatState chat = new MemoryChatState(journal);
@@ -59,13 +59,13 @@ class Disk implements Store {
 
   private long savedCommit;
 
-  /// The database is lost, and the log does not reach back to the first entry.
+  /// Whether the database is lost and cannot be rebuilt from the log.
   private boolean isStateless;
 
-  /// What the log says of the cluster then.
+  /// The cluster id according to the log, while the database is lost.
   private Optional<String> lostCluster = Optional.empty();
 
-  /// Since when a transaction is open.
+  /// When the open transaction began, if there is one.
   private Optional<Long> unsettledNanos = Optional.empty();
 
   private int settlings;
@@ -73,22 +73,23 @@ class Disk implements Store {
 
   private final SnapshotTransfers snapshots;
 
-  /// Stay whatever is installed.
+  /// The rescued writes, which survive the installation of a snapshot.
   private final RescuedRows rescued = new RescuedRows();
 
-  /// What stood in the logs of timelines that were left, and in damaged records.
+  /// The positions of entries that were in abandoned timelines or in corrupt records.
   private final Set<LogPosition> left = new HashSet<>();
 
-  /// The last record of the log, if it has entries and is not followed by a repeat (`LogFiles`).
+  /// The last record of the log, if it has entries and is not followed by a second copy (see
+  /// `LogFiles`).
   private Optional<LastRecord> lastRecord = Optional.empty();
 
   private record LastRecord(List<LogEntry> added, List<LogEntry> replaced, long commitBefore) {}
 
   private long doubtTerm;
 
-  /// A consistent copy of the chat tables, with the place in the log that they are of.
+  /// A consistent copy of the chat tables, with the log position that it reflects.
   ///
-  /// @param log up to there, perhaps without entries
+  /// @param log the log up to that position, possibly without entries
   record Snapshot(
       String name,
       LogPosition position,
@@ -123,7 +124,7 @@ class Disk implements Store {
   protected final void mustHaveRoom() {
     Violation.unless(
         snapshots.bytes() <= server.roomBytes(),
-        "snapshots take %d bytes on the disk of server %s, which has room for %d: they cost a write",
+        "snapshots take %d bytes on the disk of server %s, which has only %d bytes of space: a write would fail",
         snapshots.bytes(),
         server.id(),
         server.roomBytes());
@@ -244,7 +245,7 @@ class Disk implements Store {
     due.forEach(Runnable::run);
   }
 
-  /// Runs `work`, which reads what is settled, now, or as soon as no transaction is open.
+  /// Runs `work`, which reads committed state, as soon as no transaction is open.
   void whenSettled(Runnable work) {
     if (unsettledNanos.isEmpty()) {
       work.run();
@@ -284,14 +285,18 @@ class Disk implements Store {
   }
 
   protected final void removeUpTo(long index) {
-    Violation.unless(index <= settled, "%d is compacted, settled %d", index, settled);
+    Violation.unless(
+        index <= settled,
+        "compacted up to %d, but the database is committed only up to %d",
+        index,
+        settled);
     journal.sync();
     while (log.compacted().index() < index) {
       log.removeFirst();
     }
   }
 
-  /// A process starts.
+  /// Opens the store when a process starts.
   void open() {
     snapshots.tidy();
     lastRecord = Optional.empty();
@@ -300,8 +305,8 @@ class Disk implements Store {
     }
   }
 
-  /// Takes over what another store has after a start: nothing that was certain to survive may be
-  /// missing there.
+  /// Adopts the content of a real store after a restart, and checks that it has lost nothing that
+  /// was durable.
   protected final void adopt(Store store, StoredLog stored) {
     boolean moved = !Timeline.of(stored.hardState().term()).equals(Timeline.of(hardState.term()));
     MemoryLog found =
@@ -339,15 +344,15 @@ class Disk implements Store {
     restarted();
   }
 
-  /// A snapshot took the place of a log that held nothing beyond it.
+  /// Returns whether `store` has installed a new snapshot, which may have replaced its log.
   private boolean installed(Store store) {
     return store.snapshots().installed() != snapshots.installed();
   }
 
-  /// The run is over.
+  /// Releases resources at the end of the run.
   void discard() {}
 
-  /// The process is killed, or the power fails.
+  /// Simulates a crash or a power failure.
   void crash(RandomGenerator random) {
     logJournal.crash(random.nextInt(logJournal.unsynced() + 1));
     journal.crash(random.nextInt(journal.unsynced() + 1));
@@ -355,7 +360,7 @@ class Disk implements Store {
     snapshots.crash(random);
   }
 
-  /// The database of a server that does not run is lost; its log is not.
+  /// Deletes the database of a stopped server, but keeps its log.
   void loseDatabase() {
     journal.sync();
     isStateless = log.compacted().index() > 0;
@@ -367,8 +372,8 @@ class Disk implements Store {
     restarted();
   }
 
-  /// Damages the last record of a server that has just crashed, and repairs the log as the next
-  /// start would (`LogRepair`). Returns false if that record has no entries to lose.
+  /// Corrupts the last record of a server that has just crashed, and repairs the log as the next
+  /// start would (see `LogRepair`). Returns false if that record has no entries to lose.
   boolean damageLastRecord() {
     Optional<LastRecord> lost =
         lastRecord
@@ -404,7 +409,7 @@ class Disk implements Store {
     doubtTerm = 0;
   }
 
-  /// The process ends in order.
+  /// Closes the store on a clean shutdown.
   void close() {
     rollback();
     journal.sync();
@@ -418,7 +423,7 @@ class Disk implements Store {
     firstUnsynced = last().index() + 1;
   }
 
-  // ---- what is there
+  // ---- queries
 
   @Override
   public String memberKey() {
@@ -445,7 +450,7 @@ class Disk implements Store {
     return chat;
   }
 
-  /// What must be equal on servers that have applied the same.
+  /// Returns the state that must be equal on servers that have applied the same entries.
   List<Object> contents() {
     return chat.tables();
   }
@@ -479,7 +484,7 @@ class Disk implements Store {
     return digest;
   }
 
-  /// What the laws may know of the log.
+  /// Returns the log, for invariant checks.
   MemoryLog log() {
     return log;
   }
@@ -517,7 +522,8 @@ class Disk implements Store {
     return !server.isDiskFull();
   }
 
-  /// Whether a crash at this moment would leave the entry here (or what it was applied to).
+  /// Returns whether the entry, or its effect on the database, would survive a crash at this
+  /// moment.
   boolean holdsForSure(LogPosition position) {
     return position.index() <= log.compacted().index()
         || left.contains(position)
@@ -578,13 +584,13 @@ class Disk implements Store {
         digest.clone());
   }
 
-  /// The snapshot that the next start installs.
+  /// Returns the snapshot that the next start will install.
   Optional<Snapshot> ready() {
     return snapshots.ready();
   }
 
-  /// Puts the snapshot that is ready in the place of the chat tables, all of it or nothing. Term
-  /// and vote stay; the log stays as far as it goes on from the snapshot.
+  /// Atomically replaces the chat tables with the snapshot that is ready. Keeps the term and the
+  /// vote, and keeps the log if it continues from the snapshot.
   void install() {
     Snapshot snapshot = snapshots.takeReady();
     LogPosition position = snapshot.position();
@@ -616,8 +622,8 @@ class Disk implements Store {
     restarted();
   }
 
-  /// Leaves the timeline for a higher one (survivor rule 7): every write behind the last entry that
-  /// both logs have is rescued.
+  /// Moves to a higher timeline (survivor rule 7), and rescues every write after the last entry
+  /// that both logs share.
   private void rescue(MemoryLog theirs) {
     List<LogEntry> own = log.entries();
     int shared = own.size();
@@ -635,8 +641,8 @@ class Disk implements Store {
     own.forEach(entry -> left.add(entry.position()));
   }
 
-  /// Takes over the state of `source` as the beginning of a new cluster, as `DirectorySeeder` does:
-  /// no log, no members, and the first term of the next timeline.
+  /// Seeds a new cluster from the state of `source`, as `DirectorySeeder` does: with no log, no
+  /// members, and the first term of the next timeline.
   void restore(Disk source) {
     log = new MemoryLog(world, source.log.upTo(source.applied).last(), Optional.empty());
     chat = source.chat.copy(journal);

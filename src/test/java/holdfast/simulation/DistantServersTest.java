@@ -3,7 +3,6 @@ package holdfast.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.replication.ReplicaSettings;
 import holdfast.util.Cases;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -12,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Servers in cities far from each other: nothing but a death costs an election, also if links lose
-/// one packet in a hundred, and a death costs no more than two terms, if none is lost meanwhile.
+/// Tests geographically distant servers. Only a crash may cause an election, even with 1% packet
+/// loss. Without packet loss, a crash may cost at most two terms.
 @Tag("slow")
 final class DistantServersTest {
   private static final long PATIENCE_US = 60 * Agenda.SECOND;
@@ -21,7 +20,7 @@ final class DistantServersTest {
   private static final int DEATHS = Cases.of(10);
   private static final int[] SERVERS = {3, 5};
 
-  /// Until what was measured in elections is forgotten.
+  /// The time until the round-trip samples from elections have been replaced.
   private static final long SETTLE_US = 10 * Agenda.SECOND;
 
   private static final long QUIET_US = Cases.of(300) * Agenda.SECOND;
@@ -37,26 +36,11 @@ final class DistantServersTest {
   private static World world(int servers, long distanceMs, int lossPermille) {
     Network.Quality quality = new Network.Quality(lossPermille, 0, 2 * Agenda.MS, true);
     Plan plan =
-        new Plan(
-            servers,
-            servers,
-            1,
-            1,
-            300 * Agenda.MS,
-            10 * Agenda.SECOND,
-            10 * Agenda.SECOND,
-            0,
-            10 * Agenda.MS,
-            0,
-            0,
-            true,
-            1L << 30,
-            5 * Agenda.MS,
-            distanceMs * Agenda.MS,
-            quality,
-            ReplicaSettings.defaults(),
-            false,
-            false);
+        Plan.builder(servers)
+            .syncUsMax(5 * Agenda.MS)
+            .distanceUs(distanceMs * Agenda.MS)
+            .quality(quality)
+            .build();
     World world = new World(new SplittableRandom(distanceMs), plan, new Trace(false));
     for (Server one : world.servers()) {
       for (Server other : world.servers()) {
@@ -70,12 +54,12 @@ final class DistantServersTest {
     assertTrue(world.agenda().runUntil(done, world.agenda().now() + PATIENCE_US), what);
   }
 
-  /// The primary, once it can commit.
+  /// Returns the primary, if it has committed an entry of its term.
   private static Optional<ServerProcess> serving(World world) {
     return world.primary().filter(primary -> primary.replica().committedInOwnTerm());
   }
 
-  /// The primary, once all servers follow it.
+  /// Waits until all servers follow one primary, and returns it.
   private static ServerProcess settled(World world) {
     await(
         world,
@@ -107,7 +91,7 @@ final class DistantServersTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 80, 150, 250, 400})
-  void aDeathCostsAtMostTwoTerms(long distanceMs) {
+  void aCrashCostsAtMostTwoTerms(long distanceMs) {
     for (int servers : SERVERS) {
       World world = world(servers, distanceMs, 0);
       world.servers().forEach(world::start);
@@ -125,10 +109,10 @@ final class DistantServersTest {
     }
   }
 
-  /// As when another cable is cut: each round trip takes so much longer from one moment on.
+  /// Simulates a route change: every round trip suddenly takes `longerMs` longer.
   @ParameterizedTest
   @ValueSource(longs = {300, 800})
-  void aWayThatBecomesLongerCostsAtMostTwoTerms(long longerMs) {
+  void aLatencyIncreaseCostsAtMostTwoTerms(long longerMs) {
     for (int servers : SERVERS) {
       World world = world(servers, 1, 0);
       world.servers().forEach(world::start);
@@ -142,11 +126,11 @@ final class DistantServersTest {
     }
   }
 
-  /// People write all the time. What the late answers of paused servers teach must not make the
-  /// next silence longer.
+  /// Clients write continuously. The late responses of a paused server must not raise the election
+  /// timeout and prolong the next outage.
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
-  void eachSilenceOfAPrimaryCostsAtMostOneAndAHalfSeconds(int servers) {
+  void eachPauseOfAPrimaryCostsAtMostOneAndAHalfSeconds(int servers) {
     World world = world(servers, 1, 0);
     world.servers().forEach(world::start);
     settled(world);

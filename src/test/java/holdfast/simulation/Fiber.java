@@ -8,10 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 import net.bytebuddy.agent.ByteBuddyAgent;
 
-/// Code that stops where it waits for virtual time, and goes on from there when it is run again: a
-/// coroutine. One that is not run again is forgotten, as a process that was killed. Made of the
-/// JDK's own continuations, which virtual threads are made of, too: with threads each wait would
-/// cost two switches between them.
+/// A coroutine that suspends while it waits for virtual time. A fiber that is never resumed is
+/// simply dropped, like a killed process.
+///
+/// It uses the JDK's internal continuations, on which virtual threads are built. With threads, each
+/// wait would cost two context switches.
 final class Fiber {
   private static final Object SCOPE;
   private static final MethodHandle MAKE;
@@ -22,7 +23,7 @@ final class Fiber {
   private Optional<RuntimeException> failure = Optional.empty();
 
   static {
-    // The package is the JDK's own.
+    // Export the JDK's internal package to this module.
     ByteBuddyAgent.install()
         .redefineModule(
             Object.class.getModule(),
@@ -71,7 +72,7 @@ final class Fiber {
     }
   }
 
-  /// Goes on until the code pauses or ends. Throws what it throws.
+  /// Resumes the code until it pauses or ends, and rethrows its exception, if any.
   void run() {
     try {
       RUN.invokeExact(continuation);
@@ -83,7 +84,7 @@ final class Fiber {
     }
   }
 
-  /// Within a fiber: stops here until it is run again.
+  /// Suspends the current fiber until it is run again.
   static void pause() {
     try {
       boolean paused = (boolean) YIELD.invokeExact(SCOPE);

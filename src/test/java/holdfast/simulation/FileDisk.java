@@ -32,8 +32,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/// The server's own store, in files. A crash goes on with a copy of them, without what was never
-/// synced. What is in memory here says what must be there then.
+/// A disk backed by the real `SqliteStore`. After a crash, the server continues with a copy of the
+/// files that omits unsynced data. The in-memory superclass is the model that says what must
+/// survive.
 final class FileDisk extends Disk {
   private static final StoreSettings SETTINGS =
       new StoreSettings(1_000_000, 16, 6 << 10)
@@ -154,7 +155,8 @@ final class FileDisk extends Disk {
     store.begin();
   }
 
-  /// A crash during the sync finds the step on disk, or does not.
+  /// Saves the step either before or after the simulated fsync, so that a crash during the fsync
+  /// may or may not preserve it.
   @Override
   public void save(Optional<HardState> hardState, List<LogEntry> entries, long commitIndex) {
     mustHaveRoom();
@@ -202,7 +204,7 @@ final class FileDisk extends Disk {
     return start;
   }
 
-  // ---- what is there
+  // ---- queries
 
   @Override
   public String memberKey() {
@@ -219,8 +221,8 @@ final class FileDisk extends Disk {
     return store.chat();
   }
 
-  /// All replicated rows with the names of their columns, but for the state, which is written at a
-  /// commit.
+  /// Returns all replicated rows with their column names, except for the `state` table, which is
+  /// written only on commit.
   @Override
   List<Object> contents() {
     List<Object> contents = new ArrayList<>();

@@ -17,27 +17,27 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// One run of how a cluster begins, from one seed: servers without data start in any order and are
-/// killed and cut off, while one is missing, or has a cluster of its own, or a restored one, and is
-/// away or needs long to start. There must never be a second cluster that a client can reach
-/// (`Laws.applied`), and in the end there must be one.
+/// Simulates the bootstrap of a cluster for one seed. Servers without data start in any order,
+/// crash and are partitioned. One other server is missing, or has its own or a restored cluster and
+/// is slow to start. Clients must never be able to reach a second cluster (see
+/// `Invariants.applied`), and in the end there must be exactly one.
 final class FoundingSimulation {
-  /// A client may try all servers that wait before the one that serves.
+  /// Long enough for a client to try all waiting servers before it finds one that serves it.
   private static final long PROGRESS_US = 120 * Agenda.SECOND;
 
-  /// The longest start of a server that has data.
+  /// The maximum startup time of a server that has data.
   private static final long START_US_MAX = 20 * Agenda.SECOND;
 
   private static final long TROUBLE_US_MAX = 15 * Agenda.SECOND;
   private static final long TROUBLE_EVERY_US_MAX = Agenda.SECOND;
   private static final int SERVERS_MAX = 5;
 
-  /// What the servers without data meet.
+  /// The situation that the servers without data start in.
   private enum Beginning {
-    /// Nobody has data.
+    /// No server has data.
     NEW,
-    /// The first server has a cluster of which the others are no members. If no client has written
-    /// to it, it counts as one without data.
+    /// The first server has its own cluster, of which the others are not members. If no client has
+    /// written to it, it counts as a server without data.
     BESIDE_ANOTHER,
     /// The first server has the data of a restored cluster of all of them.
     RESTORED
@@ -60,7 +60,7 @@ final class FoundingSimulation {
     world = new World(root.split(), plan, trace);
   }
 
-  /// Runs `seed`. Throws what is broken.
+  /// Runs `seed`, and throws an exception on the first violation.
   static void run(long seed, Trace trace) {
     FoundingSimulation simulation = new FoundingSimulation(seed, trace);
     try {
@@ -79,7 +79,7 @@ final class FoundingSimulation {
     }
   }
 
-  /// A majority is not enough, unless an operator says so.
+  /// A majority cannot bootstrap a cluster, unless an operator requests it.
   private void fromNothing() {
     List<Server> started = new ArrayList<>(world.servers());
     Collections.shuffle(started, new Random(random.nextLong()));
@@ -87,16 +87,17 @@ final class FoundingSimulation {
     empty.addAll(started);
     startAll(started);
     trouble(true);
-    Violation.unless(clusters().isEmpty(), "a cluster was founded without server %s", missing.id());
+    Violation.unless(
+        clusters().isEmpty(), "a cluster was bootstrapped without server %s", missing.id());
     if (started.size() >= world.configured().quorum() && random.nextBoolean()) {
       order();
-      await("an order founds a cluster", () -> !clusters().isEmpty());
+      await("the operator's request bootstraps a cluster", () -> !clusters().isEmpty());
     }
     world.start(missing);
     demandOneCluster(world.servers());
   }
 
-  /// Asks any server that waits, again and again, until there is a cluster.
+  /// Repeatedly asks a random waiting server to bootstrap, until there is a cluster.
   private void order() {
     if (clusters().isEmpty()) {
       CompletableFuture<ChangeResult> result = new CompletableFuture<>();
@@ -108,8 +109,8 @@ final class FoundingSimulation {
     }
   }
 
-  /// Lines are added to the file of a single server, and all are started, some before it reads
-  /// them.
+  /// Adds servers to the configuration of a single server. Some of them start before that server
+  /// has restarted with the new configuration.
   private void besideAnother() {
     Server full = world.servers().getFirst();
     world.start(full);
@@ -117,7 +118,7 @@ final class FoundingSimulation {
     if (isUsed) {
       signUp();
     } else {
-      await("it founds a cluster", () -> !clusters().isEmpty());
+      await("the server bootstraps a cluster", () -> !clusters().isEmpty());
     }
     Membership file =
         new Membership(
@@ -147,7 +148,9 @@ final class FoundingSimulation {
       return;
     }
     Violation.unless(
-        clusters().equals(List.of(full.id())), "servers that are no members are in %s", clusters());
+        clusters().equals(List.of(full.id())),
+        "servers that are not members are in %s",
+        clusters());
     signUp();
   }
 
@@ -163,7 +166,7 @@ final class FoundingSimulation {
                 .allMatch(s ->
                     s.disk().last().index() == world.laws().committedLength()
                         && s.disk().appliedIndex() == s.disk().last().index()));
-    // Until the transactions are committed in which they have applied it.
+    // Wait until the database transactions are committed.
     world.agenda().runUntil(world.agenda().now() + Agenda.SECOND);
     all.forEach(world::stop);
     Server full = all.getFirst();
@@ -191,7 +194,8 @@ final class FoundingSimulation {
     }
   }
 
-  /// Its peer port answers before it is ready if it has data, or nobody is there until then.
+  /// Starts a server after a delay. If it has data, its peer port may already respond during that
+  /// delay.
   private void startSlowly(Server server) {
     if (random.nextBoolean() && server.disk().clusterId().isPresent()) {
       world.opens(server);
@@ -199,9 +203,9 @@ final class FoundingSimulation {
     world.agenda().after(random.nextLong(START_US_MAX), () -> world.start(server));
   }
 
-  /// Kills servers without data and cuts links between any, for a while.
+  /// Crashes servers without data and cuts random links, for a random time.
   ///
-  /// @param heal whether links are whole at the end
+  /// @param heal if false, also waits until a slow server has started
   private void trouble(boolean heal) {
     long end = world.agenda().now() + random.nextLong(TROUBLE_US_MAX);
     while (world.agenda().now() < end) {
@@ -240,9 +244,9 @@ final class FoundingSimulation {
             });
   }
 
-  // ---- what must be
+  // ---- checks
 
-  /// The servers that belong to a cluster.
+  /// Returns the servers that belong to a cluster.
   private List<ServerId> clusters() {
     return world.machines().stream()
         .filter(server -> server.disk().clusterId().isPresent())
@@ -254,7 +258,7 @@ final class FoundingSimulation {
     Client client = world.newClient();
     await("a new client signs up", client::registered);
     client.stop();
-    await("it is answered", client::satisfied);
+    await("the client's requests complete", client::satisfied);
   }
 
   private void demandOneCluster(List<Server> members) {

@@ -2,16 +2,17 @@ package holdfast.simulation;
 
 import java.util.random.RandomGenerator;
 
-/// Fills the disk of one server after the other, for up to two seconds each. On others only the
-/// room for snapshots runs short, little by little.
+/// Injects disk space faults on random servers. A disk either becomes full for up to two seconds,
+/// or gradually runs out of space for snapshots.
 final class FullDisks {
   private static final long EVERY_US_MAX = 3 * Agenda.SECOND;
   private static final long LASTS_US_MAX = 2 * Agenda.SECOND;
 
-  /// One run in so many has full disks.
+  /// One in this many runs has full disks.
   private static final int RUNS = 3;
 
-  /// Others take so much of a disk at a time: much less than snapshots leave.
+  /// The maximum space that a disk loses in one step. Much less than the reserve that snapshots
+  /// leave free.
   private static final long SHRINK_BYTES_MAX = 100_000;
 
   private static final long SHRINK_US = Agenda.SECOND;
@@ -59,7 +60,7 @@ final class FullDisks {
     }
   }
 
-  /// From now on all disks have room.
+  /// Stops injecting faults, and frees the space on all disks.
   void end() {
     over = true;
     for (Server server : world.servers()) {

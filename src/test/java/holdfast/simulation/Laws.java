@@ -25,27 +25,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// What must hold at every moment, checked as things happen, by an observer who sees all servers at
-/// once and forgets nothing: here what holds whether there is one history or several.
+/// Checks the safety invariants after every event, with a global view of all servers and their
+/// history. This class has the invariants that hold with and without survivor mode.
 abstract class Laws {
-  /// What stands before an entry, and the entry's command: equal wherever index and term are.
+  /// An entry's command and the term of the preceding entry. Entries with the same index and term
+  /// must have the same context (the Log Matching property).
   private record Context(long termBefore, byte[] command) {}
 
-  /// @param voter the key of the data directory: a server that lost it is another one
+  /// @param voter the member key; a server that has lost its disk counts as a different voter
   private record Vote(String voter, long term) {}
 
-  /// As the right clocks are, and what is done in one step.
+  /// The maximum skew of a correct clock, plus the duration of one step.
   private static final long AHEAD_MS_MAX = World.CLOCK_AHEAD_US_MAX / Agenda.MS + 100;
 
-  /// What others' clocks showed may arrive late.
+  /// Allows for clock readings from other servers that arrive late.
   private static final long BEHIND_MS_MAX = 5_000;
 
-  /// Stands for an entry that has migrated the schema of a running cluster.
+  /// The name recorded in `effective` for an entry that migrates the schema of a running cluster.
   static final String MIGRATION = "migration";
 
   protected static final CommandCodec CODEC = new CommandCodec();
 
-  /// What a process was like when it was last looked at.
+  /// The state of a process when it was last observed.
   private record Seen(Role role, long term, long commitIndex) {}
 
   protected final World world;
@@ -59,7 +60,8 @@ abstract class Laws {
   private final Map<String, Request> requests = new LinkedHashMap<>();
   private final Set<String> givenUp = new HashSet<>();
 
-  /// The first cluster that a server was in: there is never a second one that a client can reach.
+  /// The first cluster that any server belonged to. Clients must never be able to reach another
+  /// one.
   private Optional<String> cluster = Optional.empty();
 
   /// The names of the writes that have taken effect, and `MIGRATION`.
@@ -75,37 +77,37 @@ abstract class Laws {
     this.world = world;
   }
 
-  /// The laws of a run by `plan`.
+  /// Returns the invariants for a run with `plan`.
   static Laws of(World world, Plan plan) {
     return plan.survivor() ? new TimelineLaws(world) : new OneHistory(world);
   }
 
-  /// How many writes clients were told are done.
+  /// Returns the number of acknowledged writes.
   final long acknowledged() {
     return acknowledged;
   }
 
-  /// The kinds of commands that have taken effect.
+  /// Returns the types of the commands that have taken effect.
   final Set<String> effective() {
     return Set.copyOf(effective);
   }
 
-  /// How many linearizable reads were served.
+  /// Returns the number of linearizable reads served.
   final long readsDone() {
     return readsDone;
   }
 
-  /// How many snapshots were installed.
+  /// Returns the number of snapshots installed.
   final long installs() {
     return installs;
   }
 
-  /// How many disks were lost.
+  /// Returns the number of disks lost.
   final long disksLost() {
     return disksLost;
   }
 
-  /// Every write that a client ever asked for.
+  /// Returns every write that a client has requested.
   protected final Collection<Request> requests() {
     return requests.values();
   }
@@ -116,12 +118,12 @@ abstract class Laws {
 
   // ---- the core
 
-  /// A process begins with what its disk kept: no term that it ever spoke of may be lost.
+  /// Checks that a restarted process has not forgotten any term that it has sent in a message.
   final void started(ServerProcess process) {
     long shown = termsShown.getOrDefault(process.disk().memberKey(), 0L);
     Violation.unless(
         process.replica().term() >= shown,
-        "server %s restarts in term %d, it had spoken of %d",
+        "server %s restarts in term %d, but had sent a message in term %d",
         process.id(),
         process.replica().term(),
         shown);
@@ -130,7 +132,8 @@ abstract class Laws {
     seen.put(process, new Seen(core.role(), core.term(), core.commitIndex()));
   }
 
-  /// Looks what the core has done since the last look: called whenever it may show.
+  /// Checks the changes in the core since the last call. Called before any change can become
+  /// visible outside the process.
   final void observe(ServerProcess process) {
     Replica core = process.replica();
     Seen now = new Seen(core.role(), core.term(), core.commitIndex());
@@ -161,7 +164,7 @@ abstract class Laws {
     }
   }
 
-  /// At most one primary a term.
+  /// Checks that there is at most one primary per term.
   private void atMostOne(ServerProcess process, long term) {
     ServerId other = primaries.putIfAbsent(term, process.id());
     Violation.unless(
@@ -172,7 +175,7 @@ abstract class Laws {
         process.id());
   }
 
-  /// A server became primary.
+  /// Called when a server has become primary.
   protected abstract void elected(ServerProcess process, long term);
 
   final void sent(ServerId from, Envelope envelope) {
@@ -211,7 +214,8 @@ abstract class Laws {
         candidate);
   }
 
-  /// Called when the entries are on disk for good: until then nobody may have heard of them.
+  /// Checks the Log Matching property. Called when the entries are durable, because until then a
+  /// crash may erase them without a trace.
   final void synced(ServerProcess process, List<LogEntry> added) {
     long termBefore = process.replica().termAt(added.getFirst().index() - 1).orElseThrow();
     for (LogEntry entry : added) {
@@ -221,7 +225,7 @@ abstract class Laws {
           known == null
               || (known.termBefore() == termBefore
                   && Arrays.equals(known.command(), entry.command())),
-          "server %s has another entry at %s, or after another, than was seen before",
+          "server %s violates Log Matching at %s: the command or the preceding term differs",
           process.id(),
           entry);
       termBefore = entry.term();
@@ -229,7 +233,7 @@ abstract class Laws {
     kept(added);
   }
 
-  /// The entries are on a disk for good.
+  /// Called when the entries are durable on one disk.
   protected abstract void kept(List<LogEntry> added);
 
   /// Called before the entries are written.
@@ -244,7 +248,7 @@ abstract class Laws {
     LogEntry first = added.getFirst();
     LogPosition last = process.disk().last();
     boolean truncates = first.index() <= last.index();
-    // A last survivor may have followed and founded in one step: what it received is older.
+    // In survivor mode, a server may receive older entries and create a timeline in the same step.
     boolean made =
         process.replica().role() == Role.PRIMARY && first.term() == process.replica().term();
     Violation.unless(
@@ -259,10 +263,12 @@ abstract class Laws {
     }
   }
 
-  /// Whatever some clocks show, an entry bears the time at which it was made, more or less; it is
-  /// written later if the process was paused or the disk full. One that states members may bear
-  /// that of the last entry, so that no request gets older by it: it founds a timeline, or keeps
-  /// requests before the time jumps forward.
+  /// Checks that an entry's timestamp is close to the true time of its creation, even if some
+  /// clocks are wrong. The entry may be written later if the process was paused or the disk was
+  /// full.
+  ///
+  /// A membership entry may reuse the timestamp of the previous entry, so that it ages no request.
+  /// That happens when it creates a timeline, or protects requests before the time jumps forward.
   private void bearsTheTime(ServerProcess process, LogEntry entry) {
     long time = CommandCodec.timeOf(entry.command()).orElse(world.trueMs());
     long ahead = time - world.trueMs();
@@ -272,29 +278,30 @@ abstract class Laws {
             && (ahead >= -BEHIND_MS_MAX - waitedMs
                 || world.hasJustLeapt()
                 || world.membershipOf(entry).isPresent()),
-        "primary %s makes %s with a time that is %d ms ahead",
+        "primary %s creates %s with a timestamp that is %d ms ahead",
         process.id(),
         entry,
         ahead);
   }
 
-  /// A primary states a list of members.
+  /// Called when a primary appends a membership.
   protected abstract void states(ServerProcess process, Membership stated);
 
-  /// The commit index moved.
+  /// Called when the commit index has advanced.
   ///
-  /// @param counting whether it was primary before the step as it is after it. Whoever became one
-  ///   in the step may have been told before, in the same step, what another had committed
+  /// @param counting whether the server was primary both before and after the step, and so has
+  ///   counted the replicas itself. A server that was elected in this step may have learned the
+  ///   commit index from the previous primary.
   abstract void commits(ServerProcess process, long before, long now, boolean counting);
 
-  /// A disk is gone, with the term and the votes that it remembered.
+  /// Records the loss of a disk, including its term and votes.
   final void lost(Server server) {
     disksLost++;
-    world.trace().line(world.agenda().now(), "%s begins with nothing", server.id());
+    world.trace().line(world.agenda().now(), "%s restarts with an empty disk", server.id());
   }
 
-  /// What is committed is on disk, for sure, on a majority, and while a change of the voters is not
-  /// committed on a majority of those before it, too.
+  /// Checks that a committed entry is durable on a majority. While a change of voters is pending,
+  /// it must also be durable on a majority of the previous voters.
   protected final void heldByQuorum(ServerProcess process, long commitBefore, LogEntry entry) {
     List<Membership> views = process.disk().log().viewsBeyond(commitBefore, world.configured());
     for (Membership view : views) {
@@ -311,19 +318,19 @@ abstract class Laws {
     }
   }
 
-  /// An operator's change was made, and no server may take it back.
+  /// Called when an operator's membership change was reported as done. It must not be rolled back.
   abstract void changed(MemberChange change);
 
-  /// How many changes of the members were made by operators.
+  /// Returns the number of membership changes that operators have made.
   abstract long changes();
 
-  /// How long the longest history is.
+  /// Returns the length of the longest committed log.
   abstract long committedLength();
 
-  /// The latest list of members that is committed, or the configured one.
+  /// Returns the latest committed membership, or the configured one.
   abstract Membership membership();
 
-  /// A server puts a snapshot in the place of its state.
+  /// Checks the installation of a snapshot, which `install` performs.
   final void installs(Server server, Runnable install) {
     long termBefore = server.disk().hardState().term();
     Disk.Snapshot snapshot = server.disk().ready().orElseThrow();
@@ -346,8 +353,8 @@ abstract class Laws {
     installed();
   }
 
-  /// A part of a snapshot was read by a server with this digest at that index: it must have had the
-  /// snapshot's history.
+  /// Checks that the sender of a snapshot part had the snapshot's history, given its running digest
+  /// at `readIndex`.
   final void copied(Server server, Disk.Snapshot snapshot, long readIndex, String digest) {
     Optional<LogPosition> position = snapshot.log().positionAt(readIndex);
     Violation.unless(
@@ -358,7 +365,7 @@ abstract class Laws {
         readIndex);
   }
 
-  /// A server begins with a snapshot.
+  /// Counts an installed snapshot.
   final void installed() {
     installs++;
   }
@@ -367,7 +374,7 @@ abstract class Laws {
 
   // ---- the chat
 
-  /// The first time that a process tells of the entry.
+  /// Checks an entry when a process first reports it as applied.
   final void applied(ServerProcess process, AppliedEntry told) {
     LogEntry entry = process.entry(told.index());
     ApplyResult applied = told.applied();
@@ -396,7 +403,7 @@ abstract class Laws {
       Request request = requests.get(write.request().requestId());
       Violation.unless(
           !givenUp.contains(request.name()),
-          "%s was refused for good and is applied at %s",
+          "%s was definitely rejected, but is applied at %s",
           request.name(),
           entry);
       firstApplied(request, entry, applied);
@@ -406,25 +413,26 @@ abstract class Laws {
     }
   }
 
-  /// All that was applied up to `position` gave the same everywhere.
+  /// Checks that all servers have the same running digest at `position`.
   final void digest(ServerId server, LogPosition position, byte[] digest) {
     String text = HexFormat.of().formatHex(digest);
     String known = digests.putIfAbsent(position, text);
     Violation.unless(
         known == null || known.equals(text),
-        "server %s has applied up to %s and has another digest than was seen before",
+        "server %s has applied up to %s and its digest differs from an earlier one",
         server,
         position);
   }
 
-  /// Whether the snapshot is what some server had applied.
+  /// Returns whether the snapshot matches a state that some server has applied.
   protected final boolean wasApplied(Disk.Snapshot snapshot) {
     return HexFormat.of()
         .formatHex(snapshot.runningDigest())
         .equals(digests.get(snapshot.position()));
   }
 
-  /// Whether no server has applied the entry before; if one has, this one does as that one did.
+  /// Returns whether this is the first server to apply the entry. Otherwise checks that the result
+  /// equals the earlier one.
   protected abstract boolean isFirst(ServerProcess process, LogEntry entry, ApplyResult applied);
 
   protected abstract void firstApplied(Request request, LogEntry entry, ApplyResult applied);
@@ -433,14 +441,14 @@ abstract class Laws {
 
   final void asked(Request request) {
     requests.put(request.name(), request);
-    world.trace().line(world.agenda().now(), "client asks %s", request.name());
+    world.trace().line(world.agenda().now(), "client requests %s", request.name());
   }
 
   final void acknowledged(Request request, Outcome outcome) {
     world.trace().line(world.agenda().now(), "client has %s: %s", request.name(), outcome);
     Violation.unless(
         wasApplied(request, outcome),
-        "%s is acknowledged as %s, but was not applied so",
+        "%s is acknowledged as %s, but was not applied with that outcome",
         request.name(),
         outcome);
     acknowledged++;
@@ -449,22 +457,22 @@ abstract class Laws {
 
   protected abstract boolean wasApplied(Request request, Outcome outcome);
 
-  /// Whether the request was ever applied.
+  /// Returns whether the request was ever applied.
   protected abstract boolean wasApplied(Request request);
 
-  /// A client knows of this outcome.
+  /// Called when a client has received this outcome.
   protected abstract void told(Request request, Outcome outcome);
 
-  /// The client was told for certain, each time it asked, that the request was not logged, and it
-  /// asks no more.
+  /// Records that a client has abandoned a request, after every attempt was definitely rejected.
+  /// The request must never be applied.
   final void givenUp(Request request) {
     world.trace().line(world.agenda().now(), "client gives up %s", request.name());
     Violation.unless(
-        !wasApplied(request), "%s was refused for good but is applied", request.name());
+        !wasApplied(request), "%s was definitely rejected, but is applied", request.name());
     givenUp.add(request.name());
   }
 
-  /// What a linearizable read that begins now must see.
+  /// Returns the minimum index that a linearizable read must see if it starts now.
   abstract long readFloor();
 
   final void readDone(ServerProcess process, long floor, long index) {
@@ -476,6 +484,6 @@ abstract class Laws {
 
   // ---- the end
 
-  /// Everybody has everything, and the same.
+  /// Checks that all servers have applied everything and have the same state.
   abstract void converged();
 }

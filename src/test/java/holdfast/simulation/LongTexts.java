@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
 
-/// Somebody who sends texts through one server, with a number of them under way at any time.
+/// Sends messages of a fixed size through one server, with a fixed number of them in flight.
 final class LongTexts {
   private static final int CLIENT = 1_000;
 
@@ -50,7 +50,7 @@ final class LongTexts {
     return refused;
   }
 
-  /// Sends no more.
+  /// Stops sending.
   void stop() {
     stopped = true;
   }
@@ -108,7 +108,7 @@ final class LongTexts {
 
     @Override
     public void accepted() {
-      throw new IllegalStateException("nobody asked for that");
+      throw new IllegalStateException("ack=primary was not requested");
     }
 
     @Override

@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// A server's log in memory, with the lists of members that it states.
+/// A server's log in memory, with the memberships that it contains.
 final class MemoryLog {
   private final World world;
   private final List<LogEntry> entries;
   private LogPosition compacted;
 
-  /// The list of members in force at `compacted`.
+  /// The membership in effect at `compacted`.
   private Optional<Membership> compactedMembership;
 
-  /// The positions of entries that are not kept.
+  /// The positions of the compacted entries.
   private final Set<LogPosition> past;
 
   private long bytes;
@@ -43,7 +43,7 @@ final class MemoryLog {
     this.bytes = entries.stream().mapToLong(entry -> entry.command().length).sum();
   }
 
-  /// The log as it was up to `index`.
+  /// Returns a copy of the log up to `index`.
   MemoryLog upTo(long index) {
     return new MemoryLog(
         world,
@@ -53,7 +53,7 @@ final class MemoryLog {
         entries.stream().filter(entry -> entry.index() <= index).toList());
   }
 
-  /// Without entries, as a snapshot has it: it knows where they were.
+  /// Returns a copy in which all entries are compacted, as in a snapshot.
   MemoryLog withoutEntries() {
     List<Membership> stated = memberships();
     Set<LogPosition> all = new HashSet<>(past);
@@ -77,7 +77,7 @@ final class MemoryLog {
     return removed;
   }
 
-  /// Forgets the first entry. Returns how to take that back.
+  /// Compacts the first entry, and returns an action that undoes this.
   Runnable removeFirst() {
     LogPosition positionBefore = compacted;
     Optional<Membership> membershipBefore = compactedMembership;
@@ -103,29 +103,29 @@ final class MemoryLog {
     return entries.isEmpty() ? compacted : entries.getLast().position();
   }
 
-  /// Everything that is kept.
+  /// Returns all retained entries.
   List<LogEntry> entries() {
     return List.copyOf(entries);
   }
 
-  /// The kept entry at `index`, if there is one.
+  /// Returns the retained entry at `index`, if there is one.
   Optional<LogEntry> entry(long index) {
     long at = index - compacted.index() - 1;
     return at >= 0 && at < entries.size() ? Optional.of(entries.get((int) at)) : Optional.empty();
   }
 
-  /// Whether it has the entry at `position`, or it is the last that is not kept.
+  /// Returns whether `position` is a retained entry or the last compacted one.
   boolean has(LogPosition position) {
     return position.equals(compacted)
         || entry(position.index()).map(e -> e.term() == position.term()).orElse(false);
   }
 
-  /// Whether the entry at `position` is in its history, kept or not.
+  /// Returns whether `position` is a retained or compacted entry of this log.
   boolean knows(LogPosition position) {
     return has(position) || past.contains(position);
   }
 
-  /// The last position before the kept entries that `other` knows, too.
+  /// Returns the last compacted position that `other` also contains.
   LogPosition lastKnownTo(MemoryLog other) {
     return other.knows(compacted)
         ? compacted
@@ -135,24 +135,24 @@ final class MemoryLog {
             .orElse(LogPosition.NONE);
   }
 
-  /// The other log has the same history, and may know more of it.
+  /// Adds the compacted positions of `other`, which has the same history.
   void remember(MemoryLog other) {
     past.addAll(other.past);
   }
 
-  /// The term of the entry at `index`, kept or not.
+  /// Returns the position of the retained or compacted entry at `index`.
   Optional<LogPosition> positionAt(long index) {
     return entry(index)
         .map(LogEntry::position)
         .or(() -> past.stream().filter(at -> at.index() == index).findAny());
   }
 
-  /// Bytes of the commands.
+  /// Returns the total size of the retained commands.
   long bytes() {
     return bytes;
   }
 
-  /// As `LogReader`.
+  /// See `LogReader.read`.
   List<LogEntry> read(long fromIndex, int entriesMax, long bytesMax) {
     List<LogEntry> read = new ArrayList<>();
     long size = 0;
@@ -167,7 +167,7 @@ final class MemoryLog {
     return read;
   }
 
-  /// The first position of each run of equal terms.
+  /// Returns the first position of each run of equal terms.
   List<LogPosition> terms() {
     List<LogPosition> terms = new ArrayList<>();
     for (LogEntry entry : entries) {
@@ -180,7 +180,7 @@ final class MemoryLog {
 
   // ---- the members
 
-  /// Every list that it states, and the one in force before.
+  /// Returns the membership at the compaction point, followed by those in the retained entries.
   List<Membership> memberships() {
     List<Membership> memberships = new ArrayList<>();
     compactedMembership.ifPresent(memberships::add);
@@ -190,14 +190,14 @@ final class MemoryLog {
     return memberships;
   }
 
-  /// The latest list.
+  /// Returns the latest membership.
   Membership membership(Membership configured) {
     List<Membership> stated = memberships();
     return stated.isEmpty() ? configured : stated.getLast();
   }
 
-  /// The lists of members whose majorities a commit needs, when everything up to `commitIndex` is
-  /// known to be committed: the latest, and if need be the one before it.
+  /// Returns the memberships whose majorities a commit needs, if the log is known to be committed
+  /// up to `commitIndex`. These are the latest one and, during a change, the previous one.
   List<Membership> viewsBeyond(long commitIndex, Membership configured) {
     List<Membership> stated = memberships();
     if (stated.isEmpty()) {

@@ -38,9 +38,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/// A deliberate mistake: one source file as a patch makes it, compiled in memory, with all other
-/// classes of the project loaded once more around it. The patch's first line names the test that
-/// must fail: `Caught by: ElectionTest#aVoteSurvivesARestart`.
+/// A deliberate bug, for mutation testing. One source file is patched and compiled in memory, and
+/// all other project classes are reloaded with it in a new class loader. The first line of the
+/// patch names the test that must fail: `Caught by: ElectionTest#aVoteSurvivesARestart`.
 final class Mutant {
   private static final Path FOLDER = Path.of("src/test/resources/mutants");
   private static final Path TESTS = Path.of("src/test/java");
@@ -57,7 +57,8 @@ final class Mutant {
   private final ClassLoader classes;
 
   static {
-    // The driver's library belongs to the class loader that loads it: not to a mutant's.
+    // A native library belongs to the class loader that loads it, so load SQLite before a mutant
+    // can.
     try (Connection database = DriverManager.getConnection("jdbc:sqlite::memory:")) {
       database.clearWarnings();
     } catch (SQLException e) {
@@ -74,12 +75,12 @@ final class Mutant {
     return new Mutant(compile(name, source(name)));
   }
 
-  /// Loads the project's classes in the same way, but without a mistake.
+  /// Loads the project's classes in the same way, but without a patch.
   static Mutant none() {
     return new Mutant(Map.of());
   }
 
-  /// Runs `test` with these classes. Returns how it failed: nothing if it passed.
+  /// Runs `test` with these classes, and returns its failures.
   List<Throwable> failures(TestMethod test) {
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
     LauncherConfig withoutListeners =
@@ -100,14 +101,14 @@ final class Mutant {
     return summary.getFailures().stream().map(TestExecutionSummary.Failure::getException).toList();
   }
 
-  /// Returns the simulation with these classes, as `SeedJudge` describes it.
+  /// Returns the simulation with these classes; see `SeedChecker`.
   @SuppressWarnings("unchecked")
   LongFunction<String> simulation() throws ReflectiveOperationException {
     return (LongFunction<String>)
         classes.loadClass(SeedJudge.class.getName()).getConstructor().newInstance();
   }
 
-  /// Every mutant's name, in order.
+  /// Returns the names of all mutants, sorted.
   static List<String> names() throws IOException {
     try (Stream<Path> files = Files.list(FOLDER)) {
       return files
@@ -119,10 +120,10 @@ final class Mutant {
     }
   }
 
-  /// A source file as the patch makes it.
+  /// A patched source file.
   record Source(Path file, String text) {}
 
-  /// Applies the patch, which must fit the sources as they are.
+  /// Applies the patch, which must match the current sources.
   static Source source(String name) throws IOException {
     List<String> diff = Files.readAllLines(FOLDER.resolve(name + PATCH));
     Path file =
@@ -136,11 +137,11 @@ final class Mutant {
     try {
       return new Source(file, String.join("\n", patch.applyFuzzy(Files.readAllLines(file), 0)));
     } catch (PatchFailedException e) {
-      throw new IOException(name + " does not fit " + file + " any more; make it anew", e);
+      throw new IOException(name + " no longer applies to " + file + "; regenerate it", e);
     }
   }
 
-  /// A test by its names, which mean the same to every class loader.
+  /// Identifies a test by name, independently of the class loader.
   record TestMethod(String className, String methodName) {
     Class<?> type(ClassLoader classes) {
       try {
@@ -201,7 +202,7 @@ final class Mutant {
     }
   }
 
-  /// Keeps what the compiler writes.
+  /// Stores the compiler's output in memory.
   private static final class MemoryFiles extends ForwardingJavaFileManager<JavaFileManager> {
     private final Map<String, ByteArrayOutputStream> written = new HashMap<>();
 
@@ -229,8 +230,8 @@ final class Mutant {
     }
   }
 
-  /// Defines every class of the project itself: the changed ones as compiled, the others from the
-  /// same files as ever.
+  /// Defines all project classes itself: the patched ones from memory, and the others from the
+  /// class path.
   private static final class Loader extends ClassLoader {
     private static final String OURS = "holdfast.";
 

@@ -8,9 +8,10 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 
-/// Asks whether the simulation finds the mutants, too: `FROM COUNT [--survivors | --files]
-/// [NAME…]`. Prints the first seeds that caught each, and what they said. With `--survivors` the
-/// seeds are 4 FROM, 4 FROM + 4 and so on. Exit status 1 if one was not caught.
+/// Checks whether the simulation also detects the mutants. Arguments: `FROM COUNT [--survivors |
+/// --files] [NAME…]`. Prints the first seeds that detect each mutant, with the violations. With
+/// `--survivors`, the seeds are 4 × FROM, 4 × FROM + 4 and so on. Exits with status 1 if a mutant
+/// is not detected.
 public final class MutantSearch {
   private static final int SEEDS_SHOWN = 2;
 

@@ -14,11 +14,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tests that cannot fail prove nothing: each known mistake must fail the test that it names.
+/// Verifies that the tests can fail: each mutant must fail the test that its patch names.
 final class MutantsTest {
   private static final Mutant NO_MISTAKE = Mutant.none();
 
-  /// Failures of an invariant, and of a law of the simulation. Other exceptions are accidents.
+  /// The exceptions that signal a violated invariant, in the product or the simulation. Other
+  /// exceptions do not count as detecting a mutant.
   private static final Set<String> OWN_ASSERTIONS =
       Set.of(Check.InvariantException.class.getName(), Violation.class.getName());
 
@@ -33,13 +34,13 @@ final class MutantsTest {
   @Tag("slow")
   @ParameterizedTest
   @MethodSource("sampledMutants")
-  void aMistakeFailsItsTest(String name) throws IOException {
+  void eachMutantFailsItsTest(String name) throws IOException {
     Mutant.TestMethod test = Mutant.test(name);
-    assertEquals(List.of(), NO_MISTAKE.failures(test), test + " fails without the mistake");
+    assertEquals(List.of(), NO_MISTAKE.failures(test), test + " fails without the mutant");
     List<Throwable> failures = Mutant.load(name).failures(test);
     assertTrue(
         failures.stream().anyMatch(MutantsTest::isAssertion),
-        () -> "no assertion of %s notices %s; its failures: %s".formatted(test, name, failures));
+        () -> "no assertion of %s detects %s; its failures: %s".formatted(test, name, failures));
   }
 
   /// Compares names, because a mutant has its own classes.
@@ -50,7 +51,7 @@ final class MutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void aMistakeFitsTheSources(String name) throws IOException {
+  void eachPatchAppliesAndNamesAnExistingTest(String name) throws IOException {
     assertNotEquals("", Mutant.source(name).text());
     assertNotNull(Mutant.test(name).method(MutantsTest.class.getClassLoader()));
   }

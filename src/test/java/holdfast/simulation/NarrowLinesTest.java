@@ -3,7 +3,6 @@ package holdfast.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.replication.ReplicaSettings;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -12,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Three servers in three places, each behind a line of its own with a rate and a distance.
+/// Tests three distant servers, each behind its own uplink with limited bandwidth.
 @Tag("slow")
 final class NarrowLinesTest {
   private static final long TICK_US = 10 * Agenda.MS;
@@ -25,26 +24,11 @@ final class NarrowLinesTest {
   private static World world(
       long bytesPerSecond, long roundTripUs, long logKeepBytes, Trace trace) {
     Plan plan =
-        new Plan(
-            3,
-            3,
-            1,
-            1,
-            301 * Agenda.MS + 1,
-            10_000 * Agenda.MS,
-            10_000 * Agenda.MS,
-            0,
-            TICK_US,
-            0,
-            0,
-            true,
-            logKeepBytes,
-            Agenda.MS,
-            0,
-            Network.Quality.PERFECT,
-            ReplicaSettings.defaults(),
-            false,
-            false);
+        Plan.builder(3)
+            .thinkUs(301 * Agenda.MS + 1)
+            .tickUs(TICK_US)
+            .logKeepBytes(logKeepBytes)
+            .build();
     World world = new World(new SplittableRandom(1), plan, trace);
     world.network().layLines(bytesPerSecond, roundTripUs / 2);
     return world;
@@ -54,15 +38,15 @@ final class NarrowLinesTest {
     assertTrue(world.agenda().runUntil(done, world.agenda().now() + PATIENCE_US), what);
   }
 
-  /// Has somebody send long texts for 16 s, 64 of them under way at any time. Demands that the
-  /// cluster keeps its primary, and that `answered` texts are stored, the most of what the line
-  /// carries to two backups.
+  /// Sends long messages for 16 s, with 64 in flight. Asserts that the primary does not change, and
+  /// that more than `minStored` messages are stored, which is most of what the uplink can carry to
+  /// two backups.
   private static void demandNoElection(
       long bytesPerSecond, long roundTripUs, boolean throughPrimary, int answered) {
     World world = world(bytesPerSecond, roundTripUs, ALL_BYTES, new Trace(false));
     world.servers().forEach(world::start);
     Client client = world.newClient();
-    await(world, "somebody signs up", client::registered);
+    await(world, "a user signs up", client::registered);
     client.stop();
     world.agenda().runUntil(world.agenda().now() + 2 * Agenda.SECOND);
     ServerProcess primary = world.primary().orElseThrow();
@@ -84,19 +68,19 @@ final class NarrowLinesTest {
   }
 
   @Test
-  void longTextsOnANarrowLineCauseNoElection() {
+  void longMessagesOnASlowLinkCauseNoElection() {
     demandNoElection(10 * MEGABIT, 80 * Agenda.MS, true, 2_200);
     demandNoElection(2 * MEGABIT, 80 * Agenda.MS, true, 440);
   }
 
   @Test
-  void longTextsThatABackupForwardsCauseNoElectionEither() {
+  void longMessagesForwardedByABackupCauseNoElection() {
     demandNoElection(10 * MEGABIT, 80 * Agenda.MS, false, 1_900);
     demandNoElection(2 * MEGABIT, 160 * Agenda.MS, false, 350);
   }
 
-  /// After packet loss TCP sends more slowly for a while, and heartbeats wait behind a send window
-  /// that was measured before.
+  /// After packet loss, TCP sends more slowly for a while, and heartbeats queue behind a send
+  /// window that was sized for the old bandwidth.
   @Test
   void bandwidthThatDropsUnderLoadCausesNoElection() {
     long roundTripUs = 160 * Agenda.MS;
@@ -117,13 +101,13 @@ final class NarrowLinesTest {
     assertEquals(0, texts.refused());
   }
 
-  /// It lacks 6 MB, which takes 5 s.
+  /// The server lacks 6 MB, which takes 5 s to transfer.
   @Test
-  void aServerThatCatchesUpFromTheLogCountsAsAliveAndStatusSaysHowFarItIs() {
+  void aServerThatCatchesUpFromTheLogCountsAsAliveAndStatusShowsItsProgress() {
     World world = world(10 * MEGABIT, 80 * Agenda.MS, ALL_BYTES, new Trace(false));
     world.servers().forEach(world::start);
     Client client = world.newClient();
-    await(world, "somebody signs up", client::registered);
+    await(world, "a user signs up", client::registered);
     client.stop();
     Server third = world.servers().get(2);
     world.crash(third);
@@ -131,7 +115,7 @@ final class NarrowLinesTest {
     ServerProcess primary = world.primary().orElseThrow();
     LongTexts texts = new LongTexts(world, primary, CHARACTERS);
     texts.begin(UNDER_WAY);
-    await(world, "much is written", () -> texts.answered() > 2_000);
+    await(world, "enough messages are stored", () -> texts.answered() > 2_000);
     texts.stop();
     world.agenda().runUntil(world.agenda().now() + Agenda.SECOND);
     world.start(third);
@@ -148,22 +132,22 @@ final class NarrowLinesTest {
     sentences.forEach(said -> assertTrue(said.matches(sentence), said));
   }
 
-  /// Server 3 needs a copy of 129 parts, and another server becomes primary every 600 ms. What is
-  /// on its way then is lost, and no more.
+  /// Server 3 needs a snapshot of 129 parts, and the primary changes every 600 ms. Only the parts
+  /// in flight at that moment may be lost.
   @Test
-  void aCopyGoesOnWhereItWasAfterEachElection() {
+  void aSnapshotTransferResumesAfterEachElection() {
     Trace trace = new Trace(true);
     World world = world(10 * MEGABIT, 80 * Agenda.MS, 3_000, trace);
     world.servers().forEach(world::start);
     Client client = world.newClient();
-    await(world, "somebody signs up", client::registered);
+    await(world, "a user signs up", client::registered);
     client.stop();
     Server third = world.servers().get(2);
     world.crash(third);
     await(world, "there is a primary", () -> world.primary().isPresent());
     LongTexts texts = new LongTexts(world, world.primary().orElseThrow(), 10);
     texts.begin(UNDER_WAY);
-    await(world, "much is written", () -> texts.answered() > 1_500);
+    await(world, "enough messages are stored", () -> texts.answered() > 1_500);
     texts.stop();
     world.agenda().runUntil(world.agenda().now() + Agenda.SECOND);
     world.start(third);

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/// The links between servers, each direction by itself: what goes in may be lost, come late, twice
-/// or out of order, or be held up until a cut heals.
+/// The simulated links between servers, one for each direction. Messages may be lost, delayed,
+/// duplicated, reordered, or buffered until a partition heals.
 final class Network {
-  /// How a link treats what is sent on it; probabilities in thousandths.
+  /// The fault rates of a link. Probabilities are in thousandths.
   record Quality(int lossPermille, int twicePermille, long delayUsMax, boolean ordered) {
     static final Quality PERFECT = new Quality(0, 0, Agenda.MS, true);
     private static final int[] LOSS_PERMILLE = {0, 0, 0, 5, 30, 150};
@@ -29,7 +29,7 @@ final class Network {
 
   private static final long RETRANSMISSION_US_MIN = 200 * Agenda.MS;
 
-  /// Held up on one link; more is lost.
+  /// The maximum number of messages buffered on a cut link. Further messages are lost.
   private static final int PARKED_MAX = 200;
 
   private static final class Link {
@@ -45,11 +45,11 @@ final class Network {
   private final RandomGenerator random;
   private final Link[][] links;
 
-  /// How long everything takes from one place to another.
+  /// The one-way propagation delay between servers.
   private final long distanceUs;
 
-  /// @param distanceUs if not 0, links lose nothing, as TCP: what is lost comes again, later, and
-  ///   what follows waits for it
+  /// @param distanceUs the one-way delay. If it is not 0, links behave like TCP: a lost message is
+  ///   retransmitted, and later messages wait for it
   Network(Agenda agenda, RandomGenerator random, int servers, long distanceUs) {
     this.distanceUs = distanceUs;
     this.agenda = agenda;
@@ -62,10 +62,10 @@ final class Network {
     }
   }
 
-  /// Sends something whose arrival is `delivery`: as a link does, in order and without loss unless
-  /// it is cut, or, `wild`, as the quality of the link says.
+  /// Sends a message, and runs `arrival` when it is delivered. If `unreliable` is true, the link's
+  /// fault rates apply. Otherwise delivery is in order and without loss, unless the link is cut.
   ///
-  /// @param bytes its size, which matters only where a link has a line
+  /// @param bytes the message size, which matters only if bandwidth is limited
   void send(int from, int to, boolean wild, LongSupplier bytes, Runnable arrival) {
     Link link = links[from][to];
     Runnable delivery =
@@ -97,12 +97,13 @@ final class Network {
     }
   }
 
-  /// Whether something sent now may arrive.
+  /// Returns whether a message sent now can arrive.
   boolean reaches(int from, int to) {
     return !links[from][to].cut;
   }
 
-  /// Cuts one direction; with `parks`, what is sent meanwhile arrives after the healing.
+  /// Cuts one direction of a link. If `parks` is true, messages are buffered and delivered after
+  /// the link heals.
   void cut(int from, int to, boolean parks) {
     links[from][to].cut = true;
     links[from][to].parks = parks;
@@ -119,7 +120,7 @@ final class Network {
     links[from][to].quality = quality;
   }
 
-  /// Puts each server in a place of its own. What it sends to all the others shares one line.
+  /// Gives each server an uplink that all its outgoing links share.
   void layLines(long bytesPerSecond, long delayUs) {
     for (int from = 1; from < links.length; from++) {
       Line line = new Line(bytesPerSecond, delayUs);
@@ -129,8 +130,8 @@ final class Network {
     }
   }
 
-  /// How long it takes TCP to find out that a packet is lost, and the next one if that is lost,
-  /// too.
+  /// Returns the delay caused by TCP retransmissions, with exponential back-off, or 0 if the packet
+  /// is not lost.
   private long sentAgainUs(int lossPermille) {
     long waited = 0;
     long next = 2 * distanceUs + RETRANSMISSION_US_MIN;

@@ -18,19 +18,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The laws of a cluster that goes by majorities alone: there is one log, and everything that was
-/// committed stays.
+/// The invariants of a cluster without survivor mode: there is one log, and committed entries are
+/// never lost.
 final class OneHistory extends Laws {
-  /// The committed log, from index 1 on, and in which term its committer was at the time.
+  /// The committed log from index 1. `committedIn` has the term of the server that first committed
+  /// each entry.
   private final List<LogEntry> committed = new ArrayList<>();
 
   private final List<Long> committedIn = new ArrayList<>();
 
-  /// What applying an index gave on the first server that did.
+  /// The result of each entry on the first server that applied it.
   private final List<ApplyResult> finals = new ArrayList<>();
 
-  /// Of each request, as it was applied: at most one, and after that only refusals of repeats whose
-  /// first outcome was forgotten.
+  /// The outcomes of each request. There is at most one, followed only by rejections of retries
+  /// whose first outcome was forgotten.
   private final Map<String, List<Outcome>> outcomes = new HashMap<>();
 
   private final Map<Integer, Integer> lastNumbers = new HashMap<>();
@@ -46,7 +47,6 @@ final class OneHistory extends Laws {
     return committed.size();
   }
 
-  /// The latest list of members that is committed, or the configured one.
   @Override
   Membership membership() {
     for (LogEntry entry : committed.reversed()) {
@@ -60,7 +60,8 @@ final class OneHistory extends Laws {
 
   // ---- the core
 
-  /// It has everything committed in terms before its own.
+  /// Checks Leader Completeness: a new primary has every entry that was committed in an earlier
+  /// term.
   @Override
   protected void elected(ServerProcess process, long term) {
     int known = committed.size();
@@ -76,7 +77,8 @@ final class OneHistory extends Laws {
     }
   }
 
-  /// One change at a time, by one voter; whoever comes has no vote; no id is given twice.
+  /// Checks that only one change is pending, that it affects one voter, that new members are
+  /// learners, and that no id is reused.
   @Override
   protected void states(ServerProcess process, Membership stated) {
     Membership before = world.configured();
@@ -84,7 +86,7 @@ final class OneHistory extends Laws {
       Optional<Membership> found = statedAt(process, index);
       Violation.unless(
           found.isEmpty() || isCommitted(process, index),
-          "primary %s states members at %d, those of %d are not committed",
+          "primary %s appends a membership at %d before the one at %d is committed",
           process.id(),
           stated.index(),
           index);
@@ -104,16 +106,16 @@ final class OneHistory extends Laws {
           before.member(member.id()).isPresent()
               || before.index() == 0
               || (!member.voter() && !before.isRetired(member.id())),
-          "%s comes with a vote, or under an id that was another's",
+          "%s joins as a voter, or with a retired id",
           member);
     }
     Violation.unless(
-        stated.retired().containsAll(before.retired()), "%s forgets who has left", stated);
+        stated.retired().containsAll(before.retired()), "%s drops a retired id", stated);
   }
 
   private Optional<Membership> statedAt(ServerProcess process, long index) {
-    // Its own log first: that of a primary which does not know its successor yet may differ from
-    // what is committed. What is compacted was.
+    // Prefer the server's own log, because a deposed primary's log may differ from the committed
+    // one. Compacted entries are always committed.
     return world.membershipOf(
         index > process.replica().compactedPosition().index()
             ? process.entry(index)
@@ -154,7 +156,7 @@ final class OneHistory extends Laws {
       }
     }
     if (now > before && counting) {
-      // Older entries only with one of the own term (thesis §3.6.2).
+      // A primary commits older entries only through an entry of its own term (thesis §3.6.2).
       Violation.unless(
           committed.get((int) now - 1).term() == process.replica().term(),
           "primary %s of term %d commits up to %s by counting",
@@ -181,7 +183,7 @@ final class OneHistory extends Laws {
               membership.member(move.subject()).orElseThrow().host().equals(move.host());
           case MemberChange.Transfer _ -> true;
         };
-    Violation.unless(made, "%s is said to be made, the members are %s", change, membership);
+    Violation.unless(made, "%s was reported as done, but the membership is %s", change, membership);
   }
 
   @Override
@@ -189,8 +191,8 @@ final class OneHistory extends Laws {
     return changes;
   }
 
-  /// A snapshot is what the log makes of the empty tables, and installing it loses nothing that is
-  /// committed and was here.
+  /// Checks that a snapshot equals the result of applying the log, and that installing it loses no
+  /// committed entry.
   @Override
   protected void installs(Server server, Disk.Snapshot snapshot, Runnable install) {
     Disk disk = server.disk();
@@ -215,7 +217,7 @@ final class OneHistory extends Laws {
         committedHeldBy(disk));
   }
 
-  /// Up to which index the disk has exactly what is committed.
+  /// Returns the index up to which the disk durably holds the committed log.
   private long committedHeldBy(Disk disk) {
     long held = disk.log().compacted().index();
     while (held < committed.size() && disk.holdsForSure(committed.get((int) held).position())) {
@@ -249,7 +251,7 @@ final class OneHistory extends Laws {
     return false;
   }
 
-  /// Each request takes effect once, a client's in the order it made them.
+  /// Checks that each request takes effect only once, and in the order in which its client sent it.
   @Override
   protected void firstApplied(Request request, LogEntry entry, ApplyResult applied) {
     List<Outcome> before = outcomes.computeIfAbsent(request.name(), _ -> new ArrayList<>());
@@ -292,8 +294,7 @@ final class OneHistory extends Laws {
     readFloor = Math.max(readFloor, outcome.id());
   }
 
-  /// What a linearizable read that begins now must see: every write acknowledged and every read
-  /// finished by now.
+  /// Returns the highest index of any acknowledged write or completed read.
   @Override
   long readFloor() {
     return readFloor;
@@ -337,7 +338,7 @@ final class OneHistory extends Laws {
                 .repeats()
                 .remembered(request.key())
                 .equals(first.office().pendingWrites().repeats().remembered(request.key())),
-            "server %s remembers %s otherwise than %s",
+            "server %s has a different record of request %s than server %s",
             server.id(),
             request.name(),
             first.id());

@@ -9,29 +9,28 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/// Whoever adds, removes, replaces and moves servers: one thing at a time, asked of whatever server
-/// is primary, again and again, until it is done or refused. A member whose disk was lost is
-/// replaced.
+/// A simulated operator who adds, removes, replaces and moves servers, one change at a time. Each
+/// change is retried until it is done or rejected. A member that has lost its disk is replaced.
 final class Operator {
   private static final long ASK_EVERY_US = 150 * Agenda.MS;
   private static final int PORTS = 1_000;
 
-  /// Machines kept back, so that every member that loses its disk can be replaced.
+  /// The number of spare machines, so that every member that loses its disk can be replaced.
   private static final int MACHINES_KEPT = 3;
 
-  /// @param newcomer the machine that is to be started once the change is made
+  /// @param newcomer the machine to start once the change is done
   private record Wanted(MemberChange change, Optional<Server> newcomer) {}
 
   private final World world;
   private final RandomGenerator random;
   private Optional<Wanted> current = Optional.empty();
 
-  /// The machine that is to replace one that lost its disk.
+  /// The machine that will replace a member that has lost its disk.
   private Optional<Server> replacement = Optional.empty();
 
   private int moves;
 
-  /// Who is to tell what became of `current`.
+  /// The process that is handling `current`.
   private Optional<ServerProcess> asked = Optional.empty();
 
   Operator(World world, RandomGenerator random) {
@@ -39,12 +38,12 @@ final class Operator {
     this.random = random;
   }
 
-  /// Whether nothing is left to do.
+  /// Returns whether there is no work left.
   boolean idle() {
     return current.isEmpty() && lost().isEmpty();
   }
 
-  /// Members whose disk is lost.
+  /// Returns the members that have lost their disks.
   private List<Server> lost() {
     return world.machines().stream()
         .filter(Server::hasLostDisk)
@@ -59,7 +58,7 @@ final class Operator {
   private void ask() {
     lookAround();
     if (current.isEmpty() && !lost().isEmpty()) {
-      // One that was refused its place gets it later.
+      // If the replacement is rejected, retry later with the same machine.
       Server newcomer = replacement.orElseGet(() -> world.newMachine().orElseThrow());
       replacement = Optional.of(newcomer);
       want(new MemberChange.Replace(lost().getFirst().id(), memberOf(newcomer)), replacement);
@@ -70,9 +69,9 @@ final class Operator {
     world.agenda().after(ASK_EVERY_US, this::ask);
   }
 
-  /// A wish that a primary of before refused may have come true under another: its newcomer is
-  /// among the members. And a server that was removed finds out from the servers it knows; if they
-  /// have all left, it is switched off by hand.
+  /// Starts and stops machines to match the membership. A change that one primary rejected may have
+  /// been committed by another, so its new member must be started. A removed server learns of its
+  /// removal from the servers that it knows; if they have all left, it must be stopped manually.
   private void lookAround() {
     Membership membership = world.laws().membership();
     for (Server machine : world.machines()) {
@@ -95,7 +94,7 @@ final class Operator {
         .toList();
   }
 
-  /// Whichever it is, it finds the primary.
+  /// Sends the change to a random server, which forwards it to the primary.
   private void askAnyServer(Wanted wanted) {
     List<ServerProcess> running =
         world.servers().stream().flatMap(server -> server.process().stream()).toList();
@@ -128,11 +127,11 @@ final class Operator {
   }
 
   private void want(MemberChange change, Optional<Server> newcomer) {
-    world.trace().line(world.agenda().now(), "operator wants %s", change);
+    world.trace().line(world.agenda().now(), "operator requests %s", change);
     current = Optional.of(new Wanted(change, newcomer));
   }
 
-  // ---- what there is to want
+  // ---- the changes
 
   void addServer() {
     if (idle() && world.machinesLeft() > MACHINES_KEPT) {
@@ -143,7 +142,8 @@ final class Operator {
     }
   }
 
-  /// As a server that asks to join, or as an operator who announces it.
+  /// Returns the member to add: with a key, as when a server joins, or without one, as when an
+  /// operator announces it.
   private Member memberOf(Server newcomer) {
     Member member = World.member(newcomer.id()).withVote(random.nextBoolean());
     return random.nextBoolean() ? member.withKey(newcomer.disk().memberKey()) : member;
@@ -173,8 +173,8 @@ final class Operator {
     }
   }
 
-  /// Takes away a member's disk, if what is left is a majority of the members that the log names
-  /// and of those that were there first, and no list of members waits to be committed.
+  /// Destroys a member's disk, if no membership change is pending and the remaining disks are a
+  /// majority of both the current and the initial voters.
   void loseDisk(Server server) {
     Membership membership = world.laws().membership();
     boolean settled =

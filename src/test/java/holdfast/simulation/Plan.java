@@ -4,19 +4,21 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.replication.ReplicaSettings;
 import java.util.random.RandomGenerator;
 
-/// What a seed chose for its run.
+/// The parameters of one run, usually derived from its seed.
 ///
-/// @param machinesMax how many servers there may be in all, with those that come later
-/// @param window how many writes a client has under way at most
-/// @param requestTimeoutUs as `request.timeout`
-/// @param tickUs microseconds between ticks
-/// @param chaosUs how long faults are made
-/// @param faultEveryUs mean time between faults
-/// @param distanceUs how long messages take from one server to another, besides `quality`
-/// @param outage whether faults may take a majority down; if not, they are turned away
-/// @param logKeepBytes as `log.keep`
-/// @param forced whether operators make servers go on alone at any time
-/// @param files whether disks are the server's own store in files
+/// @param machinesMax the maximum number of servers, including those added later
+/// @param window the maximum number of writes in flight per client
+/// @param thinkUs the mean time between a client's actions
+/// @param clientTimeoutUs how long a client waits for a response before it reconnects
+/// @param requestTimeoutUs the `request.timeout` setting
+/// @param tickUs the length of a tick
+/// @param chaosUs how long faults are injected
+/// @param faultEveryUs the mean time between faults
+/// @param outage whether faults may take down a majority; otherwise such faults are skipped
+/// @param logKeepBytes the `log.keep` setting
+/// @param distanceUs the one-way delay between servers, in addition to that of `quality`
+/// @param forced whether operators force servers to continue alone at random times
+/// @param files whether the servers use the real store, on files
 record Plan(
     int servers,
     int machinesMax,
@@ -44,13 +46,13 @@ record Plan(
     ALL_BYTES, ALL_BYTES, ALL_BYTES, 10_000, 5_000, 4_000, 3_000
   };
 
-  /// While a member has no vote no more is written than `log.keep`.
+  /// While a member is demoted, clients write less than these values of `log.keep`.
   private static final long[] SURVIVORS_KEEP_BYTES = {ALL_BYTES, ALL_BYTES, 60_000, 30_000};
 
   private static final int NEWCOMERS_MAX = 10;
   private static final long[] TICKS_US = {25_000, 50_000};
 
-  /// What one write of many takes where batches are small and disks slow.
+  /// The worst-case time per pipelined write, with small batches and slow disks.
   private static final long WRITE_US_MAX = 60 * Agenda.MS;
 
   private static final int FEW = 5;
@@ -58,48 +60,50 @@ record Plan(
   private static final long ELECTION_US = 600_000;
   private static final long HEARTBEAT_US = 100_000;
 
-  /// Whether servers come and go.
+  /// Returns whether servers are added and removed.
   boolean membersChange() {
     return machinesMax > servers;
   }
 
-  /// Whether there is always room for the log.
+  /// Returns whether `log.keep` is large enough for the whole log.
   boolean keepsWholeLog() {
     return logKeepBytes == ALL_BYTES;
   }
 
-  /// Whether the last survivor may go on alone.
+  /// Returns whether survivor mode is enabled.
   boolean survivor() {
     return settings.survivorTicks() > 0;
   }
 
-  /// Whether all servers begin with the older version, until they are restarted. Always on files,
-  /// where the upgrade migrates a real database. Draws no random number.
+  /// Returns whether all servers run the previous version until they are restarted. This is always
+  /// true on files, where the upgrade migrates a real database.
+  ///
+  /// This and the following choices are derived from other parameters. They consume no random
+  /// number, so adding one does not change existing seeds.
   boolean upgrades() {
     return files || readPercent % 4 == 0;
   }
 
-  /// Whether the servers are in different places, behind narrow lines. Not with many writes at
-  /// once, or logs that take only a few: then clients give up before their turn comes. Takes no
-  /// chance either.
+  /// Returns whether the servers are distant and have low bandwidth. Never true with many writes in
+  /// flight or a low limit on uncommitted bytes, because clients would time out.
   boolean isFarApart() {
     return thinkUs / Agenda.MS % 16 == 1
         && window <= FEW
         && settings.uncommittedBytesMax() >= 1_000_000;
   }
 
-  /// Whether members that need a snapshot do not get it before all is healed, as with a large
-  /// database. Takes no chance either.
+  /// Returns whether snapshot transfers stall until all faults are healed, as with a large
+  /// database.
   boolean longCopies() {
     return readPercent % 3 == 0;
   }
 
-  /// Whether servers that crash may lose their database.
+  /// Returns whether servers that crash may lose their database.
   boolean losesDatabases() {
     return chaosUs / Agenda.MS % 3 == 0 && !files && !survivor() && !membersChange();
   }
 
-  /// Whether servers that crash may find the last record of their log damaged.
+  /// Returns whether a crash may corrupt the last record of the log.
   boolean damagesLogs() {
     return chaosUs / Agenda.MS % 3 == 1
         && servers >= 3
@@ -108,10 +112,10 @@ record Plan(
         && !membersChange();
   }
 
-  /// Whether servers remember so few requests that one is forgotten while an attempt of it waits in
-  /// a paused server. Then clients say what they knew before the first attempt. Always more than
-  /// clients have under way and backups lag, as in a real server: else each is forgotten before its
-  /// turn comes. Takes no chance, as before.
+  /// Returns whether servers remember so few requests that one can be forgotten while an attempt is
+  /// still queued in a paused server. Clients then send `since` with each request. As in a real
+  /// server, the limit exceeds the number of requests in flight plus the lag of backups; otherwise
+  /// every request would be forgotten before it is applied.
   boolean forgets() {
     return thinkUs % 3 == 0 && window <= FEW;
   }
@@ -127,14 +131,14 @@ record Plan(
         : limits;
   }
 
-  /// After so long every primary knows that a server is gone.
+  /// Returns the time after which every primary has detected a failed server.
   ///
-  /// @param timeoutTicks the shortest election time-out in force
+  /// @param timeoutTicks the effective minimum election timeout
   long noticeUs(int timeoutTicks) {
     return (2L * timeoutTicks + 2L * settings.heartbeatTicks()) * tickUs;
   }
 
-  /// This plan with other numbers of servers, and machines in all.
+  /// Returns a copy with different values of `servers` and `machinesMax`.
   Plan ofServers(int newServers, int newMachinesMax) {
     return new Plan(
         newServers,
@@ -158,41 +162,29 @@ record Plan(
         files);
   }
 
-  /// A plan without faults, for a test that makes its own.
+  /// Returns a plan without faults, for a test that injects its own.
   ///
-  /// @param survivorTicks as `survivor.takeover`; 0: off
+  /// @param survivorTicks the `survivor.takeover` setting, or 0 to disable survivor mode
   static Plan calm(int servers, int survivorTicks) {
-    return new Plan(
-        servers,
-        servers,
-        2,
-        1,
-        300 * Agenda.MS,
-        1_000 * Agenda.MS,
-        3_000 * Agenda.MS,
-        0,
-        25 * Agenda.MS,
-        0,
-        0,
-        true,
-        ALL_BYTES,
-        Agenda.MS,
-        0,
-        Network.Quality.PERFECT,
-        ReplicaSettings.builder()
-            .electionTicks(24, 48)
-            .heartbeatTicks(4)
-            .caughtUpTicks(24)
-            .windowEntriesMax(100)
-            .windowBytesMax(100_000)
-            .batchEntriesMax(100)
-            .batchBytesMax(20_000)
-            .uncommittedBytesMax(1_000_000)
-            .cacheBytesMax(1_000)
-            .survivorTicks(survivorTicks)
-            .build(),
-        false,
-        false);
+    return builder(servers)
+        .clients(2)
+        .clientTimeoutUs(Agenda.SECOND)
+        .requestTimeoutUs(3 * Agenda.SECOND)
+        .tickUs(25 * Agenda.MS)
+        .settings(
+            ReplicaSettings.builder()
+                .electionTicks(24, 48)
+                .heartbeatTicks(4)
+                .caughtUpTicks(24)
+                .windowEntriesMax(100)
+                .windowBytesMax(100_000)
+                .batchEntriesMax(100)
+                .batchBytesMax(20_000)
+                .uncommittedBytesMax(1_000_000)
+                .cacheBytesMax(1_000)
+                .survivorTicks(survivorTicks)
+                .build())
+        .build();
   }
 
   static Plan drawn(RandomGenerator random, boolean files) {
@@ -200,59 +192,56 @@ record Plan(
     int servers = SERVERS[random.nextInt(SERVERS.length)];
     int window = 1 + random.nextInt(random.nextInt(4) > 0 ? FEW : 40);
     long slackUs = window * WRITE_US_MAX;
-    return new Plan(
-        servers,
-        random.nextInt(3) > 0 ? servers : servers + NEWCOMERS_MAX,
-        1 + random.nextInt(4),
-        window,
-        upTo(random, 5, 300) * Agenda.MS,
-        upTo(random, 400, 1_500) * Agenda.MS + slackUs,
-        upTo(random, 300, 5_000) * Agenda.MS + slackUs,
-        10 + random.nextInt(60),
-        tickUs,
-        upTo(random, 0, 10_000) * Agenda.MS,
-        upTo(random, 60, 1_500) * Agenda.MS,
-        random.nextInt(4) > 0,
-        LOG_KEEP_BYTES[random.nextInt(LOG_KEEP_BYTES.length)],
-        upTo(random, 1, 20) * Agenda.MS,
-        0,
-        Network.Quality.drawn(random),
-        settings(random, tickUs, window),
-        false,
-        files);
+    return builder(servers)
+        .machinesMax(random.nextInt(3) > 0 ? servers : servers + NEWCOMERS_MAX)
+        .clients(1 + random.nextInt(4))
+        .window(window)
+        .thinkUs(upTo(random, 5, 300) * Agenda.MS)
+        .clientTimeoutUs(upTo(random, 400, 1_500) * Agenda.MS + slackUs)
+        .requestTimeoutUs(upTo(random, 300, 5_000) * Agenda.MS + slackUs)
+        .readPercent(10 + random.nextInt(60))
+        .tickUs(tickUs)
+        .chaosUs(upTo(random, 0, 10_000) * Agenda.MS)
+        .faultEveryUs(upTo(random, 60, 1_500) * Agenda.MS)
+        .outage(random.nextInt(4) > 0)
+        .logKeepBytes(LOG_KEEP_BYTES[random.nextInt(LOG_KEEP_BYTES.length)])
+        .syncUsMax(upTo(random, 1, 20) * Agenda.MS)
+        .quality(Network.Quality.drawn(random))
+        .settings(settings(random, tickUs, window))
+        .files(files)
+        .build();
   }
 
-  /// A plan in which the last survivor may go on alone.
+  /// Returns a random plan with survivor mode enabled.
   static Plan drawnForSurvivors(RandomGenerator random, boolean files) {
     long tickUs = TICKS_US[random.nextInt(TICKS_US.length)];
     int servers = SURVIVORS[random.nextInt(SURVIVORS.length)];
     ReplicaSettings settings = settings(random, tickUs, 1);
     int takeover = settings.electionTicksMax();
     boolean forced = random.nextInt(5) == 0;
-    return new Plan(
-        servers,
-        servers,
-        2 + random.nextInt(3),
-        1 + random.nextInt(4),
-        upTo(random, 20, 600) * Agenda.MS,
-        upTo(random, 400, 1_500) * Agenda.MS,
-        upTo(random, 200, 5_000) * Agenda.MS,
-        random.nextInt(20),
-        tickUs,
-        upTo(random, 3_000, 60_000) * Agenda.MS,
-        upTo(random, 100, 3_000) * Agenda.MS,
-        true,
-        // An operator's word loses what the others have let go of.
-        forced ? ALL_BYTES : SURVIVORS_KEEP_BYTES[random.nextInt(SURVIVORS_KEEP_BYTES.length)],
-        upTo(random, 1, 20) * Agenda.MS,
-        0,
-        Network.Quality.drawn(random),
-        settings.toBuilder().survivorTicks(takeover + 1 + random.nextInt(2 * takeover)).build(),
-        forced,
-        files);
+    return builder(servers)
+        .clients(2 + random.nextInt(3))
+        .window(1 + random.nextInt(4))
+        .thinkUs(upTo(random, 20, 600) * Agenda.MS)
+        .clientTimeoutUs(upTo(random, 400, 1_500) * Agenda.MS)
+        .requestTimeoutUs(upTo(random, 200, 5_000) * Agenda.MS)
+        .readPercent(random.nextInt(20))
+        .tickUs(tickUs)
+        .chaosUs(upTo(random, 3_000, 60_000) * Agenda.MS)
+        .faultEveryUs(upTo(random, 100, 3_000) * Agenda.MS)
+        // A forced timeline loses entries that the other servers have already compacted.
+        .logKeepBytes(
+            forced ? ALL_BYTES : SURVIVORS_KEEP_BYTES[random.nextInt(SURVIVORS_KEEP_BYTES.length)])
+        .syncUsMax(upTo(random, 1, 20) * Agenda.MS)
+        .quality(Network.Quality.drawn(random))
+        .settings(
+            settings.toBuilder().survivorTicks(takeover + 1 + random.nextInt(2 * takeover)).build())
+        .forced(forced)
+        .files(files)
+        .build();
   }
 
-  /// @param window many writes at once need a log that takes more than a few
+  /// Returns random replica settings. Tight limits are used only if the clients' `window` is small.
   private static ReplicaSettings settings(RandomGenerator random, long tickUs, int window) {
     int electionTicks = (int) (ELECTION_US / tickUs);
     int batchEntries = 1 + random.nextInt(random.nextBoolean() ? 3 : 30);
@@ -270,8 +259,154 @@ record Plan(
         .build();
   }
 
-  /// Between `least` and `most`, small values as likely as large ones.
+  /// Returns a random value between `least` and `most`, biased towards small values.
   private static long upTo(RandomGenerator random, long least, long most) {
     return least + (long) ((most - least) * random.nextDouble() * random.nextDouble());
+  }
+
+  /// Returns a builder whose defaults are one slow client, a perfect network and no faults.
+  static Builder builder(int servers) {
+    return new Builder(servers);
+  }
+
+  /// Builds a [Plan]. Each method sets the component with the same name.
+  static final class Builder {
+    private final int servers;
+    private int machinesMax;
+    private int clients = 1;
+    private int window = 1;
+    private long thinkUs = 300 * Agenda.MS;
+    private long clientTimeoutUs = 10 * Agenda.SECOND;
+    private long requestTimeoutUs = 10 * Agenda.SECOND;
+    private int readPercent;
+    private long tickUs = 10 * Agenda.MS;
+    private long chaosUs;
+    private long faultEveryUs;
+    private boolean outage = true;
+    private long logKeepBytes = ALL_BYTES;
+    private long syncUsMax = Agenda.MS;
+    private long distanceUs;
+    private Network.Quality quality = Network.Quality.PERFECT;
+    private ReplicaSettings settings = ReplicaSettings.defaults();
+    private boolean forced;
+    private boolean files;
+
+    private Builder(int servers) {
+      this.servers = servers;
+      this.machinesMax = servers;
+    }
+
+    Builder machinesMax(int value) {
+      machinesMax = value;
+      return this;
+    }
+
+    Builder clients(int value) {
+      clients = value;
+      return this;
+    }
+
+    Builder window(int value) {
+      window = value;
+      return this;
+    }
+
+    Builder thinkUs(long value) {
+      thinkUs = value;
+      return this;
+    }
+
+    Builder clientTimeoutUs(long value) {
+      clientTimeoutUs = value;
+      return this;
+    }
+
+    Builder requestTimeoutUs(long value) {
+      requestTimeoutUs = value;
+      return this;
+    }
+
+    Builder readPercent(int value) {
+      readPercent = value;
+      return this;
+    }
+
+    Builder tickUs(long value) {
+      tickUs = value;
+      return this;
+    }
+
+    Builder chaosUs(long value) {
+      chaosUs = value;
+      return this;
+    }
+
+    Builder faultEveryUs(long value) {
+      faultEveryUs = value;
+      return this;
+    }
+
+    Builder outage(boolean value) {
+      outage = value;
+      return this;
+    }
+
+    Builder logKeepBytes(long value) {
+      logKeepBytes = value;
+      return this;
+    }
+
+    Builder syncUsMax(long value) {
+      syncUsMax = value;
+      return this;
+    }
+
+    Builder distanceUs(long value) {
+      distanceUs = value;
+      return this;
+    }
+
+    Builder quality(Network.Quality value) {
+      quality = value;
+      return this;
+    }
+
+    Builder settings(ReplicaSettings value) {
+      settings = value;
+      return this;
+    }
+
+    Builder forced(boolean value) {
+      forced = value;
+      return this;
+    }
+
+    Builder files(boolean value) {
+      files = value;
+      return this;
+    }
+
+    Plan build() {
+      return new Plan(
+          servers,
+          machinesMax,
+          clients,
+          window,
+          thinkUs,
+          clientTimeoutUs,
+          requestTimeoutUs,
+          readPercent,
+          tickUs,
+          chaosUs,
+          faultEveryUs,
+          outage,
+          logKeepBytes,
+          syncUsMax,
+          distanceUs,
+          quality,
+          settings,
+          forced,
+          files);
+    }
   }
 }

@@ -8,8 +8,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Two servers return to the last survivor. It repeats its offer of a snapshot until a receiver has
-/// caught up, so an offer may arrive after the installation.
+/// Two servers rejoin the last survivor. It resends its snapshot offer until a receiver has caught
+/// up, so an offer may arrive after the installation.
 @Tag("slow")
 final class RepeatedOfferTest {
   private static final int SEEDS = 10;

@@ -5,8 +5,8 @@ import holdfast.chat.Command;
 import holdfast.chat.model.RequestKey;
 import java.util.function.LongFunction;
 
-/// A client's write: the `number`th that `client` made. `at` makes the command of it, with the
-/// primary's time.
+/// The write with sequence number `number` from `client`. `at` creates its command for a given
+/// timestamp.
 record Request(
     int client, int number, RequestKey key, AckLevel ack, LongFunction<Command.Write> at) {
   String name() {

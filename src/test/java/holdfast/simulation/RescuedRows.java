@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The writes of timelines that a server has left, in memory: those not brought in again yet, and
-/// those that could not be.
+/// An in-memory store for the writes of abandoned timelines: those that are waiting to be replayed,
+/// and those that could not be replayed.
 final class RescuedRows implements RescuedWrites {
   private static final CommandCodec CODEC = new CommandCodec();
 
@@ -25,10 +25,10 @@ final class RescuedRows implements RescuedWrites {
   private final List<UnreplayableWrite> unreplayable = new ArrayList<>();
   private long positions;
 
-  /// Keeps the writes among `entries`, which only the timeline has that is left now.
+  /// Rescues the writes in `entries`, which exist only in the timeline that is being abandoned.
   ///
-  /// @param messages those of entries that the log no longer has
-  /// @param since the last command that both timelines have
+  /// @param messages the messages whose log entries are already compacted
+  /// @param since the id of the last command that both timelines share
   void add(List<Message> messages, List<LogEntry> entries, long since) {
     rescued.replaceAll(row ->
         new RescuedCommand(
@@ -63,7 +63,7 @@ final class RescuedRows implements RescuedWrites {
     return rescued.isEmpty() ? Optional.empty() : Optional.of(rescued.getFirst());
   }
 
-  /// Clients of the simulation name nothing that only one timeline has.
+  /// Translates nothing, because simulated clients use no timeline-specific ids.
   @Override
   public Optional<Command.Write> translated(RescuedCommand row, ChatMachine machine) {
     return IdTranslation.of(row.command(), Optional::of, Optional.of(row.since()));

@@ -3,8 +3,8 @@ package holdfast.simulation;
 import holdfast.util.Check;
 import java.util.function.LongFunction;
 
-/// Runs a seed and says what it broke, or "" if nothing. Public and without types of its own in
-/// what it says, so that a class loader with other classes of the same names can be asked, too.
+/// Runs a seed, and returns the violation, or an empty string if there is none. It is public and
+/// uses only JDK types in its signature, so that it can be called across class loaders.
 public final class SeedJudge implements LongFunction<String> {
   @Override
   public String apply(long seed) {

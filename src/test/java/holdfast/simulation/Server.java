@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A machine: a disk and a clock that stay, and the process that runs on it, or none. It may lose
-/// the disk; then it has another, empty one with another key.
+/// A simulated machine: a disk and a clock, which survive restarts, and at most one running
+/// process. A lost disk is replaced with an empty one that has a new member key.
 final class Server {
   /// The version of commands to which servers are upgraded. Raising it migrates the schema.
   static final int NEXT_VERSION = CommandCodec.VERSION;
@@ -24,24 +24,24 @@ final class Server {
   private Optional<ServerProcess> process = Optional.empty();
   private long slowUs;
 
-  /// What the monotonic clock showed at a time of the agenda's, from which on it runs as it does.
+  /// The value of the monotonic clock at `clockSinceUs`, when its speed last changed.
   private long clockNanos;
 
   private long clockSinceUs;
 
-  /// How long its seconds are, compared with what they should be.
+  /// The factor by which the monotonic clock runs slow.
   private double clockStretch = 1;
 
   private boolean diskFull;
   private boolean opening;
 
-  /// What snapshots and the log may take on the disk together.
+  /// The disk space available for snapshots and the log together.
   private long roomBytes = Long.MAX_VALUE;
 
-  /// The newest version of commands that its program can read.
+  /// The newest command version that the installed program can read.
   private int commandVersion;
 
-  /// @param configured the members that its file names
+  /// @param configured the members in its configuration file
   Server(World world, ServerId id, Membership configured, long clockAheadMs) {
     this.world = world;
     this.id = id;
@@ -55,12 +55,12 @@ final class Server {
     return commandVersion;
   }
 
-  /// Those that it can read, from the one that its cluster uses.
+  /// Returns the command versions that it can read, starting with the one that its cluster uses.
   Versions commandVersions() {
     return new Versions(disk.chat().commandVersion(), commandVersion);
   }
 
-  /// From the next start on it runs the next version.
+  /// Installs the next version, which takes effect at the next start.
   void upgrade() {
     commandVersion = NEXT_VERSION;
   }
@@ -73,25 +73,25 @@ final class Server {
     return configured;
   }
 
-  /// An operator writes another file, which counts from the next start on.
+  /// Replaces the configuration file, which takes effect at the next start.
   void configure(Membership file) {
     configured = file;
   }
 
-  /// Its disk is gone, and an empty one is in its place.
+  /// Replaces the disk with an empty one.
   void loseDisk() {
     lost.add(disk);
     disk = world.newDisk(newKey(), this);
   }
 
-  /// It has the state of its disk as that of a restored cluster.
+  /// Replaces the disk with one that is restored from its current state, for a new cluster.
   void restoreDisk() {
     Disk before = disk;
     loseDisk();
     disk.restore(before);
   }
 
-  /// The run is over.
+  /// Releases resources at the end of the run.
   void discard() {
     lost.forEach(Disk::discard);
     disk.discard();
@@ -101,7 +101,7 @@ final class Server {
     return !lost.isEmpty();
   }
 
-  /// Whether it has, or had before its disk was lost, the entry for sure.
+  /// Returns whether the entry is durable on the current disk, or was durable on a lost one.
   boolean heldForSure(LogPosition position) {
     return disk.holdsForSure(position)
         || lost.stream().anyMatch(before -> before.holdsForSure(position));
@@ -115,7 +115,7 @@ final class Server {
     return disk;
   }
 
-  /// By how much its clock is ahead of the truth.
+  /// Returns how far the wall clock is ahead of the true time.
   long clockAheadMs() {
     return clockAheadMs;
   }
@@ -124,7 +124,7 @@ final class Server {
     clockAheadMs = ms;
   }
 
-  /// Whether it is opening its data: only its peer port answers.
+  /// Returns whether the server is still opening its data, so that only its peer port responds.
   boolean isOpening() {
     return opening;
   }
@@ -163,7 +163,7 @@ final class Server {
     upgrade();
   }
 
-  /// By how much every sync is slower than usual.
+  /// Returns the extra latency of each fsync.
   long slowUs() {
     return slowUs;
   }
@@ -172,12 +172,12 @@ final class Server {
     slowUs = us;
   }
 
-  /// The monotonic clock, as `System.nanoTime`.
+  /// Returns the monotonic clock, like `System.nanoTime`.
   long nanos() {
     return clockNanos + (long) ((world.agenda().now() - clockSinceUs) * 1_000 / clockStretch);
   }
 
-  /// In how many microseconds the monotonic clock will have gone on by `nanos`.
+  /// Returns the virtual time in which the monotonic clock advances by `nanos`.
   long untilUs(long nanos) {
     return 1 + (long) (nanos * clockStretch / 1_000);
   }

@@ -40,8 +40,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/// One life of a server, from its start to its crash: the server's own replica loop in virtual
-/// time, with a simulated disk, network and clock, and with workers that need no threads.
+/// A server process, from its start to its exit. It runs the real replica loop in virtual time,
+/// with a simulated disk, network and clock. Its workers run without threads.
 final class ServerProcess implements Peers, LocalClients, Host {
   private static final int BATCH_MAX = 64;
   private static final long WAKE_US = 20;
@@ -58,22 +58,23 @@ final class ServerProcess implements Peers, LocalClients, Host {
   private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
   private Set<ServerId> dialled = Set.of();
 
-  /// Whom this server can send to, and the data directory that each has shown.
+  /// The peers that this server has a link to, with their member keys.
   private final Map<ServerId, String> linked = new HashMap<>();
 
   private boolean alive = true;
   private boolean paused;
   private long savedUs;
 
-  /// Waits for work, not for the disk; and is about to be woken for it.
+  /// `idle` means that the fiber is waiting for work, not for the disk. `awake` means that its
+  /// wake-up is already scheduled.
   private boolean idle;
 
   private boolean awake;
 
-  /// The number of the wait that the fiber is in: whatever is to end an earlier one comes too late.
+  /// Numbers the fiber's waits, so that wake-ups for earlier waits are ignored.
   private long waits;
 
-  /// What it waited for came while it was paused.
+  /// Whether a wake-up arrived while the process was paused.
   private boolean due;
 
   ServerProcess(World world, Server server, RandomGenerator random) {
@@ -114,7 +115,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
             (_, _) -> {});
   }
 
-  /// Begins to run.
+  /// Starts the replica loop.
   void start() {
     world.laws().started(this);
     waitFor(0);
@@ -136,7 +137,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
     return server.id();
   }
 
-  /// The newest version of commands that it can read.
+  /// Returns the newest command version that this process can read.
   int commandVersion() {
     return server.commandVersion();
   }
@@ -149,7 +150,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
     return replica;
   }
 
-  /// What STATUS says here.
+  /// Returns the state that STATUS reports on this server.
   ClusterView view() {
     return replica.views().current();
   }
@@ -158,17 +159,17 @@ final class ServerProcess implements Peers, LocalClients, Host {
     return server.disk();
   }
 
-  /// What its `System.nanoTime` would show.
+  /// Returns this server's `System.nanoTime`.
   long nanos() {
     return server.nanos();
   }
 
-  /// The entry at `index`, which may not be on disk yet.
+  /// Returns the entry at `index`, which may not be on disk yet.
   LogEntry entry(long index) {
     return replica().entries(index, 1, Long.MAX_VALUE).getFirst();
   }
 
-  /// What the links to the other servers report to.
+  /// Returns the handler for link events.
   PeerLinks.Handler links() {
     return links;
   }
@@ -181,8 +182,8 @@ final class ServerProcess implements Peers, LocalClients, Host {
     alive = false;
   }
 
-  /// When a pass of the replica thread last began with all entries on disk. Those that it writes
-  /// now were made later, maybe before the process was paused or while the disk was full.
+  /// Returns when the replica loop last began a pass with all entries on disk. The entries that it
+  /// writes now were created after that, but possibly before a pause or while the disk was full.
   long savedUs() {
     return savedUs;
   }
@@ -217,7 +218,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
     }
   }
 
-  /// Has the fiber go on after `us`, unless something else ends its wait.
+  /// Resumes the fiber after `us`, unless another event wakes it first.
   private void waitFor(long us) {
     long wait = waits;
     world
@@ -237,14 +238,14 @@ final class ServerProcess implements Peers, LocalClients, Host {
             });
   }
 
-  /// Called by the disk, within a pass: the replica thread waits until a sync is over.
+  /// Suspends the replica thread for the duration of an fsync. Called by the disk during a pass.
   void awaitSync() {
     world.laws().observe(this);
     waitFor(world.syncTime(server));
     Fiber.pause();
   }
 
-  /// Has the replica thread run `task`, unless the process is dead by then.
+  /// Queues `task` for the replica thread. It is dropped if the process dies first.
   void arrive(Runnable task) {
     if (alive) {
       inbox.add(task);
@@ -418,7 +419,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
 
   @Override
   public void onDatabaseLost() {
-    Violation.unless(false, "server %s gives up although another has a database", id());
+    Violation.unless(false, "server %s gives up although another server has a database", id());
   }
 
   @Override
@@ -436,7 +437,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
     return new SimulatedWorker(work);
   }
 
-  /// Does its steps between the replica thread's, when no transaction of the database is open.
+  /// Runs its steps between those of the replica thread, while no database transaction is open.
   private final class SimulatedWorker implements Worker {
     private final Work work;
     private long steps;

@@ -10,17 +10,20 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
-/// One run of a whole cluster from one seed: faults while clients write and read; then a majority
-/// is healed and must make progress; then everything, and all must become equal; then, in the quiet
-/// cluster, one more thing happens of which it is known exactly what it may cost.
+/// Simulates a whole cluster for one seed, in four phases:
+///
+/// 1. Faults are injected while clients write and read.
+/// 2. A majority is healed, and must make progress.
+/// 3. All servers are healed, and must converge.
+/// 4. One more event with a known maximum cost is injected into the idle cluster.
 final class Simulation {
   private static final long PROGRESS_US = 20 * Agenda.SECOND;
 
-  /// Every so many seeds one is of a cluster whose last survivor may go on alone.
+  /// Every seed that is a multiple of this number runs in survivor mode.
   static final long SURVIVORS_EVERY = 4;
 
-  /// For each server that it leads to. Messages are small here, so lines are narrow that would be
-  /// broken by their repeats.
+  /// The uplink bandwidth per destination server. Simulated messages are small, so it must be low
+  /// for retransmissions to saturate it.
   private static final long LINE_BYTES_PER_SECOND = 50_000;
 
   private static final long LINE_DELAY_US = 40 * Agenda.MS;
@@ -28,28 +31,28 @@ final class Simulation {
   private static final long FILES_EVERY = 100;
   private static final long QUIET_US = 4 * Agenda.SECOND;
 
-  /// More than the longest election time-out.
+  /// Longer than the maximum election timeout.
   private static final long SETTLE_US = 1_500 * Agenda.MS;
 
-  /// A cut-off primary must have stepped down by then (check-quorum), twice the longest election
-  /// time-out.
+  /// The time by which a partitioned primary must have stepped down (check quorum): twice the
+  /// maximum election timeout.
   private static final long STEP_DOWN_US = 2_400 * Agenda.MS;
 
-  /// How often one primary after the other falls silent, and for how long at most.
+  /// The number of primaries that are paused in a row. Each pause lasts up to `SILENCE_US_MAX`.
   private static final int SILENCES = 5;
 
   private static final long SILENCE_US_MAX = 6 * Agenda.SECOND;
 
-  /// So long nothing may be committed then, whatever was before: for the longest election time-out,
-  /// and for one more attempt. Usually it is half of that.
+  /// The maximum time without a commit after a primary is paused: the maximum election timeout,
+  /// plus one more election attempt. The typical time is half of that.
   private static final long SILENCE_COST_US_MAX = 2 * Agenda.SECOND;
 
-  /// What a run was like.
+  /// Statistics of a run.
   ///
-  /// @param events things that happened
-  /// @param foundings timelines that a server founded
-  /// @param rescued writes of timelines that were left
-  /// @param effective see `Laws.effective`
+  /// @param events the number of scheduler events
+  /// @param timelines the number of timelines that servers created
+  /// @param rescued the number of writes rescued from abandoned timelines
+  /// @param effective see `Invariants.effective`
   record Report(
       int servers,
       long events,
@@ -64,7 +67,7 @@ final class Simulation {
       long virtualUs,
       Set<String> effective) {}
 
-  /// What happens to the quiet cluster.
+  /// The final event in the idle cluster.
   private enum Epilogue {
     NOTHING,
     BACKUP_CUT_OFF,
@@ -101,20 +104,21 @@ final class Simulation {
     fullDisks = new FullDisks(world, root.split());
   }
 
-  /// Runs `seed`. Throws what is broken: a `Violation`, or a `Check.Broken` of the product's own.
+  /// Runs `seed`. Throws a `ViolationException`, or the product's own `Check.InvariantException`,
+  /// if an invariant is violated.
   static Report run(long seed, Trace trace) {
     return seed % SURVIVORS_EVERY == 0
         ? SurvivorSimulation.run(seed, trace)
         : new Simulation(seed, trace).run();
   }
 
-  /// Whether the run uses the server's own store: two seeds in a hundred do, one of either kind of
-  /// cluster, since it takes a hundred times as long.
+  /// Returns whether the run uses the real store. That takes a hundred times as long, so only two
+  /// seeds in a hundred do: one with survivor mode and one without.
   static boolean isOnFiles(long seed) {
     return seed == onFiles(seed / FILES_EVERY * 2) || seed == onFiles(seed / FILES_EVERY * 2 + 1);
   }
 
-  /// The `number`th seed that does.
+  /// Returns the `number`th seed that uses the real store.
   static long onFiles(long number) {
     return number / 2 * FILES_EVERY + (number % 2 == 0 ? FILES_EVERY / 2 + 2 : FILES_EVERY - 1);
   }
@@ -152,9 +156,8 @@ final class Simulation {
     demandProgress();
     world.clients().forEach(Client::stop);
     demandConvergence();
-    // Check-quorum looks back: until an election time-out has passed since the healing, a primary
-    // may
-    // still have to go for faults of before.
+    // Check quorum looks at the past, so a primary may still step down for up to one election
+    // timeout after the healing.
     world.agenda().runUntil(world.agenda().now() + SETTLE_US);
     demandConvergence();
     epilogue();
@@ -177,9 +180,9 @@ final class Simulation {
     world.trace().line(world.agenda().now(), "---- %s", name);
   }
 
-  /// What `status` says can be lost, can be lost: as many voters as that, whichever they are, die
-  /// at once, and clients can write. Before the faults are mended, so that some are down, stand
-  /// still or wait for a snapshot.
+  /// Checks that `failures_tolerated` is correct: crashes that many random voters at once, and
+  /// requires that clients can still write. Runs before all faults are healed, so some servers may
+  /// be down, paused or waiting for a snapshot.
   private void loseWhatIsTolerated() {
     chaos.calm();
     world.agenda().runUntil(world.agenda().now() + world.noticeUs() + random.nextLong(QUIET_US));
@@ -201,9 +204,9 @@ final class Simulation {
     demandProgress();
   }
 
-  /// A majority is enough, whatever goes on with the others, once the log holds everybody's key
-  /// (without it some do not count, and the rest may be just the majority that does) and nobody is
-  /// about to come, to get a vote or to go.
+  /// Heals a random majority, partitions it from the rest, and requires progress. This is skipped
+  /// while a membership change is pending, or while the log lacks a member's key, because such a
+  /// member does not count towards a quorum.
   private void healMajority() {
     Membership membership = world.laws().membership();
     boolean allCount =
@@ -227,17 +230,17 @@ final class Simulation {
       majority.add(others.remove(random.nextInt(others.size())));
     }
     if (majority.stream().anyMatch(server -> !server.disk().hasState())) {
-      return; // The only database may be outside.
+      return; // The only database may be on another server.
     }
     if (majority.stream().anyMatch(server -> server.disk().isInDoubt())) {
-      return; // So may the only copy of an acknowledged write.
+      return; // The only copy of an acknowledged write may be on another server.
     }
     chaos.heal(majority);
     chaos.cutOff(majority);
     demandProgress();
   }
 
-  /// A new client can sign up.
+  /// Requires that a new client can sign up.
   private void demandProgress() {
     Client prober = world.newClient();
     await("a new client signs up", PROGRESS_US, prober::registered);
@@ -245,9 +248,9 @@ final class Simulation {
   }
 
   private void demandConvergence() {
-    await("every client is answered", PROGRESS_US, this::clientsSatisfied);
-    await("whoever is to come or to go has", PROGRESS_US, operator::idle);
-    await("all servers have applied the same", PROGRESS_US, this::converged);
+    await("all requests complete", PROGRESS_US, this::clientsSatisfied);
+    await("all membership changes complete", PROGRESS_US, operator::idle);
+    await("all servers converge", PROGRESS_US, this::converged);
     world.laws().converged();
   }
 
@@ -262,7 +265,7 @@ final class Simulation {
     }
     long last = primary.get().replica().last().index();
     Membership membership = primary.get().replica().membership();
-    // Whoever came has got its vote by now, and whoever was removed has found out.
+    // All new members must be voters by now, and all removed servers must have left.
     return membership.members().stream().allMatch(m -> membership.counts(m.id()))
         && membership.voters().equals(world.servers().stream().map(Server::id).sorted().toList())
         && world.servers().stream()
@@ -274,7 +277,7 @@ final class Simulation {
     Violation.unless(happened, "not within %d s: %s", within / Agenda.SECOND, what);
   }
 
-  // ---- the quiet cluster
+  // ---- the idle cluster
 
   private void epilogue() {
     Epilogue epilogue = Epilogue.values()[random.nextInt(Epilogue.values().length)];
@@ -301,8 +304,8 @@ final class Simulation {
     demandConvergence();
   }
 
-  /// Pre-vote and check-quorum: a backup that is cut off, hears nothing, is not heard, sleeps or
-  /// restarts does not cost a working primary its office, neither then nor when it is back.
+  /// Checks pre-vote and check quorum. A backup that is partitioned in one or both directions,
+  /// paused or restarted must not depose a working primary, either during the fault or after it.
   private void oneBackupInTrouble(Epilogue trouble, ServerProcess primary, Server backup) {
     long term = primary.replica().term();
     switch (trouble) {
@@ -317,7 +320,7 @@ final class Simulation {
               .forEach(other -> cut(backup, other));
       case BACKUP_PAUSED -> chaos.pause(backup);
       case BACKUP_RESTARTED -> world.crash(backup);
-      default -> throw new IllegalStateException("not of a backup: " + trouble);
+      default -> throw new IllegalStateException("not a backup fault: " + trouble);
     }
     world.agenda().runUntil(world.agenda().now() + random.nextLong(QUIET_US));
     chaos.heal(world.servers());
@@ -334,7 +337,7 @@ final class Simulation {
   private void demandSamePrimary(ServerProcess primary) {
     Violation.unless(
         world.primary().equals(Optional.of(primary)),
-        "server %s was a working primary and is one no more",
+        "server %s was a working primary, but has lost its role",
         primary.id());
   }
 
@@ -343,7 +346,7 @@ final class Simulation {
     switch (how) {
       case PRIMARY_CUT_OFF -> chaos.cutOff(List.of(server));
       case PRIMARY_KILLED -> world.crash(server);
-      default -> throw new IllegalStateException("not of a primary: " + how);
+      default -> throw new IllegalStateException("not a primary fault: " + how);
     }
     long lostAt = world.agenda().now();
     demandProgress();
@@ -356,8 +359,8 @@ final class Simulation {
     }
   }
 
-  /// One primary after the other is paused and comes back. What its late answers teach must not
-  /// make the next silence longer.
+  /// Pauses and resumes several primaries in a row. Their late responses must not raise the
+  /// election timeout and prolong the next outage.
   private void pausePrimaries() {
     for (int i = 0; i < SILENCES; i++) {
       long since = world.agenda().now();

@@ -6,17 +6,21 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongUnaryOperator;
 
-/// Runs seeds from the command line: `--seed N`, with a trace, or `--seeds FROM COUNT [--threads
-/// T]`; with `--survivors` the seeds are 4 FROM, 4 FROM + 4 and so on, all of clusters whose last
-/// survivor may go on alone; with `--founding N` the one of how a cluster begins; with `--files`
-/// those that use the server's own store. Exit status 1 if any of them broke a promise.
+/// Runs the simulation from the command line, and exits with status 1 if any seed violates an
+/// invariant.
+///
+/// - `--seed N` runs one seed and prints its trace.
+/// - `--seeds FROM COUNT [--threads T]` runs many seeds.
+/// - `--survivors` selects the seeds with survivor mode: 4 × FROM, 4 × FROM + 4 and so on.
+/// - `--files` selects the seeds that use the real store.
+/// - `--founding N` runs one seed of the bootstrap simulation.
 public final class SimulationRunner {
   private static final long PROGRESS_EVERY = 10_000;
 
   private SimulationRunner() {}
 
   public static void main(String[] arguments) throws InterruptedException {
-    // What servers log would drown the trace, and takes longer than the run.
+    // Server logs would obscure the trace, and take longer than the run itself.
     System.setProperty("holdfast.log", "OFF");
     long from = 1;
     long count = 1;
@@ -66,7 +70,7 @@ public final class SimulationRunner {
       return true;
     } catch (RuntimeException e) {
       System.out.print(trace.text());
-      System.out.println("seed " + seed + " breaks a promise");
+      System.out.println("seed " + seed + " violates an invariant");
       e.printStackTrace(System.out);
       return false;
     }
@@ -113,7 +117,7 @@ public final class SimulationRunner {
     double ms = (System.nanoTime() - start) / 1e6;
     System.out.printf(
         Locale.ROOT,
-        "%d seeds, %d violations (%.2f ms a seed, %d events a seed; %d snapshots installed, %d timelines founded, %d writes rescued)%n",
+        "%d seeds, %d violations (%.2f ms per seed, %d events per seed; %d snapshots installed, %d timelines created, %d writes rescued)%n",
         count,
         violations.get(),
         ms / count,
@@ -124,7 +128,7 @@ public final class SimulationRunner {
     return violations.get() == 0;
   }
 
-  /// The sentence a failing seed is reported with: how to run it again.
+  /// Returns the report for a failing seed, including the command that reproduces it.
   static String failure(long seed, RuntimeException e) {
     return "SEED="
         + seed

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// Isolated: it takes all cores, and would make tests with real sockets miss their timeouts. The
-/// gate runs it at the lowest priority, so its own timeout is long.
+/// Runs in isolation, because it uses all cores and would make tests with real sockets time out. CI
+/// runs it at the lowest priority, so its own timeout is long.
 @Isolated
 @Tag("simulation")
 @Timeout(value = 55, unit = TimeUnit.MINUTES)
@@ -47,19 +47,19 @@ final class SimulationTest {
           "EndImport");
 
   @Test
-  void noSeedBreaksAPromise() {
+  void noSeedViolatesAnInvariant() {
     assertPromisesHold(1, SEEDS);
   }
 
   @Tag("slow")
   @Test
-  void noneOfManySeedsBreaksAPromise() {
+  void noneOfManySeedsViolatesAnInvariant() {
     assertPromisesHold(SEEDS + 1, MORE_SEEDS);
   }
 
   @Tag("nightly")
   @Test
-  void noFreshSeedBreaksAPromise() {
+  void noRandomSeedViolatesAnInvariant() {
     assertPromisesHold(Cases.seed(), FRESH_SEEDS);
   }
 
@@ -72,7 +72,7 @@ final class SimulationTest {
             .flatMap(Optional::stream)
             .toList();
     assertEquals("", String.join("\n", failures));
-    // What is never met is not tested.
+    // Check coverage: the runs must actually exercise snapshots and these commands.
     long installs = reports.stream().mapToLong(Simulation.Report::installs).sum();
     assertTrue(installs > count / 3, installs + " snapshots were installed");
     Set<String> unmet = new TreeSet<>(MUST_TAKE_EFFECT);
@@ -96,14 +96,14 @@ final class SimulationTest {
       try {
         FoundingSimulation.run(seed, new Trace(false));
       } catch (RuntimeException e) {
-        failures.append("founding, seed %d: %s%n".formatted(seed, e.getMessage()));
+        failures.append("bootstrap, seed %d: %s%n".formatted(seed, e.getMessage()));
       }
     }
     assertEquals("", failures.toString());
   }
 
   @Test
-  void aSeedRunsTheSameEveryTime() {
+  void runsAreDeterministic() {
     for (long seed = 1; seed <= Cases.of(20); seed++) {
       Trace first = new Trace(true);
       Trace second = new Trace(true);

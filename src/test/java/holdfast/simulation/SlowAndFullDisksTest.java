@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// `ReplicaLoop` tells other servers only what its disk has, and saves later what a full disk has
-/// refused. Five servers, without other faults than those that a test makes.
+/// Checks that `ReplicaLoop` acknowledges only what is on its disk, and retries writes that failed
+/// on a full disk. Uses five servers, with no random faults.
 final class SlowAndFullDisksTest {
   private static final long PATIENCE_US = 30 * Agenda.SECOND;
 
@@ -27,10 +27,10 @@ final class SlowAndFullDisksTest {
   private List<Server> backups;
 
   @BeforeEach
-  void foundACluster() {
+  void bootstrapCluster() {
     world.servers().forEach(world::start);
     await(
-        "a cluster is founded",
+        "a cluster is bootstrapped",
         () -> world.servers().stream().allMatch(server -> server.disk().clusterId().isPresent()));
     run(SOME_STEPS_US);
     primary = world.primary().orElseThrow();
@@ -60,7 +60,7 @@ final class SlowAndFullDisksTest {
   }
 
   @Test
-  void entriesThatAFullDiskRefusedAreSavedOnceThereIsSpace() {
+  void entriesAreSavedOnceAFullDiskHasSpace() {
     Server full = backups.getFirst();
     ServerProcess process = full.process().orElseThrow();
     full.setDiskFull(true);
@@ -75,7 +75,7 @@ final class SlowAndFullDisksTest {
   }
 
   @Test
-  void aTermThatAFullDiskRefusedIsSavedOnceThereIsSpace() {
+  void aNewTermIsSavedOnceAFullDiskHasSpace() {
     Server full = backups.getFirst();
     ServerProcess process = full.process().orElseThrow();
     long term = primary.replica().term();

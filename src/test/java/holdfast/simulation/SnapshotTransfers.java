@@ -15,25 +15,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/// Snapshots of a disk in memory. Parts say what they are of, and the last one names the snapshot:
-/// the receiver finds the content by that name. Ids in cursors are log indexes.
+/// Snapshot transfers for an in-memory disk. Parts carry only a cursor and filler bytes. The last
+/// part carries the name under which the receiver looks up the content. The ids in cursors are log
+/// indexes.
 final class SnapshotTransfers implements SnapshotStore {
-  /// Room that arriving snapshots leave to the log.
+  /// The disk space that incoming snapshots leave free for the log.
   static final long RESERVE_BYTES = 400_000;
 
   private static final long PART_BYTES = 50_000;
 
-  /// The entries whose rows are in one part.
+  /// The number of log entries that one part covers.
   private static final long PART_ENTRIES = 12;
 
-  /// Stands for them, but in the last part.
+  /// The filler that replaces the rows in all parts except the last.
   private static final byte[] ROWS = new byte[(int) PART_BYTES / 4];
 
   private final World world;
   private final Server server;
   private final Disk disk;
 
-  /// What has arrived, oldest first.
+  /// The parts received so far, oldest first.
   private final List<SnapshotPart> arrived = new ArrayList<>();
 
   private boolean ready;
@@ -106,7 +107,7 @@ final class SnapshotTransfers implements SnapshotStore {
 
   @Override
   public boolean add(SnapshotPart part) {
-    Check.that(part.from().equals(reached()), "a part that does not follow");
+    Check.that(part.from().equals(reached()), "a part is out of sequence");
     if (part.schema() > 0) {
       arrived.clear();
     }
@@ -115,7 +116,7 @@ final class SnapshotTransfers implements SnapshotStore {
     return part.last();
   }
 
-  /// The rows came from servers that had all applied the same.
+  /// Checks that all parts came from servers with the same history.
   @Override
   public LogPosition prepare(Optional<String> clusterId) {
     Snapshot snapshot = arriving();
@@ -143,9 +144,9 @@ final class SnapshotTransfers implements SnapshotStore {
   @Override
   public void pause() {}
 
-  // ---- room
+  // ---- disk space
 
-  /// What they take on the disk.
+  /// Returns the disk space that the received parts use.
   long bytes() {
     return arrived.size() * PART_BYTES;
   }
@@ -168,9 +169,9 @@ final class SnapshotTransfers implements SnapshotStore {
     }
   }
 
-  // ---- the disk's side
+  // ---- called by the disk
 
-  /// A process starts: it tidies up first.
+  /// Deletes the received parts at startup if disk space is low.
   void tidy() {
     if (server.roomBytes() - bytes() < (ready ? RESERVE_BYTES / 2 : RESERVE_BYTES)) {
       arrived.clear();
@@ -178,7 +179,7 @@ final class SnapshotTransfers implements SnapshotStore {
     }
   }
 
-  /// The snapshot that the next start installs.
+  /// Returns the snapshot that the next start will install.
   Optional<Snapshot> ready() {
     return ready ? Optional.of(arriving()) : Optional.empty();
   }
@@ -195,7 +196,8 @@ final class SnapshotTransfers implements SnapshotStore {
     installed = index;
   }
 
-  /// What is complete was synced; of the rest a part may be lost.
+  /// Simulates a crash. A complete snapshot is synced, but an incomplete one may lose its last
+  /// parts.
   void crash(RandomGenerator random) {
     if (!ready && random.nextInt(4) == 0) {
       arrived.subList(random.nextInt(arrived.size() + 1), arrived.size()).clear();

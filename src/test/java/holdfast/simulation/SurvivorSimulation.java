@@ -9,21 +9,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
-/// One run of a cluster whose last survivor may go on alone, from one seed: everybody signs up;
-/// then faults, long enough for timelines to be founded, while clients write on all sides; then
-/// everything is healed, one timeline must be left, and what was committed in any must be in it.
-/// Last, in the quiet cluster, all but one server are killed, one after the other.
+/// Simulates a cluster in survivor mode for one seed, in four phases:
+///
+/// 1. All clients sign up.
+/// 2. Faults last long enough for new timelines to be created, while clients write on all sides.
+/// 3. After healing, one timeline must remain, and must contain the writes committed in all
+///    timelines.
+/// 4. All servers but one are killed, one at a time.
 final class SurvivorSimulation {
   private static final long BEGIN_US = 30 * Agenda.SECOND;
   private static final long PROGRESS_US = 200 * Agenda.SECOND;
 
   private static final long SETTLE_US = Agenda.SECOND;
 
-  /// Between two foundings at an operator's word, at most.
+  /// The maximum time between two timelines that an operator forces.
   private static final long FORCED_US_MAX = 12 * Agenda.SECOND;
 
-  /// With more, two who die at once are two too many for any to be put out, and the rest must not
-  /// lose a third.
+  /// The largest cluster in which servers are killed one by one. With five or more voters, two can
+  /// fail before either is demoted, and a third failure is then not tolerated.
   private static final int KILLED_FROM_MAX = 4;
 
   private final Plan plan;
@@ -62,15 +65,15 @@ final class SurvivorSimulation {
     for (int i = 0; i < plan.clients(); i++) {
       world.newClient();
     }
-    // Whoever signs up in a timeline that is lost is another account in the next: the accounts
-    // that the clients write with are to be of all timelines.
+    // An account that is created in an abandoned timeline gets a new id in the next one. Create all
+    // accounts first, so that they exist in all timelines.
     await(
-        "everybody signs up",
+        "all clients sign up",
         BEGIN_US,
         () -> world.clients().stream().allMatch(Client::registered));
     long signedUp = laws.committedLength();
     await(
-        "everybody knows them all",
+        "all servers have applied the sign-ups",
         BEGIN_US,
         () -> world.servers().stream().allMatch(s -> s.disk().appliedIndex() >= signedUp));
     phase("chaos");
@@ -109,7 +112,7 @@ final class SurvivorSimulation {
     world.trace().line(world.agenda().now(), "---- %s", name);
   }
 
-  /// Now and then an operator makes some server go on alone.
+  /// Periodically forces a random server to continue alone, as an operator would.
   private void force() {
     if (!plan.forced() || !chaotic) {
       return;
@@ -129,14 +132,15 @@ final class SurvivorSimulation {
 
   private void demandConvergence() {
     await(
-        "every client is answered",
+        "all requests complete",
         PROGRESS_US,
         () -> world.clients().stream().allMatch(Client::satisfied));
     await("one timeline is left, with everything rescued", PROGRESS_US, this::settled);
     laws.converged();
   }
 
-  /// Everybody votes, has the same, and has nothing left to bring in again.
+  /// Returns whether all servers are voters, have the same log, and have no rescued writes left to
+  /// replay.
   private boolean settled() {
     Optional<ServerProcess> primary = world.primary();
     if (primary.isEmpty()) {
@@ -153,10 +157,10 @@ final class SurvivorSimulation {
                     && s.disk().rescue().waiting() == 0);
   }
 
-  /// The classroom's promise: one after the other, each as soon as the status says so, and the last
-  /// one serves.
+  /// Kills servers one at a time, each as soon as the status says that a failure is tolerated. The
+  /// last server must still serve clients.
   private void killAllButOne() {
-    // Whoever began anew with a snapshot is to have done so: who is killed now stays so.
+    // Let pending restarts for snapshots finish, so that killed servers stay down.
     world.agenda().runUntil(world.agenda().now() + SETTLE_US);
     List<Server> left = new ArrayList<>(world.servers());
     while (left.size() > 1) {
@@ -168,11 +172,11 @@ final class SurvivorSimulation {
       } else {
         chaos.cutOff(List.of(victim));
       }
-      // The status lags behind a death no longer than it takes to notice it.
+      // The status may be stale until the failure is detected.
       world.agenda().runUntil(world.agenda().now() + world.noticeUs());
     }
     await(
-        "the last one goes on alone",
+        "the last one continues alone",
         PROGRESS_US,
         () -> left.getFirst().process().map(p -> p.replica().isSolo()).orElse(false));
     demandProgress();

@@ -23,44 +23,44 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The laws of a cluster whose last survivor may go on alone (docs/DESIGN.md): there are as many
-/// histories as timelines, each is one log, and what was committed in any of them is in the one
-/// that is left, or listed.
+/// The invariants of a cluster in survivor mode (docs/DESIGN.md). Each timeline has one log. Every
+/// write committed in any timeline must end up in the final timeline, or be listed as unreplayable.
 final class TimelineLaws extends Laws {
-  /// Where an entry stands: the timeline that it was written in.
+  /// An entry's index, and the timeline in which it was written.
   private record Place(Timeline timeline, long index) {
     static Place of(LogEntry entry) {
       return new Place(Timeline.of(entry.term()), entry.index());
     }
   }
 
-  /// What applying an entry gave on the first server that did.
+  /// The result of an entry on the first server that applied it.
   ///
-  /// @param before the entry before it in its history
-  /// @param write the name of the write that it carries
+  /// @param before the position of the preceding entry
+  /// @param write the name of the entry's write, if it has one
   private record Final(ApplyResult applied, LogPosition before, Optional<String> write) {}
 
-  /// @param ancestry the timelines whose entries the founder has, and the one that it left
-  /// @param has the writes in its log
+  /// @param ancestry the timelines of the creator's entries, and the timeline that it left
+  /// @param has the writes in the creator's log
   private record Founding(Timeline timeline, Set<Timeline> ancestry, Set<String> has) {}
 
   private final Map<Place, LogEntry> committed = new HashMap<>();
 
-  /// After a forced founding, two entries of one place can be committed.
+  /// After a forced timeline, two different entries may be committed at the same `Place`.
   private final Set<LogPosition> committedPositions = new HashSet<>();
 
-  /// The last entry that a primary has committed, by its term.
+  /// The last entry that the primary of each term has committed.
   private final TreeMap<Long, LogPosition> committedBy = new TreeMap<>();
 
   private final Map<LogPosition, Final> finals = new HashMap<>();
   private final Map<String, Set<Outcome>> outcomes = new HashMap<>();
 
-  /// In which timelines a write was committed.
+  /// The timelines in which each write was committed.
   private final Map<String, Set<Timeline>> writes = new LinkedHashMap<>();
 
   private final List<Founding> foundings = new ArrayList<>();
 
-  /// Not on disk yet: a crash may undo them, and until then nobody hears of them.
+  /// New timelines that are not durable yet. A crash may undo them, and no other server has seen
+  /// them.
   private final Map<Timeline, Founding> begun = new HashMap<>();
 
   private long moves;
@@ -71,17 +71,17 @@ final class TimelineLaws extends Laws {
     super(world);
   }
 
-  /// How many timelines were founded.
+  /// Returns the number of timelines created.
   long foundings() {
     return foundings.size();
   }
 
-  /// How often a server moved to a higher timeline.
+  /// Returns how often a server moved to a higher timeline.
   long moves() {
     return moves;
   }
 
-  /// How many writes were rescued.
+  /// Returns the number of rescued writes.
   long rescued() {
     return rescued;
   }
@@ -121,7 +121,8 @@ final class TimelineLaws extends Laws {
     }
   }
 
-  /// A founder has everything that was acknowledged in the timelines that it comes from.
+  /// Checks that the creator of a timeline has every write that was committed in its ancestor
+  /// timelines.
   private void founded(ServerProcess process, Timeline timeline) {
     Set<Timeline> ancestry = new HashSet<>();
     Set<String> has = new HashSet<>();
@@ -136,7 +137,7 @@ final class TimelineLaws extends Laws {
     }
     Founding founding = new Founding(timeline, ancestry, has);
     begun.put(timeline, founding);
-    world.trace().line(world.agenda().now(), "%s founds %s", process.id(), timeline);
+    world.trace().line(world.agenda().now(), "%s creates timeline %s", process.id(), timeline);
     mustHaveAll(founding);
   }
 
@@ -162,27 +163,28 @@ final class TimelineLaws extends Laws {
         world.plan().forced()
             || !founding.ancestry().contains(committedIn)
             || founding.has().contains(name),
-        "timeline %s was founded without %s, committed in %s",
+        "timeline %s was created without %s, committed in %s",
         founding.timeline(),
         name,
         committedIn);
   }
 
-  /// One change at a time, by one voter, unless it founds a timeline.
+  /// Checks that only one change is pending and that it affects one voter, unless it creates a
+  /// timeline.
   @Override
   protected void states(ServerProcess process, Membership stated) {
     Membership before = process.disk().log().membership(world.configured());
     if (!Timeline.of(stated.term()).equals(Timeline.of(before.term())) && before.isBootstrapped()) {
       Violation.unless(
           stated.voters().equals(List.of(process.id())),
-          "server %s founds a timeline with the voters %s",
+          "server %s creates a timeline with the voters %s",
           process.id(),
           stated.voters());
       return;
     }
     Violation.unless(
         !before.isBootstrapped() || isCommitted(before),
-        "primary %s states members at %d, those of %d are not committed",
+        "primary %s appends a membership at %d before the one at %d is committed",
         process.id(),
         stated.index(),
         before.index());
@@ -252,7 +254,7 @@ final class TimelineLaws extends Laws {
 
   @Override
   void changed(MemberChange change) {
-    Violation.unless(false, "nobody was to make %s", change);
+    Violation.unless(false, "unexpected membership change %s", change);
   }
 
   @Override
@@ -260,7 +262,7 @@ final class TimelineLaws extends Laws {
     return 0;
   }
 
-  /// A copy is what the log makes of the empty tables, whichever log it is.
+  /// Checks that a snapshot equals the result of applying the log of some timeline.
   @Override
   protected void installs(Server server, Disk.Snapshot snapshot, Runnable install) {
     LogPosition position = snapshot.position();
@@ -303,8 +305,9 @@ final class TimelineLaws extends Laws {
     return before == null;
   }
 
-  /// Requests may expire only when no server has writes of a lost timeline left, since those are
-  /// recognized by what is remembered; or when the limit for what is kept is reached.
+  /// Checks that requests expire only when no server has rescued writes left, because duplicates
+  /// among those are detected through the remembered requests. Runs that may reach a retention
+  /// limit are exempt.
   private void remembersWhileWritesWait(LogEntry entry) {
     boolean expires =
         world.membershipOf(entry).isPresent()
@@ -343,7 +346,8 @@ final class TimelineLaws extends Laws {
   @Override
   protected void told(Request request, Outcome outcome) {}
 
-  /// Two timelines may serve at the same time.
+  /// Returns 0: reads are not linearizable across timelines, because two timelines may serve at the
+  /// same time.
   @Override
   long readFloor() {
     return 0;
@@ -372,8 +376,9 @@ final class TimelineLaws extends Laws {
     }
     Map<String, Integer> effects = effectsOf(first.disk());
     for (String name : writes.keySet()) {
-      // The client knows of a refusal, so the write is not rescued.
-      // On files, a move also applies what no server had applied, and finds a room's name taken.
+      // A rejected write is not rescued, because its client has seen the rejection. On files,
+      // moving to another timeline also applies entries that no server had applied, and may find
+      // that a room's name is taken.
       boolean refused =
           outcomes.containsKey(name)
               ? outcomes.get(name).stream().allMatch(Outcome.Rejected.class::isInstance)
@@ -389,13 +394,14 @@ final class TimelineLaws extends Laws {
     }
   }
 
-  /// Of writes that a log no longer has, only the messages are listed.
+  /// Returns whether the write may have been lost to compaction. Of compacted writes, only messages
+  /// are rescued.
   private boolean isCut(String name) {
     return !world.plan().keepsWholeLog()
         && outcomes.getOrDefault(name, Set.of()).stream().noneMatch(Outcome.Sent.class::isInstance);
   }
 
-  /// How often each write took effect in the history that is left.
+  /// Returns how often each write took effect in the final history.
   private Map<String, Integer> effectsOf(Disk disk) {
     Map<String, Integer> effects = new HashMap<>();
     for (LogPosition at : history(disk)) {
@@ -413,7 +419,7 @@ final class TimelineLaws extends Laws {
     return applied.last();
   }
 
-  /// Everything that is applied on the disk, the last entry first.
+  /// Returns the positions of all entries applied on the disk, newest first.
   private List<LogPosition> history(Disk disk) {
     List<LogPosition> history = new ArrayList<>();
     for (LogPosition at = positionOf(disk); at.index() > 0; at = finals.get(at).before()) {

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
 import java.util.Locale;
 
-/// What happened, line by line, if anybody wants to know.
+/// An optional line-by-line record of a run.
 final class Trace {
   private final boolean on;
   private final StringBuilder text = new StringBuilder();
@@ -13,7 +13,7 @@ final class Trace {
     this.on = on;
   }
 
-  /// Whether lines are kept; ask before making an expensive one.
+  /// Returns whether tracing is enabled. Check this before building an expensive line.
   boolean on() {
     return on;
   }

@@ -3,7 +3,7 @@ package holdfast.simulation;
 import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
 
-/// A promise was broken.
+/// Thrown if the simulation detects a violated invariant.
 final class Violation extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ final class Violation extends IllegalStateException {
     super(message);
   }
 
-  /// Throws unless `holds`.
+  /// Throws this exception unless `holds` is true.
   @FormatMethod
   static void unless(boolean holds, @FormatString String message, Object... arguments) {
     if (!holds) {

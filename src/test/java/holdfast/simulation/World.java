@@ -20,24 +20,25 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/// Everything there is in one run: machines, the network between them, clients, time, and the laws
-/// that all of it must keep.
+/// The complete state of one run: machines, network, clients, virtual time and invariants.
 final class World {
   private static final long LINK_NEWS_US_MAX = 5 * Agenda.MS;
 
-  /// A link ends, the next one is asked for, and it is refused.
+  /// The one-way trips until a crash is detected: the link closes, a reconnect is sent, and it is
+  /// refused.
   private static final long LINK_NEWS_TRIPS = 3;
 
   private static final long REDIAL_US_MAX = 500 * Agenda.MS;
   private static final long INSTALL_US_MAX = 300 * Agenda.MS;
 
-  /// By how much a server's clock may be ahead of the truth where nothing is wrong with it.
+  /// The maximum skew of a correct clock.
   static final long CLOCK_AHEAD_US_MAX = 2 * Agenda.SECOND;
 
-  /// Long after the epoch, so that clocks may be far behind.
+  /// Long after the epoch, so that clocks can be far behind.
   private static final long BEGIN_MS = 2_000_000_000_000L;
 
-  /// What others' clocks showed before may arrive so late, and counts for ten seconds.
+  /// The time until a clock jump has reached all servers. Old clock readings may arrive late, and
+  /// then stay valid for ten seconds.
   private static final long NOTICE_LEAP_US = 20 * Agenda.SECOND;
 
   private static final CommandCodec CODEC = new CommandCodec();
@@ -52,7 +53,7 @@ final class World {
   private final Directory directory = new Directory();
   private Membership configured;
 
-  /// Every machine that ever was, in the order of their ids; and those in service.
+  /// All machines that have ever existed, ordered by id. `servers` has those in service.
   private final List<Server> machines = new ArrayList<>();
 
   private List<Server> servers;
@@ -61,10 +62,10 @@ final class World {
   private final Map<String, Disk.Snapshot> snapshots = new HashMap<>();
   private final IdentityHashMap<byte[], Optional<Membership>> memberships = new IdentityHashMap<>();
 
-  /// When the latest news of a link reach its dialler: by dialler and target.
+  /// When the latest link event reaches the dialer, indexed by dialer and target.
   private final long[][] linkNews;
 
-  /// Whether no more of any snapshot arrives for now.
+  /// Whether snapshot parts are currently dropped.
   private boolean copiesStall;
 
   private Consumer<ServerProcess> onElected = _ -> {};
@@ -90,7 +91,7 @@ final class World {
     this.servers = List.copyOf(machines);
   }
 
-  /// A server that may vote, at its address.
+  /// Returns a voter with the default address for `id`.
   static Member member(ServerId id) {
     return new Member(
         id, "localhost", 10_000 + id.value(), 20_000 + id.value(), true, Optional.empty());
@@ -108,18 +109,18 @@ final class World {
     return agenda;
   }
 
-  /// What a right clock shows, ms since the epoch.
+  /// Returns the true time, in milliseconds since the epoch.
   long trueMs() {
     return beginMs + agenda.now() / Agenda.MS;
   }
 
-  /// All clocks jump forward at once, as when machines go on that were suspended together.
+  /// Advances all clocks at once, as when machines resume after being suspended together.
   void leap(long ms) {
     beginMs += ms;
     leapUs = agenda.now();
   }
 
-  /// Whether that was so recently that some may not have noticed.
+  /// Returns whether the clocks jumped so recently that some servers may not have noticed.
   boolean hasJustLeapt() {
     return agenda.now() - leapUs < NOTICE_LEAP_US && beginMs > BEGIN_MS;
   }
@@ -128,8 +129,8 @@ final class World {
     return laws;
   }
 
-  /// The only server with data has given it up: there has been no cluster yet, and the servers of
-  /// `file` may found one.
+  /// Resets the invariants after the only server with data has discarded its unused cluster. The
+  /// servers in `file` may then bootstrap a new one.
   void beginAnew(Membership file) {
     Violation.unless(laws.acknowledged() == 0, "%d writes are lost", laws.acknowledged());
     configured = file;
@@ -137,22 +138,23 @@ final class World {
     servers.stream().flatMap(server -> server.process().stream()).forEach(laws::started);
   }
 
-  /// The list of members that `entry` states. Looked up again and again, so it is remembered.
+  /// Returns the membership in `entry`, if any. Results are cached, because this is called very
+  /// often.
   Optional<Membership> membershipOf(LogEntry entry) {
     return memberships.computeIfAbsent(entry.command(), _ -> CODEC.membershipOf(entry));
   }
 
-  /// An empty disk, in memory or, in some runs, in files.
+  /// Returns an empty disk, in memory or on files, depending on the plan.
   Disk newDisk(String key, Server server) {
     return plan.files() ? new FileDisk(this, server, random.split()) : new Disk(key, this, server);
   }
 
-  /// The run is over.
+  /// Releases resources at the end of the run.
   void end() {
     machines.forEach(Server::discard);
   }
 
-  /// Every snapshot that was ever made, by its name.
+  /// Returns all snapshots ever created, by name.
   Map<String, Disk.Snapshot> snapshots() {
     return snapshots;
   }
@@ -161,7 +163,7 @@ final class World {
     return network;
   }
 
-  /// What clients know of each other.
+  /// Returns the ids that the clients share.
   Directory directory() {
     return directory;
   }
@@ -170,12 +172,12 @@ final class World {
     return configured;
   }
 
-  /// Those in service, in the order of their ids.
+  /// Returns the servers in service.
   List<Server> servers() {
     return servers;
   }
 
-  /// All there ever were.
+  /// Returns all machines that have ever existed.
   List<Server> machines() {
     return machines;
   }
@@ -188,17 +190,17 @@ final class World {
     return servers.contains(server);
   }
 
-  /// How many more machines there may be.
+  /// Returns how many more machines may be created.
   int machinesLeft() {
     return plan.machinesMax() - machines.size();
   }
 
-  /// A machine with an empty disk, whose file names the members as they are now.
+  /// Creates a machine with an empty disk, configured with the current members.
   Optional<Server> newMachine() {
     return newMachine(new Membership(0, laws.membership().members()));
   }
 
-  /// A machine with an empty disk, whose file names these members.
+  /// Creates a machine with an empty disk, configured with the members in `file`.
   Optional<Server> newMachine(Membership file) {
     if (machinesLeft() == 0) {
       return Optional.empty();
@@ -210,7 +212,7 @@ final class World {
     return Optional.of(added);
   }
 
-  /// A new machine begins to serve.
+  /// Puts a new machine into service.
   void join(Server server) {
     List<Server> more = new ArrayList<>(servers);
     more.add(server);
@@ -218,14 +220,14 @@ final class World {
     start(server);
   }
 
-  /// The server's process ends, for good.
+  /// Stops a server permanently.
   void leaves(Server server) {
     trace.line(agenda.now(), "%s leaves", server.id());
     end(server);
     servers = servers.stream().filter(other -> other != server).toList();
   }
 
-  /// The server crashes, and finds an empty disk when it starts again.
+  /// Crashes a server, and replaces its disk with an empty one.
   void losesDisk(Server server) {
     if (server.process().isPresent()) {
       crash(server);
@@ -239,7 +241,7 @@ final class World {
     return clients;
   }
 
-  /// Whom to tell when a server becomes primary.
+  /// Sets the listener that is notified when a server becomes primary.
   void onElected(Consumer<ServerProcess> listener) {
     onElected = listener;
   }
@@ -248,7 +250,7 @@ final class World {
     onElected.accept(process);
   }
 
-  /// Whom to tell when a server gives its vote to another.
+  /// Sets the listener that is notified when a server grants its vote.
   void onVote(Consumer<ServerId> listener) {
     onVote = listener;
   }
@@ -264,7 +266,7 @@ final class World {
     return client;
   }
 
-  /// The server that is primary of the highest term, if any claims to be.
+  /// Returns the primary with the highest term, if any server claims that role.
   Optional<ServerProcess> primary() {
     Optional<ServerProcess> best = Optional.empty();
     for (Server server : servers) {
@@ -278,7 +280,7 @@ final class World {
     return best;
   }
 
-  /// After so long every primary knows that a server is gone.
+  /// Returns the time after which every primary has detected a failed server.
   long noticeUs() {
     int timeoutTicks =
         servers.stream()
@@ -289,15 +291,16 @@ final class World {
     return plan.noticeUs(timeoutTicks);
   }
 
-  /// Has members that need a snapshot wait for it until this is called with false.
+  /// Sets whether snapshot transfers are stalled.
   void stallCopies(boolean stall) {
     copiesStall = stall;
   }
 
-  /// Sends a frame. The core bears whatever a network may do to its messages; the others rest on
-  /// links, which keep the order and lose nothing but by their end.
+  /// Sends a frame. Core messages must tolerate any network fault. Forwarding and snapshot frames
+  /// rely on their link, which preserves order and loses frames only when it closes.
   ///
-  /// @param toKey the data directory that the link was made with: another is another server
+  /// @param toKey the member key for which the link was established; a different key means a
+  ///   different server
   void deliver(ServerProcess sender, ServerId to, String toKey, PeerFrame frame) {
     if (copiesStall && frame instanceof PeerFrame.SnapshotRows) {
       return;
@@ -325,7 +328,7 @@ final class World {
                 .ifPresent(p -> p.arrive(() -> p.office().onFrame(sender.id(), fromKey, frame))));
   }
 
-  /// How long a sync takes at this moment.
+  /// Returns a random duration for the next fsync.
   long syncTime(Server server) {
     return 100 + server.slowUs() + random.nextLong(plan.syncUsMax());
   }
@@ -346,14 +349,14 @@ final class World {
     }
   }
 
-  /// The server begins to open its data. Its peer port tells which cluster it has, and refuses all
-  /// links, until `start`.
+  /// Puts a server into its startup phase. Until `start`, its peer port reports its cluster and
+  /// rejects all links.
   void opens(Server server) {
     server.setOpening(true);
     servers.stream().filter(other -> other != server).forEach(other -> link(other, server));
   }
 
-  /// Every server runs the next version, after a restart where it did not.
+  /// Upgrades all servers to the next version, and crashes those that run the previous one.
   void upgradeAll() {
     for (Server server : servers) {
       if (server.commandVersion() < Server.NEXT_VERSION && server.process().isPresent()) {
@@ -363,7 +366,7 @@ final class World {
     }
   }
 
-  /// The process ends in order, and begins anew with the snapshot that is ready on its disk.
+  /// Stops the process cleanly, and restarts it to install the snapshot that is ready.
   void restartWithSnapshot(Server server) {
     stop(server);
     agenda.after(
@@ -375,14 +378,14 @@ final class World {
         });
   }
 
-  /// The process ends in order.
+  /// Stops the process cleanly.
   void stop(Server server) {
     end(server);
     server.disk().close();
   }
 
-  /// Kills the process; of what it wrote, the disk keeps what was synced and perhaps more. Those
-  /// who can still reach the machine see at once that nobody is there.
+  /// Kills the process. The disk keeps all synced data, and possibly more. Peers that can reach the
+  /// machine detect the crash immediately.
   void crash(Server server) {
     end(server);
     server.disk().crash(random);
@@ -413,7 +416,8 @@ final class World {
     return network.reaches(a, b) && network.reaches(b, a);
   }
 
-  /// `dialler` makes a link to `target`, if it wants one, and both agree.
+  /// Establishes a link from `dialer` to `target`, if the dialer wants one and both sides accept
+  /// it.
   void link(Server dialler, Server target) {
     tellOf(
         dialler,
@@ -456,7 +460,7 @@ final class World {
     return process.links().admit(other.id().value(), identity(other));
   }
 
-  /// Who a server is, as it tells others.
+  /// Returns the identity that a server presents in the handshake.
   static PeerIdentity identity(Server server) {
     Disk disk = server.disk();
     return new PeerIdentity(
@@ -471,14 +475,14 @@ final class World {
             !disk.hasState()));
   }
 
-  /// The link that `dialler` has to `target` ends, and is made anew.
+  /// Closes the link from `dialer` to `target`, and schedules a reconnect.
   void unlink(Server dialler, Server target) {
     tellOf(dialler, target, process -> process.onLinkDown(target.id()));
     agenda.after(random.nextLong(REDIAL_US_MAX), () -> link(dialler, target));
   }
 
-  /// `observer` takes `subject` for dead although it lives; as in a real server, the end of its
-  /// link makes it dial anew, and once the link stands the evidence is void.
+  /// Makes `observer` wrongly consider `subject` dead. As in a real server, it then reconnects, and
+  /// the new link corrects the mistake.
   void believesDead(Server observer, Server subject) {
     diesFor(observer, subject);
     agenda.after(random.nextLong(REDIAL_US_MAX), () -> link(observer, subject));
@@ -494,8 +498,9 @@ final class World {
         });
   }
 
-  /// Tells a server about its link to `subject`. One thread watches a link, so its news come in
-  /// order: evidence of a death is never heard after the new link that makes it void.
+  /// Delivers an event about a server's link to `subject`. Events arrive in order, because one
+  /// thread monitors each link in a real server. So a report of a crash never arrives after the new
+  /// link that supersedes it.
   private void tellOf(Server server, Server subject, Consumer<ServerProcess> news) {
     long[] latest = linkNews[server.id().value()];
     int to = subject.id().value();
