@@ -59,7 +59,7 @@ final class BackupTest {
   }
 
   @Test
-  void aCommitMessageMovesTheCommitIndexAndIsNotAnswered() {
+  void aCommitMessageAdvancesTheCommitIndexWithoutAResponse() {
     TestServer server = backup(1, 1, 1);
     server.receive(2, new Commit(1, 2));
     assertEquals(2, server.replica().commitIndex());
@@ -97,7 +97,7 @@ final class BackupTest {
         answer(server, new Heartbeat(1, 1, 2, ElectionTiming.UNKNOWN)));
   }
 
-  /// A second step may be taken before the sync of the first one has ended.
+  /// A second step may be computed before the first step's fsync has finished.
   @Test
   void aDuplicateAcknowledgesNoMoreThanASyncHasCovered() {
     Replica replica = TestServer.founded(3, 1).replica();
@@ -106,7 +106,7 @@ final class BackupTest {
     assertEquals(
         List.of(new Envelope(id(2), new ReplicateAck(1, 2))),
         replica.step(replicate).sendAfterSync(),
-        "leaves after this step's own sync");
+        "is sent after this step's fsync");
     assertEquals(
         List.of(new Envelope(id(2), new ReplicateAck(1, 1))),
         replica.step(replicate).sendAfterSync());
@@ -116,7 +116,7 @@ final class BackupTest {
   }
 
   @Test
-  void anEntryWithoutItsPredecessorIsRefused() {
+  void anEntryWithoutItsPredecessorIsRejected() {
     TestServer server = backup(1, 1);
     assertEquals(
         new ReplicateConflict(1, 5, at(3, 0)),
@@ -126,7 +126,7 @@ final class BackupTest {
   }
 
   @Test
-  void aConflictNamesTheFirstIndexOfTheTermFoundThere() {
+  void aConflictReportsTheFirstIndexOfTheConflictingTerm() {
     TestServer server = backup(1, 1, 2, 2, 2, 3);
     assertEquals(
         new ReplicateConflict(5, 5, at(3, 2)),
@@ -189,11 +189,11 @@ final class BackupTest {
   void theCommitIndexIsBoundedByTheMatchIndex() {
     TestServer server = backup(1, 1, 2, 2, 2);
     server.receive(2, new Replicate(3, at(2, 1), List.of(), 9));
-    assertEquals(2, server.replica().commitIndex(), "what stands beyond may differ");
+    assertEquals(2, server.replica().commitIndex(), "later entries may differ");
     server.receive(2, new Replicate(3, at(2, 1), List.of(entry(3, 3, "a")), 9));
     assertEquals(3, server.replica().commitIndex());
     server.receive(2, new Replicate(3, at(2, 1), List.of(), 9));
-    assertEquals(3, server.replica().commitIndex(), "and never falls");
+    assertEquals(3, server.replica().commitIndex(), "it never decreases");
   }
 
   @Test
@@ -233,7 +233,7 @@ final class BackupTest {
   }
 
   @Test
-  void aStalePrimarysEntriesAreRefusedWithTheHigherTerm() {
+  void aStalePrimarysEntriesAreRejectedWithTheHigherTerm() {
     TestServer server = backup(1, 2);
     assertEquals(
         new ReplicateConflict(2, 0, LogPosition.NONE),
@@ -251,7 +251,7 @@ final class BackupTest {
   }
 
   @Test
-  void aBackupRefusesProposalsAndReads() {
+  void aBackupRejectsProposalsAndReads() {
     TestServer server = backup(1);
     server.propose(5, "a");
     server.step(new Event.ReadRequested(6));
@@ -285,7 +285,7 @@ final class BackupTest {
   // ---- membership (thesis §4.1)
 
   @Test
-  void aMembershipIsInForceOnceItIsInTheLog() {
+  void aMembershipTakesEffectOnceItIsInTheLog() {
     TestServer server = backup(1);
     server.receive(2, new Replicate(1, at(1, 1), List.of(entry(2, 1, "members 1 2 3 4l")), 1));
     assertEquals(2, server.replica().membership().index());
@@ -296,7 +296,7 @@ final class BackupTest {
   }
 
   @Test
-  void truncatingAMembershipEntryRestoresTheOneBefore() {
+  void truncatingAMembershipEntryRestoresThePreviousOne() {
     TestServer server = backup(1);
     server.receive(
         2,
@@ -313,7 +313,7 @@ final class BackupTest {
   }
 
   @Test
-  void truncatingTheFoundingEntryRestoresTheConfiguredMembers() {
+  void truncatingTheBootstrapEntryRestoresTheConfiguredMembers() {
     TestServer server = TestServer.fresh(3);
     server.receive(
         2, new Replicate(1, LogPosition.NONE, List.of(entry(1, 1, "members 1 2 -3")), 0));

@@ -43,7 +43,8 @@ final class ElectionTest {
     return new RequestVote(term, false, false, last);
   }
 
-  /// A backup in term 2 with a log of two entries that has not heard a primary for a while.
+  /// Returns a backup in term 2, with two log entries, that has had no contact with a primary for a
+  /// while.
   private static TestServer voterWithoutPrimary() {
     TestServer server = TestServer.founded(3, 1, 2);
     server.tick(MIN - 1);
@@ -73,7 +74,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aBackupStandsForElectionWithinTheElectionTimeout() {
+  void aBackupStartsAnElectionWithinTheElectionTimeout() {
     TreeSet<Integer> seen = new TreeSet<>();
     for (int seed = 0; seed < 200; seed++) {
       TestServer server =
@@ -93,9 +94,9 @@ final class ElectionTest {
       }
       seen.add(ticks);
     }
-    assertEquals(MIN, seen.first(), "never before the minimum, and at times right then");
-    assertEquals(MAX, seen.last(), "never after the maximum, and at times only then");
-    assertEquals(MAX - MIN + 1, seen.size(), "every time-out between occurs");
+    assertEquals(MIN, seen.first(), "the shortest timeout is the minimum");
+    assertEquals(MAX, seen.last(), "the longest timeout is the maximum");
+    assertEquals(MAX - MIN + 1, seen.size(), "every timeout in between occurs");
   }
 
   @Test
@@ -215,7 +216,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aCandidateThatHearsAPrimaryOfItsTermFollowsIt() {
+  void aCandidateFollowsAPrimaryOfItsTerm() {
     TestServer server = TestServer.founded(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
@@ -226,7 +227,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aCandidateWithoutAnswersStartsOverWithAPreVote() {
+  void aCandidateWithoutResponsesStartsOverWithAPreVote() {
     TestServer server = TestServer.founded(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
@@ -239,7 +240,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aCandidateStandsAgainSoonAfterASplitVote() {
+  void aCandidateRetriesSoonAfterASplitVote() {
     TestServer server = TestServer.founded(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
@@ -302,7 +303,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aLateRefusalDoesNotReplaceAGrant() {
+  void aLateRejectionDoesNotReplaceAGrant() {
     TestServer server = TestServer.founded(5, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
@@ -315,7 +316,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aRefusalOfAnEarlierTermsRequestIsIgnored() {
+  void aRejectionOfAnEarlierTermsRequestIsIgnored() {
     TestServer server = TestServer.founded(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
@@ -325,7 +326,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aRefusalWithAHigherTermRaisesTheTerm() {
+  void aRejectionWithAHigherTermRaisesTheTerm() {
     TestServer server = TestServer.founded(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
@@ -335,7 +336,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aServerThatDoesNotCountAsAVoterDoesNotStand() {
+  void aServerThatDoesNotCountAsAVoterStartsNoElection() {
     TestServer server = TestServer.founded(3, 1);
     server.receive(
         2, new Replicate(1, at(1, 1), List.of(TestLog.entry(2, 1, "members -1 2 3")), 1));
@@ -347,7 +348,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aLearnerDoesNotStand() {
+  void aLearnerStartsNoElection() {
     TestServer server = TestServer.founded(3, 1);
     server.receive(
         2, new Replicate(1, at(1, 1), List.of(TestLog.entry(2, 1, "members 1l 2 3")), 2));
@@ -367,14 +368,14 @@ final class ElectionTest {
     assertEquals(Optional.empty(), answer(server, 3, request(6, at(2, 2))), "another term");
   }
 
-  /// It had the log up to 3@2, and cannot know how much of it is lost.
+  /// The server had the log up to 3@2, and cannot know how much of it is lost.
   @Test
-  void aServerInDoubtVotesOnlyForALogThatEndsInALaterTerm() {
+  void aServerThatMayHaveLostEntriesVotesOnlyForALogThatEndsInALaterTerm() {
     TestServer server = TestServer.founded(3, 1, 2, 2);
     server.damageLastRecord();
     server.restart();
     server.tick(3 * TestServer.SETTINGS.electionTicksMax());
-    assertEquals(List.of(), server.takeSent(), "it stands for no election");
+    assertEquals(List.of(), server.takeSent(), "it starts no election");
     server.receive(2, new RequestVote(4, false, false, at(99, 2)));
     server.receive(3, new RequestVote(4, false, false, at(3, 3)));
     assertFalse(server.sentTo(2, VoteResponse.class).getLast().granted());
@@ -403,20 +404,20 @@ final class ElectionTest {
   }
 
   @Test
-  void aVoterRefusesAnOlderTermAndReportsItsOwn() {
+  void aVoterRejectsAnOlderTermAndReportsItsOwn() {
     TestServer server = voterWithoutPrimary();
     server.receive(2, request(1, at(9, 9)));
     assertEquals(List.of(denied(2, VoteDenial.STALE_TERM)), server.sentTo(2));
   }
 
   @Test
-  void aVoterRefusesALogWhoseLastTermIsOlderHoweverLong() {
+  void aVoterRejectsALogWhoseLastTermIsOlderHoweverLong() {
     TestServer server = voterWithoutPrimary();
     assertEquals(Optional.of(VoteDenial.LOG_BEHIND), answer(server, 2, request(5, at(9, 1))));
   }
 
   @Test
-  void aVoterRefusesAShorterLogOfTheSameLastTerm() {
+  void aVoterRejectsAShorterLogOfTheSameLastTerm() {
     TestServer server = voterWithoutPrimary();
     assertEquals(Optional.of(VoteDenial.LOG_BEHIND), answer(server, 2, request(5, at(1, 2))));
   }
@@ -435,13 +436,13 @@ final class ElectionTest {
   }
 
   @Test
-  void aCandidateMissingInTheVotersMembershipIsNotRefused() {
+  void aCandidateMissingInTheVotersMembershipIsNotRejected() {
     TestServer server = voterWithoutPrimary();
     assertEquals(Optional.empty(), answer(server, 9, request(5, at(2, 2))));
   }
 
   @Test
-  void aServerOfAFoundedClusterRefusesCandidatesWithAnEmptyLog() {
+  void aServerOfABootstrappedClusterRejectsCandidatesWithAnEmptyLog() {
     TestServer server = voterWithoutPrimary();
     assertEquals(
         Optional.of(VoteDenial.NOT_FOUNDED), answer(server, 2, request(5, LogPosition.NONE)));
@@ -476,10 +477,10 @@ final class ElectionTest {
     assertEquals(List.of(5L, 5L), server.sentTo(3).stream().map(PeerMessage::term).toList());
   }
 
-  /// When the answer arrives, its receiver may be primary of the later term and have begun a round
-  /// with the same number.
+  /// By the time the response arrives, its receiver may be primary of the later term, and may have
+  /// started a round with the same number.
   @Test
-  void anAnswerToAHeartbeatOfAnEarlierTermNamesNoRound() {
+  void theResponseToAHeartbeatOfAnEarlierTermHasNoRound() {
     TestServer server = voterWithoutPrimary();
     server.receive(2, request(5, at(2, 2)));
     server.takeSent();
@@ -533,7 +534,7 @@ final class ElectionTest {
   }
 
   @Test
-  void noMessageOfANewTermLeavesBeforeTheTermIsOnDisk() {
+  void noMessageOfANewTermIsSentBeforeTheTermIsOnDisk() {
     TestServer server = TestServer.founded(3, 1);
     server.receive(
         2, new Replicate(1, at(1, 1), List.of(TestLog.entry(2, 1, "members 1 2l 3l")), 1));

@@ -7,7 +7,7 @@ import holdfast.replication.log.ServerId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A primary and the voters 2 and 3, of which it needs one. Times are in ticks.
+/// Uses a primary and the voters 2 and 3, one of which it needs for a quorum. Times are in ticks.
 final class ElectionTimeoutTest {
   private static final ReplicaSettings SETTINGS = ReplicaSettings.defaults();
   private static final ServerId NEAR = TestLog.id(2);
@@ -16,7 +16,7 @@ final class ElectionTimeoutTest {
   private final ElectionTimeout timeout = new ElectionTimeout(SETTINGS, 0);
   private long now;
 
-  /// Each voter answers `rounds` heartbeats after these times.
+  /// Has the two voters respond to `rounds` heartbeats with the given round-trip times.
   private void answer(int rounds, long nearTook, long farTook) {
     for (int i = 0; i < rounds; i++) {
       now += SETTINGS.heartbeatTicks();
@@ -26,7 +26,7 @@ final class ElectionTimeoutTest {
     }
   }
 
-  /// `voter` answers at once what it was asked during a pause.
+  /// Has `voter` respond in one burst to all heartbeats that were sent during a pause.
   private void answerAfterPause(ServerId voter, long pauseTicks) {
     long asked = now;
     now += pauseTicks;
@@ -44,7 +44,7 @@ final class ElectionTimeoutTest {
   }
 
   @Test
-  void risesWithALongerWayToTheQuorumAndFallsAgain() {
+  void followsTheRoundTripTimeToTheQuorumUpAndDown() {
     answer(20, 30, 35);
     assertTrue(timeout.min() >= 3 * 30, timeout.min() + " ticks");
     answer(20, 1_000, 1_000);
@@ -54,7 +54,7 @@ final class ElectionTimeoutTest {
   }
 
   @Test
-  void aPauseOfTheOnlyVotersTeachesNothing() {
+  void aPauseOfTheVotersDoesNotRaiseTheTimeout() {
     answer(20, 1, 1);
     for (int pause = 0; pause < 5; pause++) {
       answerAfterPause(NEAR, 600);
@@ -66,14 +66,14 @@ final class ElectionTimeoutTest {
   }
 
   @Test
-  void aVoterThatNeverAnswersInTimeDoesNotCountWhileOthersDo() {
+  void aVoterThatNeverRespondsInTimeDoesNotCountWhileOthersDo() {
     answer(20, 1, 300);
     assertEquals(SETTINGS.electionTicksMin(), timeout.min());
   }
 
-  /// Its votes show how long the way is now.
+  /// The votes show the current round-trip times.
   @Test
-  void aCandidateForgetsHowShortTheWayWas() {
+  void aCandidateDiscardsOldRoundTripTimes() {
     answer(20, 1, 1);
     timeout.reset();
     timeout.onResponse(NEAR, now - 80, now);

@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// A cluster founded from a copied state: the log begins after that state, and has no membership.
+/// Tests a cluster that is bootstrapped from a restored database. Its log begins after that state,
+/// and has no membership.
 final class FoundingFromStateTest {
   private static final LogPosition STATE = at(10, 5);
   private static final long FIRST_TERM = 1_000;
@@ -76,7 +77,7 @@ final class FoundingFromStateTest {
   void theFirstPrimaryAppendsTheMembershipFirst() {
     Replica replica = elected();
     assertTrue(foundingWanted);
-    assertEquals(STATE, replica.last(), "no opening entry");
+    assertEquals(STATE, replica.last(), "no no-op entry");
     step(replica, new Event.BootstrapProposed(bytes("members 1 2 -3")));
     assertFalse(foundingWanted);
     assertEquals(new LogPosition(FIRST_TERM + 1, STATE.index() + 1), replica.last());
@@ -109,7 +110,7 @@ final class FoundingFromStateTest {
   }
 
   @Test
-  void anEmptyServerThatMustNotStandVotesForOneWithTheState() {
+  void anEmptyServerThatMayNotCampaignVotesForOneWithTheState() {
     Replica empty = replica(2, LogPosition.NONE);
     Event asked =
         new Event.Received(id(1), new PeerMessage.RequestVote(FIRST_TERM + 1, false, false, STATE));
@@ -126,7 +127,7 @@ final class FoundingFromStateTest {
   }
 
   @Test
-  void aServerWithTheStateRefusesEmptyCandidates() {
+  void aServerWithTheStateRejectsEmptyCandidates() {
     Replica replica = replica(1, STATE);
     for (int i = 0; i < TestServer.SETTINGS.electionTicksMin(); i++) {
       step(replica, new Event.Tick(1));

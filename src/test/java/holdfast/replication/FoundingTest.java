@@ -10,14 +10,14 @@ import holdfast.replication.log.LogPosition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The founding entry of a cluster.
+/// Tests the bootstrap entry of a cluster.
 final class FoundingTest {
   @Test
-  void aPrimaryWithAnEmptyLogAsksForTheFoundingEntryAndRefusesProposalsBeforeIt() {
+  void aPrimaryWithAnEmptyLogAsksForTheBootstrapEntryAndRejectsProposalsBeforeIt() {
     TestServer server = TestServer.fresh(3);
     server.winElection();
     assertTrue(server.foundingWanted());
-    assertEquals(LogPosition.NONE, server.replica().last(), "no opening entry either");
+    assertEquals(LogPosition.NONE, server.replica().last(), "no no-op entry either");
     server.propose(1, "a");
     assertEquals(
         List.of(new ReplicaResponse.Rejected(1, ReplicaResponse.Reason.BUSY)),
@@ -31,7 +31,7 @@ final class FoundingTest {
   }
 
   @Test
-  void anUnwantedFoundingEntryIsIgnored() {
+  void anUnwantedBootstrapEntryIsIgnored() {
     TestServer server = TestServer.committedPrimary(3);
     server.step(new Event.BootstrapProposed(bytes("members 1 2 3")));
     assertEquals(at(2, 2), server.replica().last());
@@ -41,7 +41,7 @@ final class FoundingTest {
   }
 
   @Test
-  void aFoundingEntryThatNoQuorumCouldCommitIsIgnored() {
+  void aBootstrapEntryThatNoQuorumCouldCommitIsIgnored() {
     TestServer server = TestServer.fresh(3);
     server.winElection();
     server.step(new Event.BootstrapProposed(bytes("members 1 -2 -3")));
@@ -51,7 +51,7 @@ final class FoundingTest {
   }
 
   @Test
-  void theFoundingEntryHasThePrimarysTerm() {
+  void theBootstrapEntryHasThePrimarysTerm() {
     TestServer server = TestServer.fresh(3);
     server.winElection();
     server.step(new Event.ReadRequested(7));

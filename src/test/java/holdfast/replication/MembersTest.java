@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 final class MembersTest {
   private static final ReplicaSettings SETTINGS = TestServer.SETTINGS;
 
-  /// A primary whose next heartbeat round `peers` have acknowledged.
+  /// Returns a primary whose next heartbeat round `peers` have acknowledged.
   private static TestServer committedPrimary(int voters, int... peers) {
     TestServer server = TestServer.committedPrimary(voters);
     beat(server, peers);
@@ -54,12 +54,12 @@ final class MembersTest {
   }
 
   @Test
-  void aMembershipIsInForceOnceItIsInTheLog() {
+  void aMembershipTakesEffectOnceItIsInTheLog() {
     TestServer server = committedPrimary(3, 2, 3);
     propose(server, "1 2 3 4l");
     assertEquals("1 2 3 4l", latest(server));
     assertEquals(membership(1, 1, "1 2 3"), server.replica().committedMembership());
-    assertEquals(1, server.sentTo(4, Replicate.class).size(), "the newcomer is told at once");
+    assertEquals(1, server.sentTo(4, Replicate.class).size(), "the new member is probed immediately");
   }
 
   @Test
@@ -187,7 +187,7 @@ final class MembersTest {
       assertTrue(server.replica().isInSync(id(4)), "beat " + i);
       beat(server, 2, 3, 4);
     }
-    assertFalse(server.replica().isInSync(id(4)), "it lacks an entry for an election time-out");
+    assertFalse(server.replica().isInSync(id(4)), "it lacks an entry for an election timeout");
     server.acknowledge(4);
     assertTrue(server.replica().isInSync(id(4)));
     for (int i = 0; i < SETTINGS.caughtUpTicks() / SETTINGS.heartbeatTicks(); i++) {
@@ -197,7 +197,7 @@ final class MembersTest {
   }
 
   @Test
-  void aChangeOfVotersNeedsMajoritiesOfBothLists() {
+  void aChangeOfVotersNeedsMajoritiesOfBothMemberships() {
     TestServer server = committedPrimary(4, 2, 3, 4);
     server.acknowledge(4);
     propose(server, "1 2 3 x4");
@@ -228,7 +228,7 @@ final class MembersTest {
   }
 
   @Test
-  void aTruncatedMembershipIsNoLongerInForce() {
+  void aTruncatedMembershipIsNoLongerInEffect() {
     TestServer server = TestServer.founded(3, 1);
     server.receive(
         2, new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 1 2 x3")), 1));
@@ -240,14 +240,14 @@ final class MembersTest {
   }
 
   @Test
-  void aRemovedServerStandsForElectionUntilItKnowsThatItsRemovalIsCommitted() {
+  void aRemovedServerStartsElectionsUntilItKnowsThatItsRemovalIsCommitted() {
     TestServer server = TestServer.founded(3, 1);
     Replicate removal =
         new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 2 3 x1")), 1);
     server.receive(2, removal);
     server.takeSent();
     server.timeOut();
-    assertEquals(1, server.sentTo(2, RequestVote.class).size(), "nobody else may have the list");
+    assertEquals(1, server.sentTo(2, RequestVote.class).size(), "it may have the only copy of the membership");
     server.receive(2, new PeerMessage.Commit(2, 2));
     server.takeSent();
     server.tick(3 * SETTINGS.electionTicksMax());
@@ -291,7 +291,7 @@ final class MembersTest {
   }
 
   @Test
-  void aLearnerNeitherStandsNorIsAskedForItsVote() {
+  void aLearnerNeitherStartsAnElectionNorIsAskedForItsVote() {
     TestServer learner = TestServer.founded(3, 1);
     learner.receive(
         2, new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 1l 2 3")), 2));
@@ -320,13 +320,13 @@ final class MembersTest {
   }
 
   @Test
-  void retiredServersAndMembersWithAnotherDirectoryAreNotHeard() {
+  void messagesFromRetiredServersAndMembersWithAnotherKeyAreRejected() {
     TestServer server = committedPrimary(3, 2, 3);
     assertTrue(server.replica().acceptsMessagesFrom(id(2), "key2"));
     assertFalse(server.replica().acceptsMessagesFrom(id(2), "another"), "it lost its disk");
-    assertTrue(server.replica().acceptsMessagesFrom(id(7), "key7"), "this list may lag");
+    assertTrue(server.replica().acceptsMessagesFrom(id(7), "key7"), "this membership may be outdated");
     propose(server, "1 2 x3");
-    assertTrue(server.replica().acceptsMessagesFrom(id(3), "key3"), "it may stay yet");
+    assertTrue(server.replica().acceptsMessagesFrom(id(3), "key3"), "its removal is not committed");
     assertFalse(server.replica().acceptsMessagesFrom(id(3), "another"));
     server.acknowledge(2);
     assertFalse(server.replica().acceptsMessagesFrom(id(3), "key3"));

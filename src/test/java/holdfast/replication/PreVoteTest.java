@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Pre-vote (thesis §9.6), voters that hear a primary (thesis §4.2.3), and evidence that a primary
-/// died.
+/// Tests pre-vote (thesis §9.6), voters with a live primary (thesis §4.2.3), and the detection of a
+/// crashed primary.
 final class PreVoteTest {
   private static final int MIN = TestServer.SETTINGS.electionTicksMin();
   private static final int MAX = TestServer.SETTINGS.electionTicksMax();
@@ -38,7 +38,7 @@ final class PreVoteTest {
     return new VoteResponse(term, true, Optional.of(denial));
   }
 
-  /// Server 1 of a founded cluster, in term 1, which has just heard its primary 2.
+  /// Returns server 1 of a bootstrapped cluster, in term 1, just after a heartbeat from primary 2.
   private static TestServer follower(int voters) {
     TestServer server = TestServer.founded(voters, 1);
     server.tick(3);
@@ -75,7 +75,7 @@ final class PreVoteTest {
   }
 
   @Test
-  void aMajorityOfRefusalsEndsThePreVote() {
+  void aMajorityOfRejectionsEndsThePreVote() {
     TestServer server = follower(3);
     server.timeOut();
     server.receive(2, preDenied(1, VoteDenial.PRIMARY_ALIVE));
@@ -84,13 +84,13 @@ final class PreVoteTest {
     assertEquals(Role.BACKUP, server.replica().role());
     assertEquals(Optional.of(id(2)), server.replica().primary());
     server.tick(MIN - 1);
-    assertEquals(Role.BACKUP, server.replica().role(), "a whole time-out");
+    assertEquals(Role.BACKUP, server.replica().role(), "it waits a full timeout");
     server.tick(MAX - MIN + 1);
     assertEquals(Role.CANDIDATE, server.replica().role());
   }
 
   @Test
-  void aPreCandidateThatHearsItsPrimaryIsABackupAgain() {
+  void aPreCandidateBecomesABackupAgainOnAHeartbeat() {
     TestServer server = follower(3);
     server.timeOut();
     server.receive(2, new Heartbeat(1, 1, 2, ElectionTiming.UNKNOWN));
@@ -99,7 +99,7 @@ final class PreVoteTest {
   }
 
   @Test
-  void aPreCandidateLearnsAHigherTermFromARefusal() {
+  void aPreCandidateLearnsAHigherTermFromARejection() {
     TestServer server = TestServer.founded(3, 1);
     server.timeOut();
     server.receive(2, preDenied(4, VoteDenial.STALE_TERM));
@@ -110,7 +110,7 @@ final class PreVoteTest {
   }
 
   @Test
-  void aGrantOfAnotherTermThanAskedForDoesNotCount() {
+  void aGrantForAnotherTermDoesNotCount() {
     TestServer server = TestServer.founded(3, 1);
     server.timeOut();
     server.receive(2, new VoteResponse(7, true, Optional.empty()));
@@ -149,7 +149,7 @@ final class PreVoteTest {
   }
 
   @Test
-  void aVoterThatHearsItsPrimaryRefusesAndKeepsItsTerm() {
+  void aVoterWithALivePrimaryDeniesItsVoteAndKeepsItsTerm() {
     TestServer server = follower(3);
     assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(2, at(1, 1))));
     assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, vote(2, at(1, 1))));
@@ -179,7 +179,7 @@ final class PreVoteTest {
   }
 
   @Test
-  void aPrimaryRefusesItsVote() {
+  void aPrimaryDeniesItsVote() {
     TestServer server = TestServer.founded(3, 1);
     server.winElection();
     assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(9, at(9, 9))));
@@ -203,17 +203,17 @@ final class PreVoteTest {
         answer(server, 3, new RequestVote(2, false, true, at(1, 1))));
   }
 
-  /// A server that asks for votes has stepped down, however recently it was heard as primary. A
-  /// primary that steps down for a higher term is elected again within a few messages.
+  /// A server that requests votes has stepped down, no matter how recent its last heartbeat is. So
+  /// a primary that steps down for a higher term is re-elected within a few messages.
   @Test
-  void aVoteRequestOfThePrimaryItselfIsNotRefused() {
+  void aVoteRequestOfThePrimaryItselfIsNotRejected() {
     TestServer server = follower(3);
     assertEquals(Optional.empty(), answer(server, 2, preVote(4, at(1, 1))));
     assertEquals(Optional.empty(), answer(server, 2, vote(4, at(1, 1))));
   }
 
   @Test
-  void aPrimaryThatStepsDownForAHigherTermStandsAgainSoon() {
+  void aPrimaryThatStepsDownForAHigherTermCampaignsAgainSoon() {
     TestServer server = TestServer.founded(3, 1);
     server.winElection();
     server.receive(3, new HeartbeatAck(5, HeartbeatAck.NO_ROUND, 1, 1));
@@ -225,7 +225,7 @@ final class PreVoteTest {
   }
 
   @Test
-  void aPrimaryWithoutAQuorumStandsAgainSoon() {
+  void aPrimaryWithoutAQuorumCampaignsAgainSoon() {
     TestServer server = TestServer.committedPrimary(3);
     server.step(new Event.Tick(500));
     assertEquals(Role.BACKUP, server.replica().role());
@@ -234,7 +234,7 @@ final class PreVoteTest {
     assertEquals(2, server.replica().term());
     server.takeSent();
     server.tick(MIN - DIED);
-    assertEquals(List.of(), server.sentTo(2), "once, if nobody answers");
+    assertEquals(List.of(), server.sentTo(2), "only once, if no voter responds");
   }
 
   @Test
@@ -249,7 +249,7 @@ final class PreVoteTest {
   }
 
   @Test
-  void aBackupThatHearsItsPrimaryIgnoresHigherTerms() {
+  void aBackupWithALivePrimaryIgnoresHigherTerms() {
     TestServer server = follower(3);
     server.receive(3, preDenied(8, VoteDenial.STALE_TERM));
     server.receive(3, new HeartbeatAck(8, HeartbeatAck.NO_ROUND, 1, 1));
@@ -257,9 +257,9 @@ final class PreVoteTest {
     assertEquals(Optional.of(id(2)), server.replica().primary());
   }
 
-  /// Its log has entries that the candidate's lacks, so it can win.
+  /// The voter has entries that the candidate lacks, so it can win.
   @Test
-  void aVoterThatRefusesForTheLogStandsSoonItself() {
+  void aVoterThatRejectsAnOutdatedLogSoonCampaignsItself() {
     TestServer server = withSilentPrimary(3);
     assertEquals(Optional.of(VoteDenial.LOG_BEHIND), answer(server, 3, preVote(2, at(1, 1))));
     assertEquals(Role.BACKUP, server.replica().role(), "not at once");
@@ -270,7 +270,7 @@ final class PreVoteTest {
 
   /// Servers 3, 4 and 5 can elect one of themselves. A higher term would only disturb them.
   @Test
-  void aVoterThatRefusesForTheLogWaitsIfOthersHaveAQuorum() {
+  void aVoterThatRejectsAnOutdatedLogWaitsIfOthersHaveAQuorum() {
     TestServer server = withSilentPrimary(5);
     assertEquals(Optional.of(VoteDenial.LOG_BEHIND), answer(server, 3, preVote(2, at(1, 1))));
     server.tick(DIED - 1);
@@ -282,7 +282,7 @@ final class PreVoteTest {
   }
 
   @Test
-  void refusingForTheLogDoesNotUnseatALivePrimary() {
+  void rejectingAnOutdatedLogDoesNotDeposeALivePrimary() {
     TestServer server = withSilentPrimary(3);
     server.receive(2, new Heartbeat(1, 2, 2, ElectionTiming.UNKNOWN));
     assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(2, at(1, 1))));
@@ -290,8 +290,8 @@ final class PreVoteTest {
     assertEquals(Role.BACKUP, server.replica().role());
   }
 
-  /// Server 1, with one entry more than the others. Its primary 2 has been silent for the shortest
-  /// election time-out, and its own time-out ends a few ticks later.
+  /// Returns server 1, with one more entry than the others. Its primary 2 has been silent for the
+  /// minimum election timeout, and its own timer expires a few ticks later.
   private static TestServer withSilentPrimary(int voters) {
     for (int seed = 0; seed < 100; seed++) {
       TestServer patient = follower(voters, seed);
@@ -319,7 +319,7 @@ final class PreVoteTest {
     return server;
   }
 
-  // ---- evidence of a primary's death
+  // ---- a primary that is known to have died
 
   @Test
   void theDeathOfThePrimarysProcessStartsAnElectionWithinAFewTicks() {
@@ -388,7 +388,8 @@ final class PreVoteTest {
     assertEquals(Role.CANDIDATE, server.replica().role());
   }
 
-  /// A server that restarts at once answers and asks for votes, but is no longer primary.
+  /// A server that restarts immediately sends responses and vote requests, but is no longer
+  /// primary.
   @Test
   void otherMessagesOfADeadPrimaryDoNotCancelTheEvidence() {
     TestServer server = follower(3);
@@ -420,9 +421,9 @@ final class PreVoteTest {
     assertEquals(Optional.of(id(2)), server.replica().primary());
   }
 
-  /// The others may notice the death slightly later.
+  /// The other voters may detect the crash slightly later.
   @Test
-  void afterADeathPreVotesAreRepeatedWithGrowingDelays() {
+  void afterADeathPreVotesAreRetriedWithGrowingDelays() {
     TestServer server = follower(5);
     server.step(new Event.PeerDied(id(2)));
     int asked = 0;
@@ -437,8 +438,8 @@ final class PreVoteTest {
       }
     }
     assertTrue(thirdTick <= DIED + 2 * DIED + 4 * DIED, "the third time at tick " + thirdTick);
-    assertTrue(asked >= 30, "at least every election time-out, and asked " + asked + " times");
-    assertTrue(asked < ticks / 4, "and not every few ticks for ever: " + asked + " times");
+    assertTrue(asked >= 30, "at least every election timeout, and asked " + asked + " times");
+    assertTrue(asked < ticks / 4, "and not every few ticks forever: " + asked + " times");
   }
 
   @Test
@@ -482,8 +483,8 @@ final class PreVoteTest {
     assertEquals(Role.BACKUP, server.replica().role(), "one more cannot make three of five");
   }
 
-  /// The primary is alive but has lost its majority and stepped down. Its process is not known to
-  /// be dead.
+  /// The primary is alive, but has lost its quorum and stepped down. Its process is not known to be
+  /// dead.
   @Test
   void withAMajorityDeadABackupForgetsThePreviousPrimary() {
     TestServer server = follower(5);
@@ -495,11 +496,11 @@ final class PreVoteTest {
     assertEquals(Role.BACKUP, server.replica().role());
     assertEquals(Optional.empty(), server.replica().primary());
     server.receive(2, new Heartbeat(1, 1, 2, ElectionTiming.UNKNOWN));
-    assertEquals(Optional.of(id(2)), server.replica().primary(), "unless it is heard again");
+    assertEquals(Optional.of(id(2)), server.replica().primary(), "until its next heartbeat");
   }
 
   @Test
-  void aVoterThatHearsThePrimaryMakesTheCandidateFollowItAgain() {
+  void aVoterWithALivePrimaryMakesTheCandidateFollowItAgain() {
     TestServer server = follower(5);
     server.step(new Event.PeerDied(id(4)));
     server.step(new Event.PeerDied(id(5)));
@@ -510,7 +511,7 @@ final class PreVoteTest {
   }
 
   @Test
-  void refusalsForTheLogDoNotShowThatAPrimaryIsAlive() {
+  void rejectionsOfAnOutdatedLogDoNotShowThatAPrimaryIsAlive() {
     TestServer server = follower(3);
     server.timeOut();
     server.receive(2, preDenied(1, VoteDenial.LOG_BEHIND));
@@ -519,10 +520,10 @@ final class PreVoteTest {
     assertEquals(Optional.empty(), server.replica().primary());
   }
 
-  /// A server that comes back is asked within a few ticks, or within an election time-out if it was
-  /// dead for long.
+  /// A server that comes back gets a request within a few ticks, or within an election timeout if
+  /// it was down for a long time.
   @Test
-  void withAMajorityDeadPreVotesAreRepeatedWithGrowingDelays() {
+  void withAMajorityDeadPreVotesAreRetriedWithGrowingDelays() {
     TestServer server = follower(3);
     server.step(new Event.PeerDied(id(2)));
     server.step(new Event.PeerDied(id(3)));
@@ -533,8 +534,8 @@ final class PreVoteTest {
       server.tick(1);
       asked += server.sentTo(3, RequestVote.class).size();
     }
-    assertTrue(asked >= 30, "at least every election time-out, and asked " + asked + " times");
-    assertTrue(asked < ticks / 4, "and not every few ticks for ever: " + asked + " times");
+    assertTrue(asked >= 30, "at least every election timeout, and asked " + asked + " times");
+    assertTrue(asked < ticks / 4, "and not every few ticks forever: " + asked + " times");
   }
 
   // ---- planned hand-over, at the successor

@@ -21,7 +21,7 @@ final class PrimaryPreferenceTest {
     assertTrue(ORDER.prefers(id(3), id(2)));
     assertTrue(ORDER.prefers(id(2), id(1)));
     assertFalse(ORDER.prefers(id(1), id(2)));
-    assertFalse(ORDER.prefers(id(1), id(4)), "those not named are alike");
+    assertFalse(ORDER.prefers(id(1), id(4)), "unlisted servers have the same rank");
     assertFalse(ORDER.prefers(id(4), id(1)));
   }
 
@@ -33,7 +33,7 @@ final class PrimaryPreferenceTest {
     assertFalse(PrimaryPreference.NONE.prefers(id(1), id(2)));
   }
 
-  /// Server 1 of three, whose primary 2 has just died.
+  /// Returns server 1 of three, whose primary 2 has just died.
   private static TestServer withDeadPrimary(PrimaryPreference preference, Event... more) {
     TestServer server = TestServer.founded(3, 1);
     server.replica().prefer(preference);
@@ -51,19 +51,19 @@ final class PrimaryPreferenceTest {
         return ticks;
       }
     }
-    return fail("it did not stand at once");
+    return fail("it did not start an election in time");
   }
 
   @Test
-  void thePreferredServerStandsFirst() {
+  void thePreferredServerCampaignsFirst() {
     int alike = ticksToStand(withDeadPrimary(PrimaryPreference.NONE));
     assertTrue(alike <= SOON, "after " + alike);
     int behindOne = ticksToStand(withDeadPrimary(ORDER));
-    assertEquals(alike + SOON + 1, behindOne, "server 3 has stood by then; server 2 is dead");
+    assertEquals(alike + SOON + 1, behindOne, "server 3 has campaigned by then; server 2 is dead");
   }
 
   @Test
-  void nobodyWaitsForDeadPreferredServers() {
+  void noServerWaitsForDeadPreferredServers() {
     int ticks = ticksToStand(withDeadPrimary(ORDER, new Event.PeerDied(id(3))));
     assertTrue(ticks <= SOON, "after " + ticks);
   }

@@ -43,7 +43,7 @@ final class PrimaryTest {
     server.winElection();
     server.receive(2, new ReplicateAck(3, 2));
     server.receive(3, new ReplicateAck(3, 2));
-    assertEquals(1, server.replica().commitIndex(), "three of five hold 2@2, and it may yet go");
+    assertEquals(1, server.replica().commitIndex(), "three of five hold 2@2, but it can still be overwritten");
     assertFalse(server.replica().committedInOwnTerm());
     server.receive(2, new ReplicateAck(3, 3));
     server.receive(3, new ReplicateAck(3, 3));
@@ -79,7 +79,7 @@ final class PrimaryTest {
     server.holdSyncs();
     server.propose(1, "a");
     assertEquals(1, server.sentTo(2, Replicate.class).size());
-    assertEquals(List.of(), server.takeAnswers(), "the answer does not");
+    assertEquals(List.of(), server.takeAnswers(), "the response waits for the fsync");
   }
 
   @Test
@@ -112,7 +112,7 @@ final class PrimaryTest {
     assertEquals(List.of(new Commit(2, 3)), server.sentTo(2), "2 holds it");
     assertEquals(List.of(), server.sentTo(3), "3 does not yet, as far as known");
     server.acknowledge(2);
-    assertEquals(1, server.sentTo(2).size(), "no news");
+    assertEquals(1, server.sentTo(2).size(), "nothing new to announce");
     server.acknowledge(3);
     assertEquals(List.of(new Commit(2, 3)), server.sentTo(3));
   }
@@ -151,7 +151,7 @@ final class PrimaryTest {
   }
 
   @Test
-  void proposalsBeyondTheLimitOfUncommittedBytesAreRefused() {
+  void proposalsBeyondTheLimitOfUncommittedBytesAreRejected() {
     TestServer server = TestServer.committedPrimary(3);
     byte[] half = new byte[(int) SETTINGS.uncommittedBytesMax() / 2];
     server.step(
@@ -168,7 +168,7 @@ final class PrimaryTest {
             new ReplicaResponse.Rejected(3, ReplicaResponse.Reason.BUSY),
             new ReplicaResponse.Rejected(4, ReplicaResponse.Reason.BUSY)),
         server.takeAnswers(),
-        "and none overtakes one that is refused");
+        "no proposal overtakes a rejected one");
     server.acknowledge(2);
     server.propose(5, "b");
     assertEquals(List.of(new ReplicaResponse.Appended(5, at(5, 2))), server.takeAnswers());
@@ -210,7 +210,7 @@ final class PrimaryTest {
   }
 
   @Test
-  void aPrimaryThatHearsNoQuorumStepsDownAndKeepsItsTerm() {
+  void aPrimaryWithoutAnActiveQuorumStepsDownAndKeepsItsTerm() {
     TestServer server = TestServer.primary(3);
     server.tick(SETTINGS.electionTicksMin() - 1);
     assertEquals(Role.PRIMARY, server.replica().role());
@@ -235,7 +235,7 @@ final class PrimaryTest {
   }
 
   @Test
-  void aPrimaryThatHearsAQuorumStays() {
+  void aPrimaryWithAnActiveQuorumStaysPrimary() {
     TestServer server = TestServer.primary(5);
     for (int i = 0; i < 100; i++) {
       server.tick(1);
@@ -248,7 +248,7 @@ final class PrimaryTest {
   }
 
   @Test
-  void membersThatDoNotCountAreNoQuorum() {
+  void membersThatDoNotCountFormNoQuorum() {
     TestServer server = TestServer.founded(5, 1);
     server.receive(
         2, new Replicate(1, at(1, 1), List.of(TestLog.entry(2, 1, "members 1 2 3 -4 5l")), 1));
@@ -286,10 +286,10 @@ final class PrimaryTest {
   }
 
   @Test
-  void aMemberIsUpWhileItAnswersHeartbeats() {
+  void aMemberIsUpWhileItRespondsHeartbeats() {
     TestServer server = TestServer.primary(5);
     assertTrue(server.replica().isUp(id(1)));
-    assertFalse(server.replica().isUp(id(2)), "nothing was heard of it yet");
+    assertFalse(server.replica().isUp(id(2)), "it has not responded yet");
     server.tick(SETTINGS.heartbeatTicks());
     for (int peer = 2; peer <= 4; peer++) {
       server.acknowledgeLastRound(peer);
@@ -307,7 +307,7 @@ final class PrimaryTest {
   }
 
   @Test
-  void anAnswerWithAHigherTermDeposesAPrimary() {
+  void aResponseWithAHigherTermDeposesAPrimary() {
     List<PeerMessage> answers =
         List.of(
             new ReplicateAck(9, 1),
@@ -322,7 +322,7 @@ final class PrimaryTest {
   }
 
   @Test
-  void answersOfUnknownServersAreIgnored() {
+  void responsesFromUnknownServersAreIgnored() {
     TestServer server = TestServer.primary(3);
     server.receive(9, new HeartbeatAck(9, HeartbeatAck.NO_ROUND, 1, 1));
     server.receive(9, new ReplicateAck(2, 2));
@@ -332,7 +332,7 @@ final class PrimaryTest {
   }
 
   @Test
-  void answersOfAnEarlierTermAreIgnored() {
+  void responsesFromAnEarlierTermAreIgnored() {
     TestServer server = TestServer.primary(3);
     server.receive(2, new ReplicateAck(1, 2));
     assertEquals(1, server.replica().commitIndex());

@@ -26,7 +26,7 @@ final class ReadIndexTest {
     server.acknowledgeRound(2, before + 1);
     assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeAnswers());
     server.acknowledgeRound(3, before + 1);
-    assertEquals(List.of(), server.takeAnswers(), "answered once");
+    assertEquals(List.of(), server.takeAnswers(), "only one response");
   }
 
   @Test
@@ -51,7 +51,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  void fewRoundsAreUnderWayForReads() {
+  void theNumberOfReadRoundsInFlightIsLimited() {
     TestServer server = TestServer.committedPrimary(3);
     for (int i = 0; i < 2 * ReadIndexes.ROUNDS_MAX; i++) {
       server.step(new Event.ReadRequested(i));
@@ -79,7 +79,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  void waitingReadsAreRefusedWhenThePrimaryStepsDown() {
+  void waitingReadsAreRejectedWhenThePrimaryStepsDown() {
     TestServer server = TestServer.committedPrimary(3);
     server.step(new Event.ReadRequested(7));
     server.step(new Event.ReadRequested(8));
@@ -90,7 +90,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  void readsBeyondTheLimitAreRefused() {
+  void readsBeyondTheLimitAreRejected() {
     TestServer server = TestServer.committedPrimary(3);
     List<Event> reads = new ArrayList<>();
     for (int i = 0; i <= ReadIndexes.WAITING_MAX; i++) {

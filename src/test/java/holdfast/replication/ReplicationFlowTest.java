@@ -23,14 +23,15 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Replication to a backup: probing, pipelining within a window, recovery from lost, repeated and
-/// reordered messages (thesis §3.5, §10.2.2).
+/// Tests replication to a backup: probing, pipelining within a window, and recovery from lost,
+/// duplicated and reordered messages (thesis §3.5, §10.2.2).
 final class ReplicationFlowTest {
   private static final ReplicaSettings SETTINGS = TestServer.SETTINGS;
   private static final int BATCH = SETTINGS.batchEntriesMax();
   private static final int WINDOW = SETTINGS.windowEntriesMax();
 
-  /// Server 1, primary in term 2 of three; its log ends at index 2, and 2 holds all of it.
+  /// Returns server 1 of three, primary in term 2. Its log ends at index 2, and server 2 has all of
+  /// it.
   private static TestServer primary() {
     TestServer server = TestServer.founded(3, 1);
     server.winElection();
@@ -111,7 +112,7 @@ final class ReplicationFlowTest {
     // The backup has terms 1 1 1 3 3 3 there.
     server.receive(3, new ReplicateConflict(5, 6, at(4, 3)));
     assertEquals(at(3, 4), server.sentTo(3, Replicate.class).getFirst().prev());
-    // It refuses again, because it has term 1 there.
+    // The backup rejects the probe again, because it has term 1 there.
     server.receive(3, new ReplicateConflict(5, 3, at(2, 1)));
     assertEquals(at(2, 1), server.sentTo(3, Replicate.class).getLast().prev());
   }
@@ -126,13 +127,13 @@ final class ReplicationFlowTest {
   }
 
   @Test
-  void aLostProbeIsRepeatedAfterALaterHeartbeatIsAcknowledged() {
+  void aLostProbeIsResentAfterALaterHeartbeatIsAcknowledged() {
     TestServer server = TestServer.founded(3, 1, 1);
     server.winElection();
     server.tick(SETTINGS.heartbeatTicks() - 1);
     assertEquals(List.of(), server.sentTo(3, Replicate.class));
     server.receive(3, new HeartbeatAck(2, 1, 0, 0));
-    assertEquals(List.of(), server.sentTo(3, Replicate.class), "round 1 left before the probe did");
+    assertEquals(List.of(), server.sentTo(3, Replicate.class), "round 1 was sent before the probe");
     heartbeatRound(server, 3, 0);
     assertEquals(at(2, 1), server.sentTo(3, Replicate.class).getFirst().prev());
   }
@@ -201,7 +202,7 @@ final class ReplicationFlowTest {
   }
 
   @Test
-  void lateRepeatedAndReorderedAcknowledgementsChangeNothing() {
+  void lateDuplicateAndReorderedAcknowledgementsChangeNothing() {
     TestServer server = primary();
     proposeMany(server, 4);
     ack(server, 2, 6);
@@ -268,7 +269,7 @@ final class ReplicationFlowTest {
   }
 
   @Test
-  void onlyTheAnswerToALaterHeartbeatRevealsALoss() {
+  void onlyTheResponseToALaterHeartbeatRevealsALoss() {
     TestServer server = primary();
     server.tick(SETTINGS.heartbeatTicks());
     long before = server.sentTo(2, Heartbeat.class).getLast().round();
@@ -292,7 +293,7 @@ final class ReplicationFlowTest {
   }
 
   @Test
-  void aNewLinkToAMemberNeverHeardKeepsTheNextIndex() {
+  void aNewLinkToAMemberThatNeverRespondedKeepsTheNextIndex() {
     TestServer server = TestServer.founded(3, 1, 1, 1);
     server.winElection();
     server.step(new Event.PeerAlive(id(3)));
@@ -352,7 +353,8 @@ final class ReplicationFlowTest {
     assertEquals(List.of(), server.sentTo(3));
   }
 
-  /// Its log goes beyond what is compacted, in another term, and may be the same up to there.
+  /// The member's log extends beyond the compaction point with another term, and may match up to
+  /// that point.
   @Test
   void aMemberWithOtherEntriesIsProbedWhereTheLogBegins() {
     TestServer server = primaryWithLackingMember();
@@ -383,8 +385,8 @@ final class ReplicationFlowTest {
     assertEquals(8, server.replica().matchIndex(id(3)));
   }
 
-  /// A primary at index 8 that has compacted entries 1 to 5. Server 3, at index 1, needs a
-  /// snapshot.
+  /// Returns a primary at index 8 that has compacted entries 1 to 5. Server 3 is at index 1, and
+  /// needs a snapshot.
   private static TestServer primaryWithLackingMember() {
     TestServer server = primary();
     proposeMany(server, 6);
@@ -396,9 +398,10 @@ final class ReplicationFlowTest {
     return server;
   }
 
-  /// Its snapshot may take hours. Until then it answers heartbeats, but acknowledges nothing.
+  /// The snapshot may take hours. Until then, the voter responds to heartbeats but acknowledges no
+  /// entries.
   @Test
-  void aVoterThatNeedsASnapshotStandsInForNobody() {
+  void aVoterThatNeedsASnapshotDoesNotCountAsInSync() {
     TestServer server = primaryWithLackingMember();
     heartbeatRound(server, 2, 8);
     heartbeatRound(server, 3, 1);
@@ -447,7 +450,7 @@ final class ReplicationFlowTest {
     TestServer server = primaryWithLackingMember();
     server.step(new Event.PeerAlive(id(3)));
     assertEquals(at(8, 2), server.sentTo(3, Replicate.class).getFirst().prev());
-    // It is still where it was, and needs a snapshot again.
+    // Its log has not changed, so it needs a snapshot again.
     server.receive(3, new ReplicateConflict(2, 8, at(2, 0)));
     assertEquals(List.of(id(3)), server.replica().membersNeedingSnapshot());
     server.step(new Event.PeerAlive(id(3)));

@@ -18,20 +18,20 @@ import java.util.TreeSet;
 ///
 /// ```
 /// servers 3                       servers 1–3, never started before
-/// servers 3 logs=1,1,2 logs=1,1   a founded cluster; the terms of each log, in order
-/// servers 3 logs=1 term=4         the same, in a later term than that of the last entry
+/// servers 3 logs=1,1,2 logs=1,1   a bootstrapped cluster, with the terms of each log
+/// servers 3 logs=1 term=4         as above, but in a later term than the last entry
 /// settings entries=4              the limit of entries in one REPLICATE and in the window
 /// tick 1 2 count=3 elapsed=50     ticks at servers 1 and 2 (all: at every server)
-/// timeout 2                       ticks at 2 until it stands for election
-/// elect 2                         no server hears a primary any more; 2 stands for election and wins
+/// timeout 2                       ticks at 2 until it starts an election
+/// elect 2                         all primaries time out; 2 starts an election and wins
 /// deliver [1->2]                  delivers everything in flight and what follows from it (or one link's)
 /// run ticks=20                    20 times: tick everywhere and deliver everything
 /// lose 1->2 | isolate 3 | cut 1->3 | heal
-/// found 1 members 1 2 -3          the founding entry that server 1 asked for
+/// bootstrap 1 members 1 2 -3      the bootstrap entry that server 1 requested
 /// propose 1 a b | read 1 7 | take-over 1 [3]
-/// died 2 1 | alive 2 1            evidence at server 2 about the process of 1
+/// died 2 1 | alive 2 1            tells server 2 that the process of 1 has died, or is back
 /// crash 1 | restart 1 | hold-sync 1 | sync 1
-/// damage 1 | accept-loss 1        a crashed server loses its last entry; an operator gives it up
+/// corrupt 1 | accept-loss 1       a crashed server loses its last entry; an operator accepts that
 /// status | log 2
 /// ```
 ///
@@ -92,7 +92,7 @@ final class ScriptedCluster {
       case "isolate" -> isolate(words.getFirst());
       case "cut" -> cuts.add(words.getFirst());
       case "heal" -> cuts.clear();
-      case "found" -> found(words);
+      case "bootstrap" -> found(words);
       case "propose" -> propose(words);
       case "read" -> step(words.getFirst(), new Event.ReadRequested(Long.parseLong(words.get(1))));
       case "take-over" ->
@@ -104,7 +104,7 @@ final class ScriptedCluster {
       case "alive" -> step(words.getFirst(), new Event.PeerAlive(id(words.get(1))));
       case "crash" -> crash(id(words.getFirst()));
       case "restart" -> restart(id(words.getFirst()));
-      case "damage" -> server(words.getFirst()).damageLastRecord();
+      case "corrupt" -> server(words.getFirst()).damageLastRecord();
       case "accept-loss" -> step(words.getFirst(), new Event.LossAccepted());
       case "hold-sync" -> server(words.getFirst()).holdSyncs();
       case "sync" -> server(words.getFirst()).syncAll();
@@ -177,7 +177,7 @@ final class ScriptedCluster {
           .get(next.get().envelope().to())
           .step(new Event.Received(next.get().from(), next.get().envelope().message()));
     }
-    throw new IllegalStateException("the servers never stop talking");
+    throw new IllegalStateException("the servers never stop sending messages");
   }
 
   /// Puts a message in flight, unless the link is cut.
@@ -199,7 +199,7 @@ final class ScriptedCluster {
 
   private void found(List<String> words) {
     TestServer server = server(words.removeFirst());
-    Check.that(server.foundingWanted(), "server %s does not want a founding entry", server.id);
+    Check.that(server.foundingWanted(), "server %s needs no bootstrap entry", server.id);
     server.step(new Event.BootstrapProposed(TestLog.bytes(String.join(" ", words))));
   }
 

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayDeque;
 import org.junit.jupiter.api.Test;
 
-/// A sender that always has more to send, on lines with a rate, a distance and a queue. Time is in
-/// milliseconds.
+/// Tests a sender that always has more to send, on links with a given bandwidth, round-trip time
+/// and queue. Times are in milliseconds.
 final class SendWindowTest {
   private static final long MAX = 8 << 20;
   private static final long QUEUE_MS = 100;
@@ -23,7 +23,7 @@ final class SendWindowTest {
   private long number;
   private double freeMs;
 
-  /// How long the last message sent waits before the line.
+  /// How long the last message sent waits in the link's queue.
   private double queueMs;
 
   /// Sends as much as the window allows. Returns the number of bytes that arrive.
@@ -46,41 +46,41 @@ final class SendWindowTest {
   }
 
   @Test
-  void aNarrowLineIsBusyAndItsQueueShort() {
+  void aSlowLinkIsSaturatedWithAShortQueue() {
     run(2_000, NARROW, 80);
     assertEquals(NARROW, run(5_000, NARROW, 80) / 5_000.0, NARROW / 20.0);
     assertTrue(queueMs <= 2 * QUEUE_MS, queueMs + " ms");
   }
 
   @Test
-  void aFastLineIsFullAfterAFewRoundTrips() {
+  void aFastLinkIsSaturatedAfterAFewRoundTrips() {
     run(50, 100_000, 1);
     assertEquals(100_000, run(1_000, 100_000, 1) / 1_000.0, 5_000);
   }
 
   @Test
-  void aLongLineIsFullAfterAFewRoundTripsToo() {
+  void aHighLatencyLinkIsSaturatedAfterAFewRoundTrips() {
     run(5_000, 10_000, 300);
     assertEquals(10_000, run(4_000, 10_000, 300) / 4_000.0, 1_500);
     assertTrue(queueMs <= 2 * QUEUE_MS, queueMs + " ms");
   }
 
   @Test
-  void aLineThatBecomesNarrowHasAShortQueueAgainSoon() {
+  void theQueueShrinksSoonAfterBandwidthDrops() {
     run(2_000, 10 * NARROW, 80);
     run(5_000, NARROW, 80);
     assertTrue(queueMs <= 2 * QUEUE_MS, queueMs + " ms");
   }
 
-  /// A disk that has become slow, or a longer route, is no queue of the line.
+  /// Delays from a slow disk or a longer route must not be mistaken for queueing.
   @Test
-  void lateAnswersDoNotCostThroughputForLong() {
+  void lateAcknowledgementsDoNotReduceThroughputForLong() {
     run(2_000, NARROW, 5);
     run(15_000, NARROW, 300);
     assertEquals(NARROW, run(5_000, NARROW, 300) / 5_000.0, NARROW / 10.0);
   }
 
-  /// The receiver answers nothing for seconds, and then everything at once.
+  /// The receiver acknowledges nothing for seconds, and then everything at once.
   @Test
   void aPauseOfTheReceiverChangesNeitherThroughputNorQueue() {
     run(5_000, NARROW, 80);

@@ -11,7 +11,8 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Servers whose votes take longer than their election timeout, by distance or by slow disks.
+/// Tests servers whose votes take longer than their election timeout, because of distance or slow
+/// disks.
 final class SlowVotesTest {
   private static final int SERVERS = 3;
   private static final int ONE_WAY_TICKS = 65;
@@ -55,7 +56,7 @@ final class SlowVotesTest {
   }
 
   @Test
-  void theyElectAPrimaryAllTheSame() {
+  void aPrimaryIsStillElected() {
     List<Long> failed = new ArrayList<>();
     for (long seed = 10; seed <= 60; seed += 10) {
       servers.clear();

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Demoting silent voters, and going on alone (survivor rules 2, 3, 4 and 12).
+/// Tests the demotion of silent voters, and continuing alone (survivor rules 2, 3, 4 and 12).
 final class SurvivorTest {
   private static final int TAKEOVER = 60;
   private static final ReplicaSettings OFF = TestServer.SETTINGS;
@@ -43,7 +43,7 @@ final class SurvivorTest {
     return new Event.TimelineProposed(bytes(list), true);
   }
 
-  /// Server 1 with a log of these memberships, the first `applied` of which are applied.
+  /// Returns server 1 with a log of these memberships, of which the first `applied` are applied.
   private static TestServer server(ReplicaSettings settings, int applied, String... lists) {
     List<LogEntry> log = new ArrayList<>();
     for (String list : lists) {
@@ -63,7 +63,8 @@ final class SurvivorTest {
     return server(SETTINGS, 2, "1 2 3", "1 2 3l", "c3");
   }
 
-  /// A primary of three, or of the last one of `lists`, that has committed an entry in its term.
+  /// Returns a primary that has committed an entry in its term. Its membership is the last of
+  /// `lists`, or three voters by default.
   private static TestServer primary(ReplicaSettings settings, String... lists) {
     TestServer server = server(settings, lists.length, lists);
     server.winElection();
@@ -72,7 +73,7 @@ final class SurvivorTest {
     return server;
   }
 
-  /// `count` heartbeat rounds, acknowledged by `peers`, who have everything.
+  /// Runs `count` heartbeat rounds, which `peers` acknowledge with a complete log.
   private static void beats(TestServer server, int count, int... peers) {
     for (int i = 0; i < count; i++) {
       server.takeSent();
@@ -124,7 +125,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void withoutSurvivorModeNobodyIsDemoted() {
+  void withoutSurvivorModeNoVoterIsDemoted() {
     TestServer server = primary(OFF, "1 2 3");
     beats(server, 30, 2);
     assertEquals(Optional.empty(), server.replica().automaticChange());
@@ -141,7 +142,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void nobodyIsDemotedUnlessAllRemainingVotersAnswer() {
+  void noVoterIsDemotedUnlessAllRemainingVotersRespond() {
     TestServer server = server(SETTINGS, 1, "1 2 3 4 5");
     server.winElection();
     server.acknowledge(2);
@@ -153,21 +154,21 @@ final class SurvivorTest {
   }
 
   @Test
-  void nobodyIsPromotedUnlessAllVotersAnswer() {
+  void noLearnerIsPromotedUnlessAllVotersRespond() {
     TestServer server = primary(SETTINGS, "1 2 3 4", "1 2 3 4l");
     beats(server, 10, 2, 3, 4);
     assertTrue(server.replica().automaticChange().isPresent());
     for (int i = 0; i < 4; i++) {
       beats(server, 1, 2, 4);
     }
-    assertEquals(Optional.empty(), server.replica().automaticChange(), "3 does not");
+    assertEquals(Optional.empty(), server.replica().automaticChange(), "3 does not respond");
     assertEquals(
         Optional.of(ChangeDenial.TOO_FEW_IN_SYNC),
         server.replica().denialOf(membership(9, "1 2 3 4")));
   }
 
   @Test
-  void anOperatorsRemovalNeedsAnswersOfAllRemainingVoters() {
+  void anOperatorsRemovalNeedsAllRemainingVotersToRespond() {
     TestServer server = server(SETTINGS, 1, "1 2 3 4");
     server.winElection();
     server.acknowledge(2);
@@ -202,10 +203,10 @@ final class SurvivorTest {
     assertEquals(1, server.replica().failuresTolerated());
   }
 
-  // ---- going on alone
+  // ---- continuing alone
 
   @Test
-  void oneOfTwoVotersMayGoOnAloneAfterTheOtherWasSilent() {
+  void oneOfTwoVotersMayContinueAloneAfterTheOtherWasSilent() {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER - 1);
     assertEquals(Optional.empty(), server.replica().soloMembership());
@@ -218,7 +219,7 @@ final class SurvivorTest {
     assertTrue(server.replica().isSolo());
     long term = new Timeline(1, 1).firstTerm();
     assertEquals(new HardState(term, Optional.of(id(1))), server.savedHardState());
-    assertEquals(at(4, term), server.replica().last(), "behind all it had, and no opening entry");
+    assertEquals(at(4, term), server.replica().last(), "after all its entries, and without a no-op");
     assertEquals(4, server.replica().commitIndex(), "with what was not known to be committed");
     assertEquals(membership(4, term, "1 2l 3l"), server.replica().appliedMembership());
     assertTrue(server.replica().committedInOwnTerm());
@@ -228,7 +229,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void aVoterWithADamagedLastRecordGoesOnAloneOnlyByForce() {
+  void aVoterWithACorruptLastRecordContinuesAloneOnlyIfForced() {
     TestServer server = oneOfTwo();
     server.damageLastRecord();
     server.restart();
@@ -240,7 +241,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void termAndEntryOfAFoundingAreDurableTogetherBeforeAnyMessageLeaves() {
+  void termAndEntryOfANewTimelineAreDurableBeforeAnyMessageIsSent() {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER);
     server.takeSent();
@@ -254,7 +255,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void aRestartedFounderNeedsANewTerm() {
+  void theCreatorOfATimelineNeedsANewTermAfterARestart() {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER);
     server.step(ALONE);
@@ -274,14 +275,14 @@ final class SurvivorTest {
     assertEquals(Optional.empty(), server.replica().soloMembership());
     server.receive(2, new RequestVote(new Timeline(4, 2).firstTerm(), true, false, at(1, 1)));
     server.tick(TAKEOVER - 1);
-    assertEquals(Optional.empty(), server.replica().soloMembership(), "of whatever timeline");
+    assertEquals(Optional.empty(), server.replica().soloMembership(), "a message from any timeline counts");
     server.step(ALONE);
     assertNotEquals(Role.PRIMARY, server.replica().role());
     server.tick(1);
     server.receive(3, new RequestVote(9, true, false, at(1, 1)));
     server.step(ALONE);
-    assertEquals(Role.PRIMARY, server.replica().role(), "a learner is no company");
-    assertEquals(new Timeline(5, 1), Timeline.of(server.replica().term()), "above all heard of");
+    assertEquals(Role.PRIMARY, server.replica().role(), "a message from a learner does not count");
+    assertEquals(new Timeline(5, 1), Timeline.of(server.replica().term()), "higher than any timeline seen");
   }
 
   @Test
@@ -292,7 +293,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void withoutSurvivorModeNobodyGoesOnAlone() {
+  void withoutSurvivorModeNoServerContinuesAlone() {
     TestServer server = server(OFF, 2, "1 2 3", "1 2 3l");
     server.tick(10 * TAKEOVER);
     assertEquals(Optional.empty(), server.replica().soloMembership());
@@ -300,7 +301,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void moreThanTwoVotersOrAnUncommittedMembershipPreventAFounding() {
+  void moreThanTwoVotersOrAnUncommittedMembershipPreventANewTimeline() {
     for (TestServer server :
         List.of(
             server(SETTINGS, 1, "1 2 3"),
@@ -315,7 +316,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void aLogThatEndsBeforeItsTimelinesFoundingPreventsAFounding() {
+  void aLogThatLacksTheFirstEntryOfItsTimelinePreventsANewTimeline() {
     TestServer server =
         new TestServer(
             id(1),
@@ -330,7 +331,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void aServerThatHearsAHigherTimelineFoundsNoneByItself() {
+  void aServerThatSeesAHigherTimelineCreatesNoneAutomatically() {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER);
     server.receive(3, new Heartbeat(new Timeline(1, 3).firstTerm(), 1, 1, ElectionTiming.UNKNOWN));
@@ -340,7 +341,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void onlyTheExpectedMembershipFoundsATimeline() {
+  void onlyTheExpectedMembershipCreatesATimeline() {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER);
     server.step(founding("members 1 2 3l"));
@@ -350,19 +351,19 @@ final class SurvivorTest {
   }
 
   @Test
-  void theFoundingCommitsTheEntriesBeforeIt() {
+  void theFirstEntryOfATimelineCommitsTheEntriesBeforeIt() {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER);
     server.step(ALONE);
     assertFalse(server.replica().jointMembership().pending());
     server.takeSent();
     server.tick(SETTINGS.heartbeatTicks());
-    assertEquals(1, server.sentTo(2, Heartbeat.class).size(), "the others hear of it");
+    assertEquals(1, server.sentTo(2, Heartbeat.class).size(), "the others get heartbeats");
     assertEquals(1, server.sentTo(3, Heartbeat.class).size());
   }
 
   @Test
-  void anOperatorCanForceAnyMemberToGoOnAlone() {
+  void anOperatorCanForceAnyMemberToContinueAlone() {
     TestServer server = server(SETTINGS, 1, "1 2 3", "1l 2 3", "c3");
     assertTrue(
         server
@@ -378,7 +379,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void aFoundingCannotBeForcedWhileAPrimaryLivesOrWithoutACluster() {
+  void aTimelineCannotBeForcedWithALivePrimaryOrWithoutACluster() {
     TestServer server = server(SETTINGS, 1, "1 2 3");
     server.receive(2, new Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
     assertEquals(Optional.empty(), server.replica().forcedSoloMembership());
@@ -391,7 +392,7 @@ final class SurvivorTest {
   }
 
   @Test
-  void aFounderAddsTheOthersOneByOne() {
+  void theCreatorOfATimelinePromotesTheOthersOneByOne() {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER);
     server.step(ALONE);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class TakeOverTest {
   private static final ReplicaSettings SETTINGS = TestServer.SETTINGS;
 
-  /// A primary of three servers that are in sync.
+  /// Returns the primary of three servers that are in sync.
   private static TestServer primaryInSync() {
     TestServer server = TestServer.committedPrimary(3);
     server.tick(SETTINGS.heartbeatTicks());
@@ -40,7 +40,7 @@ final class TakeOverTest {
   }
 
   @Test
-  void duringAHandOverProposalsAreRefusedButReadsAndReplicationGoOn() {
+  void duringAHandOverProposalsAreRejectedButReadsAndReplicationContinue() {
     TestServer server = primaryInSync();
     server.propose(1, "a");
     server.step(new Event.TakeOverRequested(Optional.of(id(3))));
@@ -82,11 +82,11 @@ final class TakeOverTest {
   void withoutACandidateForTheTakeOverThePrimaryStays() {
     TestServer server = TestServer.committedPrimary(3);
     server.step(new Event.TakeOverRequested(Optional.empty()));
-    assertFalse(server.replica().handingOver(), "nobody is up");
+    assertFalse(server.replica().handingOver(), "no voter is up");
     server.step(new Event.TakeOverRequested(Optional.of(id(3))));
-    assertFalse(server.replica().handingOver(), "3 has not answered");
+    assertFalse(server.replica().handingOver(), "3 has not responded");
     server.step(new Event.TakeOverRequested(Optional.of(id(9))));
-    assertFalse(server.replica().handingOver(), "no member");
+    assertFalse(server.replica().handingOver(), "not a member");
     server.step(new Event.TakeOverRequested(Optional.of(id(1))));
     assertFalse(server.replica().handingOver(), "itself");
   }
@@ -108,7 +108,7 @@ final class TakeOverTest {
   }
 
   @Test
-  void takeOverIsRepeatedEveryHeartbeatInterval() {
+  void takeOverIsResentEveryHeartbeatInterval() {
     TestServer server = primaryInSync();
     server.step(new Event.TakeOverRequested(Optional.of(id(3))));
     server.tick(2 * SETTINGS.heartbeatTicks());
@@ -130,7 +130,7 @@ final class TakeOverTest {
     long applied = server.replica().appliedAndSynced();
     server.step(new Event.ApplyStopped());
     report(server, 2, applied, true);
-    // A server before version 1.2 does not say that it has stopped.
+    // A server before version 1.2 does not report that it has stopped applying.
     report(server, 3, applied, false);
     server.step(new Event.TakeOverRequested(Optional.empty()));
     assertFalse(server.replica().handingOver());

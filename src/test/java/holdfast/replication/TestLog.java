@@ -52,7 +52,7 @@ public final class TestLog {
         keyed ? Optional.of("key" + number) : Optional.empty());
   }
 
-  /// Servers 1 to `voters`, as in a configuration file: without keys.
+  /// Returns the configured membership of servers 1 to `voters`, which has no keys.
   public static Membership configured(int voters) {
     List<Member> members = new ArrayList<>();
     for (int i = 1; i <= voters; i++) {
@@ -65,7 +65,7 @@ public final class TestLog {
     return membership(index, 0, ids);
   }
 
-  /// The membership that the entry at `index` with `term` states.
+  /// Returns the membership of an entry with this index and term.
   static Membership membership(long index, long term, String ids) {
     List<Member> members = new ArrayList<>();
     List<ServerId> retired = new ArrayList<>();
@@ -87,7 +87,8 @@ public final class TestLog {
         : Optional.empty();
   }
 
-  /// `members 1 2 3` for servers 1 to `voters`, all with keys.
+  /// Returns the bootstrap command for servers 1 to `voters`, all with keys, such as `members 1 2
+  /// 3`.
   static String founding(int voters) {
     StringBuilder command = new StringBuilder("members");
     for (int i = 1; i <= voters; i++) {
@@ -96,8 +97,8 @@ public final class TestLog {
     return command.toString();
   }
 
-  /// The log of a founded cluster of `voters`: one entry for each of `terms`, the first of which is
-  /// the founding entry.
+  /// Returns the log of a cluster of `voters`, with one entry for each of `terms`. The first is the
+  /// bootstrap entry.
   public static List<LogEntry> log(int voters, long... terms) {
     List<LogEntry> entries = new ArrayList<>();
     for (int i = 0; i < terms.length; i++) {
@@ -106,7 +107,7 @@ public final class TestLog {
     return entries;
   }
 
-  /// The stored log of a server whose disk has `entries`, none of them compacted.
+  /// Returns the stored log of a server whose disk has `entries`, none of them compacted.
   public static StoredLog stored(
       HardState hardState,
       List<LogEntry> entries,

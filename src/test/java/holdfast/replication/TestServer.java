@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/// One replica with a disk in memory. It carries out effects in their order: writes, syncs, sends,
-/// applies. A crash loses what was not synced.
+/// One replica with an in-memory disk. It carries out effects in order: write, sync, send, apply. A
+/// crash loses unsynced data.
 final class TestServer {
-  /// Small enough to reach every limit, and to tick by hand.
+  /// Small values, so that tests can reach every limit and tick manually.
   static final ReplicaSettings SETTINGS =
       ReplicaSettings.builder()
           .electionTicks(10, 20)
@@ -70,14 +70,14 @@ final class TestServer {
     restart();
   }
 
-  /// Server 1 of `voters`, never started before.
+  /// Returns server 1 of `voters`, which has never been started.
   static TestServer fresh(int voters) {
     return new TestServer(
         TestLog.id(1), TestLog.configured(voters), HardState.INITIAL, List.of(), 0, SETTINGS, 1);
   }
 
-  /// Server 1 of a founded cluster of `voters` whose log has one entry for each of `terms`. Only
-  /// the founding entry is known to be committed.
+  /// Returns server 1 of a bootstrapped cluster of `voters`, whose log has one entry for each of
+  /// `terms`. Only the bootstrap entry is known to be committed.
   static TestServer founded(int voters, long... terms) {
     return founded(SETTINGS, voters, terms);
   }
@@ -93,16 +93,16 @@ final class TestServer {
         1);
   }
 
-  /// Server 1 of `voters`, primary in term 2 with its no-op entry at index 2, which nobody has
-  /// acknowledged.
+  /// Returns server 1 of `voters` as primary in term 2, with an unacknowledged no-op entry at index
+  /// 2.
   static TestServer primary(int voters) {
     TestServer server = founded(voters, 1);
     server.winElection();
     return server;
   }
 
-  /// A primary as above whose no-op entry servers 2 and 3 have acknowledged, so that it is
-  /// committed.
+  /// Returns a [#primary] whose no-op entry is committed, because servers 2 and 3 have acknowledged
+  /// it.
   static TestServer committedPrimary(int voters) {
     TestServer server = primary(voters);
     server.acknowledge(2);
@@ -115,8 +115,7 @@ final class TestServer {
     return replica;
   }
 
-  /// Passes every message to `network`, instead of keeping it for `sentTo`, and traces what
-  /// happens.
+  /// Passes every message to `network` instead of keeping it for `sentTo`, and enables tracing.
   void connect(Consumer<Envelope> network, Consumer<String> trace) {
     this.network = network;
     this.trace = trace;
@@ -137,7 +136,7 @@ final class TestServer {
             random);
   }
 
-  /// Drops the last entry from the disk, as a start does with a damaged record.
+  /// Drops the last entry from the disk, as startup recovery does with a corrupt record.
   void damageLastRecord() {
     disk.removeLast();
     applied = Math.min(applied, disk.size());
@@ -158,7 +157,7 @@ final class TestServer {
                   || envelope.message() instanceof PeerMessage.Heartbeat
                   || envelope.message() instanceof PeerMessage.Commit
                   || envelope.message() instanceof PeerMessage.TakeOver),
-          "%s leaves before the sync",
+          "%s is sent before the sync",
           envelope);
     }
     send(effects.sendBeforeSync());
@@ -205,11 +204,11 @@ final class TestServer {
     write(effects.entries());
     if (doubtTerm > 0 && !replica.mayHaveLostEntries()) {
       doubtTerm = 0;
-      trace.accept(id + " ends its doubt");
+      trace.accept(id + " trusts its log again");
     }
     send(effects.sendAfterSync());
     for (ReplicaResponse answer : effects.responses()) {
-      trace.accept(id + " answers " + answer);
+      trace.accept(id + " responds " + answer);
       answers.add(answer);
     }
     if (effects.mustSync()) {
@@ -250,10 +249,10 @@ final class TestServer {
     }
   }
 
-  /// Ticks until the replica stands for election.
+  /// Ticks until the replica starts an election.
   void timeOut() {
     for (int i = 0; replica.role() == Role.BACKUP; i++) {
-      Check.that(i <= settings.electionTicksMax(), "server %s does not stand for election", id);
+      Check.that(i <= settings.electionTicksMax(), "server %s starts no election", id);
       tick(1);
     }
   }
@@ -286,7 +285,7 @@ final class TestServer {
     receive(backup, new PeerMessage.ReplicateAck(replica.term(), replica.last().index()));
   }
 
-  /// The last heartbeat round sent to `peer`.
+  /// Returns the last heartbeat round sent to `peer`.
   long lastRound(int peer) {
     return sentTo(peer, PeerMessage.Heartbeat.class).getLast().round();
   }
@@ -306,7 +305,7 @@ final class TestServer {
         .toList();
   }
 
-  /// The messages of one kind that were sent to `peer`.
+  /// Returns the messages of one type that were sent to `peer`.
   <T extends PeerMessage> List<T> sentTo(int peer, Class<T> kind) {
     return sentTo(peer).stream().filter(kind::isInstance).map(kind::cast).toList();
   }

@@ -21,13 +21,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Timelines are kept apart (survivor rules 5 and 6).
+/// Tests the separation of timelines (survivor rules 5 and 6).
 final class TimelineFilterTest {
   private static final ReplicaSettings SETTINGS = TestServer.SETTINGS;
   private static final long HIGHER = new Timeline(1, 3).firstTerm();
   private static final long HIGHEST = new Timeline(2, 2).firstTerm();
 
-  /// Server 1, primary of a timeline that it founded alone.
+  /// Returns server 1 as the primary of a timeline that it has created.
   private static TestServer founder() {
     TestServer server =
         new TestServer(
@@ -70,7 +70,7 @@ final class TimelineFilterTest {
     server.receive(2, new RequestVote(8, false, true, at(9, 7)));
     assertEquals(List.of(), server.sentTo(2));
     server.tick(SETTINGS.heartbeatTicks());
-    assertEquals(1, server.sentTo(2, Heartbeat.class).size(), "it hears that this primary lives");
+    assertEquals(1, server.sentTo(2, Heartbeat.class).size(), "it still gets heartbeats");
   }
 
   @Test
@@ -90,12 +90,12 @@ final class TimelineFilterTest {
             new ReplicaResponse.ReadRejected(7),
             new ReplicaResponse.Rejected(1, ReplicaResponse.Reason.NOT_PRIMARY)),
         server.takeAnswers());
-    assertEquals(term, server.replica().term(), "the higher term is another timeline's");
+    assertEquals(term, server.replica().term(), "the higher term belongs to another timeline");
     assertEquals(2, server.replica().last().index());
   }
 
   @Test
-  void aServerThatHearsAHigherTimelineNeitherStandsNorVotes() {
+  void aServerThatSeesAHigherTimelineNeitherCampaignsNorVotes() {
     TestServer server = TestServer.founded(3, 1);
     for (int i = 0; i < 3 * SETTINGS.electionTicksMax(); i++) {
       server.receive(3, new Heartbeat(HIGHER, 5, i + 1, ElectionTiming.UNKNOWN));
@@ -110,11 +110,11 @@ final class TimelineFilterTest {
     }
     assertEquals(Optional.empty(), server.replica().higherTimelinePrimary());
     server.timeOut();
-    assertEquals(1, server.sentTo(2, RequestVote.class).size(), "it goes on in its own");
+    assertEquals(1, server.sentTo(2, RequestVote.class).size(), "it continues in its own timeline");
   }
 
   @Test
-  void aServerJoinsTheHighestTimelineItHears() {
+  void aServerJoinsTheHighestTimelineItSees() {
     TestServer server = TestServer.founded(3, 1);
     server.receive(3, new Heartbeat(HIGHER, 5, 1, ElectionTiming.UNKNOWN));
     server.receive(2, new Heartbeat(HIGHEST, 5, 1, ElectionTiming.UNKNOWN));
@@ -135,7 +135,7 @@ final class TimelineFilterTest {
   }
 
   @Test
-  void aServerThatJoinsNeedsASnapshotUntilItAnswersInThisTimeline() {
+  void aServerThatJoinsNeedsASnapshotUntilItRespondsInThisTimeline() {
     TestServer server = founder();
     server.receive(2, new TakeMeIn(1));
     assertEquals(List.of(id(2)), server.replica().membersNeedingSnapshot());
@@ -161,7 +161,7 @@ final class TimelineFilterTest {
   }
 
   @Test
-  void noServerJoinsBeforeTheFoundingEntryIsApplied() {
+  void noServerJoinsBeforeTheTimelinesFirstEntryIsApplied() {
     ReplicaSettings settings = SETTINGS.toBuilder().survivorTicks(60).build();
     TestServer server =
         new TestServer(

@@ -60,6 +60,6 @@ final class LogEncoderTest {
 
   @Test
   void lineBreakInAMessageDoesNotStartANewLine() throws Exception {
-    assertTrue(logged("text").getFirst().endsWith("Talker: two | lines, \"quotes\" and ü"));
+    assertTrue(logged("text").getFirst().endsWith("LoggingProcess: two | lines, \"quotes\" and ü"));
   }
 }

@@ -25,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Which error a bad line gets, with which `id`, and what it names.
+/// Tests the error code, the `id` and the message that each kind of invalid line gets.
 class BadRequestsTest {
   private static FrameException failure(byte[] line) {
     return assertThrows(FrameException.class, () -> ClientCodec.parse(line));
@@ -89,7 +89,7 @@ class BadRequestsTest {
         "{\"type\":[\"PING\"]}",
         "{\"type\":\"PING\",\"type\":\"PING\"}",
       })
-  void aLineThatIsNoFrameGetsBadFrame(String line) {
+  void aLineThatIsNotAFrameGetsBadFrame(String line) {
     assertFails(ErrorCode.BAD_FRAME, Optional.empty(), line);
   }
 
@@ -112,11 +112,12 @@ class BadRequestsTest {
         "{\"type\":\"EDIT\",\"payload\":{\"seq\":[[]]},\"id\":5,",
         "{\"id\":5,\"type\":\"PING\",\"x\":\"\u0001\"}",
       })
-  void aBadFrameIsAnsweredWithTheIdWhereItCouldBeRead(String line) {
+  void aBadFrameErrorHasTheIdIfItCouldBeRead(String line) {
     assertFails(ErrorCode.BAD_FRAME, Optional.of("5"), line);
   }
 
-  /// Each field is compared with those before it: 26,000 of them would hold the thread for seconds.
+  /// Each field is compared with all earlier ones, so 26,000 fields would block the thread for
+  /// seconds.
   @Test
   void anObjectHasAtMostAHundredAndTwentyEightFields() throws FrameException {
     String fields = IntStream.range(0, 126).mapToObj(i -> ",\"f" + i + "\":1").collect(joining());
@@ -200,7 +201,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void anUnknownTypeIsToldWithTheId() {
+  void anUnknownTypeIsReportedWithTheId() {
     assertFails(ErrorCode.UNKNOWN_TYPE, Optional.of("5"), "{\"id\":5,\"type\":\"DANCE\"}");
     assertFails(ErrorCode.UNKNOWN_TYPE, Optional.of("5"), "{\"id\":5,\"type\":\"x\",\"ack\":5}");
     assertFails(ErrorCode.UNKNOWN_TYPE, Optional.empty(), "{\"id\":[],\"type\":\"ping\"}");
@@ -208,7 +209,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void anIdComesBackAsItCame() throws FrameException {
+  void anIdIsReturnedUnchanged() throws FrameException {
     for (String id :
         List.of(
             "0",
@@ -302,7 +303,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void fieldsThatNobodyKnowsAreIgnored() throws FrameException {
+  void unknownFieldsAreIgnored() throws FrameException {
     assertEquals(
         new ClientRequest.JoinRoom(RequestHeader.PLAIN, "#r"),
         parsed(
@@ -343,7 +344,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void bareWordsAreTakenInAnyCaseAmongBlanks() throws FrameException {
+  void bareWordsAreAcceptedInAnyCaseAndWithWhitespace() throws FrameException {
     assertEquals(new ClientRequest.Ping(RequestHeader.PLAIN), parsed(" \tpInG  "));
     assertEquals(new ClientRequest.Status(RequestHeader.PLAIN), parsed("status"));
     assertEquals(new ClientRequest.Help(RequestHeader.PLAIN), parsed("Help"));
@@ -487,7 +488,7 @@ class BadRequestsTest {
         "SEARCH        | query        | {'query':'a b c d e f g h i j k l m n o p q'}",
         "SEARCH        | before       | {'query':'a','before':'x'}",
       })
-  void aFieldThatIsWrongIsNamed(String type, String field, String payload) {
+  void anInvalidFieldIsNamed(String type, String field, String payload) {
     String line =
         "{\"type\":\"" + type + "\",\"id\":5,\"payload\":" + payload.replace("'", "\"") + "}";
     FrameException e = failure(line);
@@ -531,7 +532,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void textsOfTheLongestLengthAreTakenAndOneMoreIsNot() throws FrameException {
+  void textsOfTheMaximumLengthAreAcceptedAndLongerOnesAreNot() throws FrameException {
     String text = "🐙".repeat(8_192);
     ClientRequest.Send send =
         (ClientRequest.Send) parsed(send("\"to\":\"@bob\",\"text\":\"" + text + "\""));
@@ -572,7 +573,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void noMessageRepeatsWhatTheClientSent() {
+  void noErrorMessageQuotesTheInput() {
     String secret = "hunter2hunter2";
     for (String line :
         List.of(

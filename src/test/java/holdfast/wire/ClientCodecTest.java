@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What goes out comes in as it was, and looks as the protocol's tables say.
+/// Tests that frames survive a round trip, and match the tables of the protocol document.
 class ClientCodecTest {
   private static final String INDEX = "i2.3fa9c012.x";
   private static final String CURSOR = "c2.3fa9c012.4.0";
@@ -349,7 +349,7 @@ class ClientCodecTest {
 
   @ParameterizedTest
   @MethodSource({"payloads", "operatorsPayloads", "guestsPayloads", "threadsPayloads"})
-  void everyPayloadComesBackAsItWasSent(OkPayload payload) throws FrameException {
+  void everyPayloadSurvivesARoundTrip(OkPayload payload) throws FrameException {
     ServerFrame frame = ClientCodec.parseServer(body(ClientCodec.ok(Optional.of("17"), payload)));
     ServerFrame.Ok ok = (ServerFrame.Ok) frame;
     assertEquals(Optional.of("17"), ok.id());
@@ -465,7 +465,7 @@ class ClientCodecTest {
         List.of());
   }
 
-  /// What is said of guests, in the answers that have more of other users.
+  /// Returns the payloads that describe guests, for whom some fields are omitted.
   static Stream<OkPayload> guestsPayloads() {
     return Stream.of(
         new OkPayload.Hello(
@@ -624,13 +624,13 @@ class ClientCodecTest {
 
   @ParameterizedTest
   @MethodSource({"events", "guestsEvents"})
-  void everyEventComesBackAsItWasSent(ServerEvent event) throws FrameException {
+  void everyEventSurvivesARoundTrip(ServerEvent event) throws FrameException {
     assertEquals(
         new ServerFrame.Pushed(event), ClientCodec.parseServer(body(ClientCodec.event(event))));
   }
 
   @Test
-  void anErrorComesBackAsItWasSent() throws FrameException {
+  void anErrorSurvivesARoundTrip() throws FrameException {
     for (ErrorCode code : ErrorCode.values()) {
       byte[] line = ClientCodec.error(Optional.of("\"x\""), code, "why", OptionalLong.of(250));
       assertEquals(
@@ -646,7 +646,7 @@ class ClientCodecTest {
   }
 
   @Test
-  void framesOfANewerServerAreToldAsSuch() throws FrameException {
+  void framesOfANewerServerAreParsedAsUnknown() throws FrameException {
     assertEquals(
         new ServerFrame.Unknown("NEWS"),
         ClientCodec.parseServer("{\"type\":\"NEWS\",\"payload\":{}}".getBytes(UTF_8)));

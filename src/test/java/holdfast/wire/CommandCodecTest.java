@@ -53,7 +53,7 @@ public class CommandCodecTest {
 
   private static final RequestKey PLAIN = new RequestKey(17, Optional.empty(), "c7f2-17", DIGEST);
 
-  /// With nothing to escape, as nearly all are.
+  /// Returns a SEND with nothing to escape, which is the common case.
   static Command.Send plainSend() {
     return TestCommands.send(TIME, PLAIN, ConversationId.direct(5, 9), "zoë 🐙", Optional.of(7L));
   }
@@ -343,7 +343,7 @@ public class CommandCodecTest {
   }
 
   @Test
-  void textThatLooksLikeAMembershipEntryIsNone() {
+  void textThatLooksLikeAMembershipEntryIsNotOne() {
     Command.Send send =
         TestCommands.send(
             TIME,
@@ -417,7 +417,7 @@ public class CommandCodecTest {
   }
 
   @Test
-  void aMembershipStatesTheNewestVersionThatAllMembersCanRead() throws Exception {
+  void aMembershipRecordsTheNewestVersionThatAllMembersCanRead() throws Exception {
     Membership members = new Membership(0, List.of());
     assertEquals(
         new Command.Members(TIME, true, 2),

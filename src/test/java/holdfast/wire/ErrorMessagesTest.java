@@ -12,9 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// What people read when a request fails.
+/// Tests the messages that users see when a request fails.
 final class ErrorMessagesTest {
-  /// Messages as servers send them to programs.
+  /// Technical messages, as servers send them.
   private static final List<String> FOR_PROGRAMS =
       List.of(
           "you are not in #team; JOIN_ROOM first",
@@ -27,7 +27,7 @@ final class ErrorMessagesTest {
 
   @ParameterizedTest
   @EnumSource(ErrorCode.class)
-  void everyErrorHasASentenceWithoutWordsOfTheProtocol(ErrorCode code) {
+  void everyErrorHasAMessageWithoutProtocolTerms(ErrorCode code) {
     for (String message : FOR_PROGRAMS) {
       String sentence = ErrorMessages.of(code, message, Duration.ZERO);
       assertFalse(sentence.matches(".*(`|[a-z]_[a-z]|[{}|]|\\btoken).*"), sentence);
@@ -38,7 +38,7 @@ final class ErrorMessagesTest {
   }
 
   @Test
-  void anUnderscoreIsNoField() {
+  void anUnderscoreIsNotAField() {
     String sentence =
         ErrorMessages.of(ErrorCode.BAD_REQUEST, "use digits, `_` or `-`", Duration.ZERO);
     assertEquals("Use digits, _ or -.", sentence);
@@ -58,7 +58,7 @@ final class ErrorMessagesTest {
         "RATE_LIMITED | retry after retry_after_ms | 0"
             + " | Too many attempts. Try again in a moment.",
       })
-  void theSentenceSaysWhatToDo(ErrorCode code, String message, long waitMs, String sentence) {
+  void theMessageSaysWhatToDo(ErrorCode code, String message, long waitMs, String sentence) {
     assertEquals(sentence, ErrorMessages.of(code, message, Duration.ofMillis(waitMs)));
   }
 }

@@ -22,9 +22,9 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Every kind of frame, byte for byte as released versions write it: old and new servers and
-/// clients talk to each other. A line may be added to `golden-lines.txt`; one that changes is a
-/// break.
+/// Checks every kind of frame byte for byte against released versions, because old and new servers
+/// and clients must interoperate. Lines may be added to `golden-lines.txt`; changing one breaks
+/// compatibility.
 class GoldenLinesTest {
   private static final ServerId SELF = new ServerId(2);
 
@@ -54,7 +54,8 @@ class GoldenLinesTest {
     return lines;
   }
 
-  /// Versions before 1.2 wrote backspace and form feed with four digits, which is equal JSON.
+  /// Normalizes escapes. Versions before 1.2 wrote backspace and form feed as four hex digits,
+  /// which is equivalent JSON.
   static String withShortEscapes(String json) {
     return json.replace("\\u0008", "\\b").replace("\\u000c", "\\f");
   }
@@ -68,7 +69,8 @@ class GoldenLinesTest {
     }
   }
 
-  /// A database or a log of an earlier version has these bytes, and its digests are made of them.
+  /// Databases and logs of earlier versions contain these bytes, and digests are computed from
+  /// them.
   @Test
   void everyCommandIsWrittenAsReleasedVersionsWriteIt() throws Exception {
     StringBuilder written = new StringBuilder();

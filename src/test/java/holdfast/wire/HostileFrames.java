@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Random, mutated and truncated frames of a port.
+/// Generates random, mutated and truncated frames.
 public final class HostileFrames {
   private static final ServerId SELF = new ServerId(2);
   private static final int RANDOM_BYTES_MAX = 5_000;
@@ -34,7 +34,7 @@ public final class HostileFrames {
             .toList());
   }
 
-  /// A frame, or what is left of one.
+  /// Returns the next frame, which is usually invalid.
   public byte[] next(SplittableRandom random) {
     if (random.nextInt(20) == 0) {
       byte[] bytes = new byte[random.nextInt(RANDOM_BYTES_MAX)];

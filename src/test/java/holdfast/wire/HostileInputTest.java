@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// Whatever bytes come, a parser returns or throws what it says it throws, and nothing else.
+/// For any input, a parser must either return or throw its declared exception.
 class HostileInputTest {
   private static final int ROUNDS = Cases.of(5_000);
   private static final ServerId SELF = new ServerId(2);
@@ -95,7 +95,7 @@ class HostileInputTest {
     return bytes;
   }
 
-  /// How many of the lines were taken.
+  /// Parses mutated lines, and returns how many were accepted.
   private static int attack(
       List<byte[]> valid, Parser parser, Class<? extends Exception> allowed, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
@@ -125,8 +125,8 @@ class HostileInputTest {
   void requestsNeverBreakTheParser() {
     List<byte[]> valid = withoutNewlines(SampleLines.all());
     int taken = attack(valid, ClientCodec::parse, FrameException.class, 1);
-    // Some mutations hit only a text, so a parser that refuses everything would show.
-    assertTrue(taken > ROUNDS / 100, "taken " + taken);
+    // Some mutations change only a text, so this detects a parser that rejects everything.
+    assertTrue(taken > ROUNDS / 100, "accepted " + taken);
   }
 
   @Test
@@ -197,7 +197,7 @@ class HostileInputTest {
     attack(valid, CommandCodec::timeOf, UnreadableCommandException.class, 7);
   }
 
-  /// Otherwise a backup would apply something else than the primary, or than itself after a
+  /// Otherwise a backup could apply a different command than the primary, or than it would after a
   /// restart.
   @Test
   void aCommandIsReadInAFrameExactlyAsItIsReadAlone() {

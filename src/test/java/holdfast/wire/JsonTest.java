@@ -34,8 +34,8 @@ final class JsonTest {
     PeerCodec.prepare();
   }
 
-  /// Names that differ only in the order of their later groups of four bytes have the same hash in
-  /// Jackson's symbol table, whatever its seed. Several hundred of them overflow it.
+  /// Names that differ only in the order of their later four-byte groups have the same hash in
+  /// Jackson's symbol table, regardless of its seed. Several hundred of them overflow it.
   @Test
   void collidingFieldNamesAreReadLikeAnyOthers() throws FrameException {
     String colliding = HostileFrames.collidingNames();
@@ -48,7 +48,7 @@ final class JsonTest {
     assertInstanceOf(HandshakeFrame.Proof.class, HandshakeCodec.decode(hello).frame());
   }
 
-  /// Jackson writes a long text in segments, and a surrogate pair may cross their border.
+  /// Jackson writes a long text in segments, and a surrogate pair may straddle a segment boundary.
   @Test
   void aLongTextIsWrittenAsPlainUtf8() {
     for (String begin : List.of("", "a")) {
@@ -58,7 +58,7 @@ final class JsonTest {
   }
 
   @Test
-  void aFlatComponentMayBeOfAnyRecord() {
+  void anUnwrappedComponentMayBeAnyRecord() {
     record Inner(long count) {}
     record Middle(String name, @JsonUnwrapped Inner inner) {}
     record Line(String type, @JsonUnwrapped Object content) {}

@@ -92,8 +92,8 @@ final class MessageCodecsTest {
     return RecordShape.of(record.getClass()).components().stream().map(c -> c.of(record)).toArray();
   }
 
-  /// Returns a record in which no component has its default, and for each optional component a copy
-  /// in which only that one has.
+  /// Returns a record in which no component has its default value, plus one copy for each optional
+  /// component in which only that component has its default.
   private <T> List<T> samples(Class<T> type) throws ReflectiveOperationException {
     RecordShape shape = RecordShape.of(type);
     Object[] full = arguments(shape);

@@ -6,7 +6,8 @@ import holdfast.api.SampleRequests;
 import java.util.List;
 import java.util.Optional;
 
-/// The lines of `SampleRequests`: plain ones without `id`, the others with one that needs escapes.
+/// The encoded lines of `SampleRequests`. Plain requests have no `id`, and the others have one that
+/// needs escaping.
 public final class SampleLines {
   private static final Optional<String> ID = Optional.of("\"a\\\"b é\"");
 

@@ -98,7 +98,7 @@ final class ReplicatedLogTest {
     List<LogEntry> newer = List.of(entry(18, 3, "x"), entry(19, 3, "y"));
     log.merge(newer);
     assertEquals(Optional.of(3L), log.termAt(18));
-    assertEquals(1, disk.get(17).term(), "the disk does not know yet");
+    assertEquals(1, disk.get(17).term(), "the disk still has the old entry");
     long from = log.inMemory(14) ? 13 : 14;
     List<LogEntry> read = log.entries(from, 100, 10_000);
     assertTrue(read.getLast().index() <= 17, "read up to " + read.getLast());
@@ -159,7 +159,7 @@ final class ReplicatedLogTest {
     assertEquals(Optional.of(2L), log.termAt(5));
     assertEquals(Optional.of(2L), log.termAt(6));
     assertThrows(Check.InvariantException.class, () -> log.entries(5, 1, 1));
-    assertTrue(log.matches(at(2, 1)), "what is compacted is committed and cannot differ");
+    assertTrue(log.matches(at(2, 1)), "compacted entries are committed and cannot differ");
     log.onCompacted(at(8, 2));
     assertEquals(at(8, 2), log.last());
     append(3, 1);
@@ -187,7 +187,7 @@ final class ReplicatedLogTest {
     log.synced(at(3, 1));
     assertEquals(3, log.syncedIndex());
     log.synced(at(4, 2));
-    assertEquals(3, log.syncedIndex(), "not even handed out to be written");
+    assertEquals(3, log.syncedIndex(), "the new entries are not written yet");
     log.takeUnsaved();
     log.synced(at(4, 2));
     assertEquals(4, log.syncedIndex());

@@ -27,7 +27,7 @@ final class TimelineTest {
   }
 
   @Test
-  void theHigherNumberWinsAndThenTheHigherFounder() {
+  void theHigherNumberWinsAndThenTheHigherCreator() {
     assertTrue(LATER.compareTo(new Timeline(2, 9)) > 0);
     assertTrue(LATER.compareTo(new Timeline(3, 8)) < 0);
     assertEquals(0, LATER.compareTo(new Timeline(3, 7)));
@@ -40,7 +40,7 @@ final class TimelineTest {
   }
 
   @Test
-  void valuesOutOfRangeAreRefused() {
+  void valuesOutOfRangeAreRejected() {
     long last = new Timeline(3, 8).firstTerm() - 2;
     assertEquals(LATER, Timeline.of(last));
     assertThrows(IllegalStateException.class, () -> Timeline.termAfter(last));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class MemberRulesTest {
   private static final Member FIVE = member(5, false, true);
 
-  /// Rules for the case that all members are in sync.
+  /// Returns the rules for a membership in which all members are in sync.
   private static MemberRules rules(String now) {
     return rules(now, List.of(2, 3, 4, 5, 6, 7));
   }
@@ -60,7 +60,7 @@ final class MemberRulesTest {
   }
 
   @Test
-  void twoChangesAtOnceAreRefused() {
+  void twoChangesAtOnceAreRejected() {
     Optional<ChangeDenial> denied = Optional.of(ChangeDenial.NOT_ONE_CHANGE);
     assertEquals(denied, denial(rules("1 2 3"), "1 2 3 4l 5l"));
     assertEquals(denied, denial(rules("1 2 3"), "1 2 x3 4l"));
@@ -107,7 +107,7 @@ final class MemberRulesTest {
   }
 
   @Test
-  void aVoterStaysIfTheOthersInSyncAreNoMajority() {
+  void aVoterStaysIfTheOthersInSyncAreNotAMajority() {
     assertEquals(
         Optional.of(ChangeDenial.TOO_FEW_IN_SYNC), denial(rules("1 2 3", List.of(2)), "1 x2 3"));
     assertEquals(Optional.empty(), denial(rules("1 2 3", List.of(2)), "1 2 x3"));
@@ -122,7 +122,7 @@ final class MemberRulesTest {
   }
 
   @Test
-  void aVoterThatAnswersButIsNotInSyncDoesNotStandInForAnother() {
+  void aResponsiveVoterThatIsNotInSyncCannotReplaceAnother() {
     MemberRules rules = rules("1 2 3", List.of(2, 3), List.of(2));
     assertMentions(
         refusal(rules.nextStep(new MemberChange.Remove(id(2)))),
@@ -142,7 +142,7 @@ final class MemberRulesTest {
   }
 
   @Test
-  void aLearnerIsPromotedOnlyIfTheOthersCouldGoOnWithoutIt() {
+  void aLearnerIsPromotedOnlyIfTheOthersCouldContinueWithoutIt() {
     assertEquals(
         Optional.of(ChangeDenial.TOO_FEW_IN_SYNC),
         denial(rules("1 2 3 4l", List.of(2, 4)), "1 2 3 4"));
@@ -160,7 +160,7 @@ final class MemberRulesTest {
         "one without a key does not count anyway");
   }
 
-  // ---- changes asked for by operators
+  // ---- changes that operators request
 
   @Test
   void anAddedMemberStartsAsALearner() {
@@ -171,7 +171,7 @@ final class MemberRulesTest {
   }
 
   @Test
-  void aRetiredIdIsRefused() {
+  void aRetiredIdIsRejected() {
     assertMentions(
         refusal(rules("1 2 3 x5").nextStep(new MemberChange.Add(FIVE))), "id 5", "reused");
     assertMentions(
@@ -181,14 +181,14 @@ final class MemberRulesTest {
   }
 
   @Test
-  void aMemberWithAnotherDirectoryIsToldHowToReplaceIt() {
+  void theRejectionOfAnotherDirectoryExplainsHowToReplaceTheMember() {
     String sentence =
         refusal(rules("1 2 3 5").nextStep(new MemberChange.Add(FIVE.withKey("other"))));
     assertTrue(sentence.contains("an unused id"), sentence);
     assertEquals(
         new ChangeStep.Done(),
         rules("1 2 3 5").nextStep(new MemberChange.Add(member(5, false, false))),
-        "whoever announces it knows no key");
+        "an operator's request has no key");
   }
 
   @Test
@@ -244,7 +244,7 @@ final class MemberRulesTest {
     assertEquals(
         membership(9, "1 2 3 x4"),
         proposal(rules("1 2 3 4l", List.of(2)).nextStep(new MemberChange.Remove(id(4)))),
-        "a learner is never missed");
+        "a learner is never needed");
   }
 
   @Test

@@ -54,7 +54,7 @@ final class QuorumTest {
   }
 
   @Test
-  void aPendingChangeNeedsAQuorumOfEachList() {
+  void aPendingChangeNeedsAQuorumOfEachMembership() {
     Membership three = TestLog.membership(1, "1 2 3");
     Membership four = TestLog.membership(2, "1 2 3 4");
     ToLongFunction<ServerId> match = id -> id.value() <= 2 ? 9 : 5;
@@ -63,8 +63,8 @@ final class QuorumTest {
     assertEquals(5, Quorum.index(new JointMembership(four, three), match));
   }
 
-  /// Random members, 1 to 7 of them, founded or not. Some are learners and some have no key; at
-  /// least one is a voter.
+  /// Returns a random membership of 1 to 7 members, bootstrapped or not. Some are learners and some
+  /// have no key; at least one is a voter.
   private static Membership randomMembership(SplittableRandom random) {
     StringBuilder ids = new StringBuilder("1");
     for (int i = 2; i <= 1 + random.nextInt(VOTERS_MAX); i++) {

@@ -76,7 +76,7 @@ public class HandshakeCodecTest {
 
   @ParameterizedTest
   @MethodSource("frames")
-  void everyFrameComesBackAsItWasSent(HandshakeFrame frame) throws FrameException {
+  void everyFrameSurvivesARoundTrip(HandshakeFrame frame) throws FrameException {
     byte[] line = HandshakeCodec.encode(7, frame);
     assertEquals(
         new HandshakeCodec.Received(7, frame),
@@ -84,7 +84,7 @@ public class HandshakeCodecTest {
   }
 
   @Test
-  void versionsOverlapWhenOneOfThemIsCommon() {
+  void versionRangesOverlapIfTheyShareAVersion() {
     HandshakeFrame.Versions oneToTwo = new HandshakeFrame.Versions(1, 2);
     assertTrue(oneToTwo.overlaps(new HandshakeFrame.Versions(2, 3)));
     assertTrue(new HandshakeFrame.Versions(2, 3).overlaps(oneToTwo));

@@ -95,7 +95,8 @@ public class PeerCodecTest {
   private static final PeerMessage.Heartbeat HEARTBEAT =
       new PeerMessage.Heartbeat(7, 43, 100, new ElectionTiming(90, 31, 1));
 
-  /// Every frame whose records compare by value; those with bare bytes have tests of their own.
+  /// Returns every frame whose record compares by value. Frames with byte arrays have their own
+  /// tests.
   public static List<PeerFrame> frames() {
     return Stream.concat(firstFrames().stream(), laterFrames().stream()).toList();
   }
@@ -211,7 +212,7 @@ public class PeerCodecTest {
 
   @ParameterizedTest
   @MethodSource("frames")
-  void everyFrameComesBackAsItWasSent(PeerFrame frame) throws FrameException {
+  void everyFrameSurvivesARoundTrip(PeerFrame frame) throws FrameException {
     PeerCodec.PeerReceived received = PeerCodec.decode(line(frame));
     assertEquals(SELF, received.from());
     assertEquals(frame, received.frame());
@@ -250,7 +251,8 @@ public class PeerCodecTest {
       })
   void aCommandIsSlicedOutAsExactlyItsBytes(String command) throws FrameException {
     byte[] bytes = command.getBytes(UTF_8);
-    // Text of several bytes a character before it, so that a count of characters would be wrong.
+    // Multi-byte characters precede the command, so counting characters instead of bytes would
+    // fail.
     byte[] forward =
         ("{\"type\":\"FORWARD\",\"note\":\"ääää€€𝄞\",\"term\":7,\"server_id\":\"2\",\"payload\":"
                 + "{\"note\":\"𝄞𝄞\",\"command\":"
@@ -311,7 +313,7 @@ public class PeerCodecTest {
   }
 
   @Test
-  void aCommandOfTheLargestTextComesThrough() throws FrameException {
+  void aCommandWithTheLongestTextSurvivesARoundTrip() throws FrameException {
     String command = "{\"v\":1,\"text\":\"" + "🐙".repeat(8_192) + "\"}";
     PeerFrame frame = new PeerFrame.Forward(7, 3, 1, command.getBytes(UTF_8), AckLevel.PRIMARY);
     PeerFrame.Forward received = (PeerFrame.Forward) PeerCodec.decode(line(frame)).frame();
@@ -353,7 +355,7 @@ public class PeerCodecTest {
         "{\"type\":\"REPLICATE\",\"term\":7,\"server_id\":\"2\",\"payload\":{\"prev_log_index\":0,"
             + "\"prev_log_term\":0,\"commit_index\":0,\"entries\":[1]}}",
       })
-  void aBadFrameIsRefused(String frame) {
+  void aBadFrameIsRejected(String frame) {
     assertThrows(FrameException.class, () -> PeerCodec.decode(frame.getBytes(UTF_8)));
   }
 

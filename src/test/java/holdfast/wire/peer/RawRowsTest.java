@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// Parts of a snapshot as bytes within a line.
+/// Tests the binary encoding of snapshot parts.
 final class RawRowsTest {
   private static final ServerId SELF = new ServerId(2);
 
@@ -45,7 +45,7 @@ final class RawRowsTest {
   }
 
   @Test
-  void randomRowsTakeAQuarterLessThanAsBase64() {
+  void randomRowsAreAQuarterSmallerThanInBase64() {
     byte[] rows = new byte[100_000];
     new SplittableRandom(1).nextBytes(rows);
     double raw = PeerCodec.encodeRaw(SELF, frame(rows)).length;
@@ -54,7 +54,7 @@ final class RawRowsTest {
   }
 
   @Test
-  void damagedFrameIsRefused() {
+  void corruptFrameIsRejected() {
     byte[] line = PeerCodec.encodeRaw(SELF, frame(new byte[] {1, 0x1b}));
     byte[] cut = Arrays.copyOf(line, line.length - 2);
     assertThrows(FrameException.class, () -> PeerCodec.decode(cut));
