@@ -105,8 +105,8 @@ final class ProgressTracker {
   }
 
   /// Check quorum (thesis §6.2): returns whether a quorum has acknowledged a heartbeat round that
-  /// was *sent* within the last election time-out. A voter that acknowledged it grants no other
-  /// vote for that long, so this primary steps down before a new one can be elected.
+  /// was *sent* within the last election timeout. A voter that acknowledged it grants no other vote
+  /// for that long, so this primary steps down before a new one can be elected.
   ///
   /// A voter also counts if it has acknowledged new entries within that time, however long ago they
   /// were sent. On a congested link heartbeats wait behind entries, and each REPLICATE restarts the

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 /// Backups: REPLICATE and HEARTBEAT (Raft paper §5.3, Figure 2; thesis §3.5).
 final class BackupTest {
   private static TestServer backup(long... terms) {
-    TestServer server = TestServer.founded(3, terms);
+    TestServer server = TestServer.bootstrapped(3, terms);
     server.takeSent();
     return server;
   }
 
-  private static PeerMessage answer(TestServer server, PeerMessage message) {
+  private static PeerMessage responseTo(TestServer server, PeerMessage message) {
     server.takeSent();
     server.receive(2, message);
     return server.sentTo(2).getLast();
@@ -38,9 +38,10 @@ final class BackupTest {
   @Test
   void entriesThatFollowTheLogAreAppendedAndAcknowledged() {
     TestServer server = backup(1, 1);
-    PeerMessage answer =
-        answer(server, new Replicate(3, at(2, 1), List.of(entry(3, 3, "a"), entry(4, 3, "b")), 1));
-    assertEquals(new ReplicateAck(3, 4), answer);
+    PeerMessage response =
+        responseTo(
+            server, new Replicate(3, at(2, 1), List.of(entry(3, 3, "a"), entry(4, 3, "b")), 1));
+    assertEquals(new ReplicateAck(3, 4), response);
     assertEquals(at(4, 3), server.replica().last());
     assertEquals(List.of(1L, 2L, 3L, 4L), TestLog.indexes(server.disk()));
     assertEquals(Optional.of(id(2)), server.replica().primary());
@@ -94,13 +95,13 @@ final class BackupTest {
     assertEquals(new HeartbeatAck(1, 1, 1, 1), server.sentTo(2).getLast());
     assertEquals(
         new HeartbeatAck(1, 2, 2, 1),
-        answer(server, new Heartbeat(1, 1, 2, ElectionTiming.UNKNOWN)));
+        responseTo(server, new Heartbeat(1, 1, 2, ElectionTiming.UNKNOWN)));
   }
 
   /// A second step may be computed before the first step's fsync has finished.
   @Test
   void aDuplicateAcknowledgesNoMoreThanASyncHasCovered() {
-    Replica replica = TestServer.founded(3, 1).replica();
+    Replica replica = TestServer.bootstrapped(3, 1).replica();
     Event replicate =
         new Event.Received(id(2), new Replicate(1, at(1, 1), List.of(entry(2, 1, "a")), 1));
     assertEquals(
@@ -120,7 +121,7 @@ final class BackupTest {
     TestServer server = backup(1, 1);
     assertEquals(
         new ReplicateConflict(1, 5, at(3, 0)),
-        answer(server, new Replicate(1, at(5, 1), List.of(entry(6, 1, "a")), 1)),
+        responseTo(server, new Replicate(1, at(5, 1), List.of(entry(6, 1, "a")), 1)),
         "one past the end, no term");
     assertEquals(at(2, 1), server.replica().last());
   }
@@ -130,7 +131,7 @@ final class BackupTest {
     TestServer server = backup(1, 1, 2, 2, 2, 3);
     assertEquals(
         new ReplicateConflict(5, 5, at(3, 2)),
-        answer(server, new Replicate(5, at(5, 4), List.of(), 1)));
+        responseTo(server, new Replicate(5, at(5, 4), List.of(), 1)));
   }
 
   @Test
@@ -139,14 +140,15 @@ final class BackupTest {
     server.receive(2, new Replicate(2, at(3, 1), List.of(), 3));
     assertEquals(
         new ReplicateConflict(2, 5, at(4, 1)),
-        answer(server, new Replicate(2, at(5, 2), List.of(), 3)));
+        responseTo(server, new Replicate(2, at(5, 2), List.of(), 3)));
   }
 
   @Test
   void conflictingEntriesAreRemovedWithAllThatFollow() {
     TestServer server = backup(1, 1, 2, 2, 2);
-    PeerMessage answer = answer(server, new Replicate(3, at(3, 2), List.of(entry(4, 3, "new")), 1));
-    assertEquals(new ReplicateAck(3, 4), answer);
+    PeerMessage response =
+        responseTo(server, new Replicate(3, at(3, 2), List.of(entry(4, 3, "new")), 1));
+    assertEquals(new ReplicateAck(3, 4), response);
     assertEquals(at(4, 3), server.replica().last());
     assertEquals(4, server.disk().size());
     assertEquals("new", TestLog.text(server.disk().getLast()));
@@ -161,7 +163,9 @@ final class BackupTest {
     server.receive(2, first);
     server.receive(2, new Replicate(1, at(2, 1), List.of(entry(3, 1, "b"), entry(4, 1, "c")), 1));
     assertEquals(
-        new ReplicateAck(1, 2), answer(server, first), "what the duplicate covers, not the end");
+        new ReplicateAck(1, 2),
+        responseTo(server, first),
+        "what the duplicate covers, not the end");
     assertEquals(at(4, 1), server.replica().last());
     assertEquals(4, server.disk().size());
   }
@@ -171,7 +175,7 @@ final class BackupTest {
     TestServer server = backup(1, 1, 1);
     assertEquals(
         new ReplicateAck(1, 4),
-        answer(
+        responseTo(
             server,
             new Replicate(
                 1, at(1, 1), List.of(entry(2, 1, "c2"), entry(3, 1, "c3"), entry(4, 1, "d")), 1)));
@@ -181,7 +185,8 @@ final class BackupTest {
   @Test
   void theMatchIndexIsNotTheBackupsLastIndex() {
     TestServer server = backup(1, 1, 2, 2, 2);
-    assertEquals(new ReplicateAck(3, 2), answer(server, new Replicate(3, at(2, 1), List.of(), 1)));
+    assertEquals(
+        new ReplicateAck(3, 2), responseTo(server, new Replicate(3, at(2, 1), List.of(), 1)));
     assertEquals(at(5, 2), server.replica().last(), "a probe removes nothing");
   }
 
@@ -237,7 +242,7 @@ final class BackupTest {
     TestServer server = backup(1, 2);
     assertEquals(
         new ReplicateConflict(2, 0, LogPosition.NONE),
-        answer(server, new Replicate(1, at(2, 2), List.of(entry(3, 1, "a")), 1)));
+        responseTo(server, new Replicate(1, at(2, 2), List.of(entry(3, 1, "a")), 1)));
     assertEquals(at(2, 2), server.replica().last());
     assertEquals(Optional.empty(), server.replica().primary());
   }
@@ -259,7 +264,7 @@ final class BackupTest {
         List.of(
             new ReplicaResponse.Rejected(5, ReplicaResponse.Reason.NOT_PRIMARY),
             new ReplicaResponse.ReadRejected(6)),
-        server.takeAnswers());
+        server.takeResponses());
   }
 
   @Test

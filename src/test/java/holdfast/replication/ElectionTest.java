@@ -46,14 +46,14 @@ final class ElectionTest {
   /// Returns a backup in term 2, with two log entries, that has had no contact with a primary for a
   /// while.
   private static TestServer voterWithoutPrimary() {
-    TestServer server = TestServer.founded(3, 1, 2);
+    TestServer server = TestServer.bootstrapped(3, 1, 2);
     server.tick(MIN - 1);
     Steps.until(() -> server.replica().role() != Role.BACKUP, () -> server.tick(1));
     server.takeSent();
     return server;
   }
 
-  private static Optional<VoteDenial> answer(
+  private static Optional<VoteDenial> responseTo(
       TestServer server, int candidate, RequestVote request) {
     server.takeSent();
     server.receive(candidate, request);
@@ -64,7 +64,7 @@ final class ElectionTest {
 
   @Test
   void aServerStartsAsABackupWithoutAPrimary() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.winElection();
     long term = server.replica().term();
     server.restart();
@@ -101,7 +101,7 @@ final class ElectionTest {
 
   @Test
   void everyElectionTimeoutIsDrawnAtRandom() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     TreeSet<Integer> seen = new TreeSet<>();
     int ticks = 0;
     for (int i = 0; i < 500; i++) {
@@ -118,7 +118,7 @@ final class ElectionTest {
 
   @Test
   void aHeartbeatRestartsTheElectionTimeout() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     for (int i = 0; i < 5 * MAX; i++) {
       server.tick(1);
       if (i % (MIN - 1) == 0) {
@@ -133,7 +133,7 @@ final class ElectionTest {
 
   @Test
   void aCandidateIncrementsItsTermAndVotesForItself() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     assertEquals(new HardState(2, Optional.of(id(1))), server.savedHardState());
@@ -142,7 +142,7 @@ final class ElectionTest {
 
   @Test
   void termAndVoteAreOnDiskBeforeVotesAreRequested() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.takeSent();
     server.holdSyncs();
@@ -155,7 +155,7 @@ final class ElectionTest {
 
   @Test
   void aMajorityOfVotesMakesAPrimary() {
-    TestServer server = TestServer.founded(5, 1);
+    TestServer server = TestServer.bootstrapped(5, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     server.receive(3, preGranted(2));
@@ -167,7 +167,7 @@ final class ElectionTest {
 
   @Test
   void anEvenNumberOfVotersNeedsOneMoreThanHalf() {
-    TestServer server = TestServer.founded(4, 1);
+    TestServer server = TestServer.bootstrapped(4, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     assertEquals(1, server.replica().term());
@@ -180,7 +180,7 @@ final class ElectionTest {
 
   @Test
   void aVoteOfTheSameVoterCountsOnce() {
-    TestServer server = TestServer.founded(5, 1);
+    TestServer server = TestServer.bootstrapped(5, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     server.receive(2, preGranted(2));
@@ -193,7 +193,7 @@ final class ElectionTest {
 
   @Test
   void aVoteOfAnEarlierTermDoesNotCount() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     server.tick(MAX);
@@ -205,7 +205,7 @@ final class ElectionTest {
 
   @Test
   void onlyVotesOfVotersInTheCandidatesMembershipCount() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(4, preGranted(2));
     server.receive(5, preGranted(2));
@@ -217,7 +217,7 @@ final class ElectionTest {
 
   @Test
   void aCandidateFollowsAPrimaryOfItsTerm() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     server.receive(3, new Heartbeat(2, 0, 1, ElectionTiming.UNKNOWN));
@@ -228,7 +228,7 @@ final class ElectionTest {
 
   @Test
   void aCandidateWithoutResponsesStartsOverWithAPreVote() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     server.takeSent();
@@ -241,7 +241,7 @@ final class ElectionTest {
 
   @Test
   void aCandidateRetriesSoonAfterASplitVote() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     server.receive(2, denied(2, VoteDenial.ALREADY_VOTED));
@@ -254,7 +254,7 @@ final class ElectionTest {
 
   @Test
   void votesThatOnlyTheSilentPrimaryCouldDecideCountAsSplit() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.receive(3, new Heartbeat(1, 0, 1, ElectionTiming.UNKNOWN));
     server.timeOut();
     server.receive(2, preGranted(2));
@@ -268,7 +268,7 @@ final class ElectionTest {
 
   @Test
   void aLateVoteOfTheSilentPrimaryStillCounts() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.receive(3, new Heartbeat(1, 0, 1, ElectionTiming.UNKNOWN));
     server.timeOut();
     server.receive(2, preGranted(2));
@@ -279,7 +279,7 @@ final class ElectionTest {
 
   @Test
   void aCandidateWaitsForVotersThatWereNeverPrimary() {
-    TestServer server = TestServer.founded(5, 1);
+    TestServer server = TestServer.bootstrapped(5, 1);
     server.receive(5, new Heartbeat(1, 0, 1, ElectionTiming.UNKNOWN));
     server.timeOut();
     server.receive(2, preGranted(2));
@@ -293,7 +293,7 @@ final class ElectionTest {
 
   @Test
   void aCandidateWithAnOutdatedLogWaitsAWholeTimeout() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     server.receive(2, denied(2, VoteDenial.LOG_BEHIND));
@@ -304,7 +304,7 @@ final class ElectionTest {
 
   @Test
   void aLateRejectionDoesNotReplaceAGrant() {
-    TestServer server = TestServer.founded(5, 1);
+    TestServer server = TestServer.bootstrapped(5, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     server.receive(3, preGranted(2));
@@ -317,7 +317,7 @@ final class ElectionTest {
 
   @Test
   void aRejectionOfAnEarlierTermsRequestIsIgnored() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     server.receive(2, denied(2, VoteDenial.STALE_TERM));
@@ -327,7 +327,7 @@ final class ElectionTest {
 
   @Test
   void aRejectionWithAHigherTermRaisesTheTerm() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     server.receive(3, denied(7, VoteDenial.STALE_TERM));
@@ -337,7 +337,7 @@ final class ElectionTest {
 
   @Test
   void aServerThatDoesNotCountAsAVoterStartsNoElection() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.receive(
         2, new Replicate(1, at(1, 1), List.of(TestLog.entry(2, 1, "members -1 2 3")), 1));
     server.takeSent();
@@ -349,7 +349,7 @@ final class ElectionTest {
 
   @Test
   void aLearnerStartsNoElection() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.receive(
         2, new Replicate(1, at(1, 1), List.of(TestLog.entry(2, 1, "members 1l 2 3")), 2));
     server.takeSent();
@@ -362,17 +362,18 @@ final class ElectionTest {
   @Test
   void aVoterGrantsOneVotePerTerm() {
     TestServer server = voterWithoutPrimary();
-    assertEquals(Optional.empty(), answer(server, 2, request(5, at(2, 2))));
-    assertEquals(Optional.of(VoteDenial.ALREADY_VOTED), answer(server, 3, request(5, at(2, 2))));
-    assertEquals(Optional.empty(), answer(server, 2, request(5, at(2, 2))), "asked again");
-    assertEquals(Optional.empty(), answer(server, 3, request(6, at(2, 2))), "another term");
+    assertEquals(Optional.empty(), responseTo(server, 2, request(5, at(2, 2))));
+    assertEquals(
+        Optional.of(VoteDenial.ALREADY_VOTED), responseTo(server, 3, request(5, at(2, 2))));
+    assertEquals(Optional.empty(), responseTo(server, 2, request(5, at(2, 2))), "asked again");
+    assertEquals(Optional.empty(), responseTo(server, 3, request(6, at(2, 2))), "another term");
   }
 
   /// The server had the log up to 3@2, and cannot know how much of it is lost.
   @Test
   void aServerThatMayHaveLostEntriesVotesOnlyForALogThatEndsInALaterTerm() {
-    TestServer server = TestServer.founded(3, 1, 2, 2);
-    server.damageLastRecord();
+    TestServer server = TestServer.bootstrapped(3, 1, 2, 2);
+    server.corruptLastRecord();
     server.restart();
     server.tick(3 * TestServer.SETTINGS.electionTicksMax());
     assertEquals(List.of(), server.takeSent(), "it starts no election");
@@ -386,10 +387,11 @@ final class ElectionTest {
   @Test
   void aVoteSurvivesARestart() {
     TestServer server = voterWithoutPrimary();
-    assertEquals(Optional.empty(), answer(server, 2, request(5, at(2, 2))));
+    assertEquals(Optional.empty(), responseTo(server, 2, request(5, at(2, 2))));
     server.restart();
     server.tick(MAX);
-    assertEquals(Optional.of(VoteDenial.ALREADY_VOTED), answer(server, 3, request(5, at(2, 2))));
+    assertEquals(
+        Optional.of(VoteDenial.ALREADY_VOTED), responseTo(server, 3, request(5, at(2, 2))));
   }
 
   @Test
@@ -413,19 +415,19 @@ final class ElectionTest {
   @Test
   void aVoterRejectsALogWhoseLastTermIsOlderHoweverLong() {
     TestServer server = voterWithoutPrimary();
-    assertEquals(Optional.of(VoteDenial.LOG_BEHIND), answer(server, 2, request(5, at(9, 1))));
+    assertEquals(Optional.of(VoteDenial.LOG_BEHIND), responseTo(server, 2, request(5, at(9, 1))));
   }
 
   @Test
   void aVoterRejectsAShorterLogOfTheSameLastTerm() {
     TestServer server = voterWithoutPrimary();
-    assertEquals(Optional.of(VoteDenial.LOG_BEHIND), answer(server, 2, request(5, at(1, 2))));
+    assertEquals(Optional.of(VoteDenial.LOG_BEHIND), responseTo(server, 2, request(5, at(1, 2))));
   }
 
   @Test
   void aVoterGrantsToALogWhoseLastTermIsNewerHoweverShort() {
     TestServer server = voterWithoutPrimary();
-    assertEquals(Optional.empty(), answer(server, 2, request(5, at(1, 3))));
+    assertEquals(Optional.empty(), responseTo(server, 2, request(5, at(1, 3))));
   }
 
   @Test
@@ -438,24 +440,24 @@ final class ElectionTest {
   @Test
   void aCandidateMissingInTheVotersMembershipIsNotRejected() {
     TestServer server = voterWithoutPrimary();
-    assertEquals(Optional.empty(), answer(server, 9, request(5, at(2, 2))));
+    assertEquals(Optional.empty(), responseTo(server, 9, request(5, at(2, 2))));
   }
 
   @Test
   void aServerOfABootstrappedClusterRejectsCandidatesWithAnEmptyLog() {
     TestServer server = voterWithoutPrimary();
     assertEquals(
-        Optional.of(VoteDenial.NOT_FOUNDED), answer(server, 2, request(5, LogPosition.NONE)));
+        Optional.of(VoteDenial.NOT_FOUNDED), responseTo(server, 2, request(5, LogPosition.NONE)));
     assertEquals(
         Optional.of(VoteDenial.NOT_FOUNDED),
-        answer(server, 2, new RequestVote(6, true, false, LogPosition.NONE)));
+        responseTo(server, 2, new RequestVote(6, true, false, LogPosition.NONE)));
   }
 
   @Test
   void serversWithEmptyLogsVoteForEachOther() {
     TestServer server = TestServer.fresh(3);
     server.tick(MAX);
-    assertEquals(Optional.empty(), answer(server, 2, request(5, LogPosition.NONE)));
+    assertEquals(Optional.empty(), responseTo(server, 2, request(5, LogPosition.NONE)));
   }
 
   @Test
@@ -492,7 +494,7 @@ final class ElectionTest {
 
   @Test
   void aNewPrimaryAppendsANoOpEntry() {
-    TestServer server = TestServer.founded(3, 1, 1);
+    TestServer server = TestServer.bootstrapped(3, 1, 1);
     server.winElection();
     assertEquals(at(3, 2), server.replica().last());
     assertEquals("noop", TestLog.text(server.disk().getLast()));
@@ -500,7 +502,7 @@ final class ElectionTest {
 
   @Test
   void aNewPrimarySendsHeartbeatsAtOnce() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(2, preGranted(2));
     server.takeSent();
@@ -515,7 +517,7 @@ final class ElectionTest {
 
   @Test
   void theOnlyVoterElectsItselfAtItsFirstTick() {
-    TestServer server = TestServer.founded(1, 1);
+    TestServer server = TestServer.bootstrapped(1, 1);
     server.tick(1);
     assertEquals(Role.PRIMARY, server.replica().role());
     assertEquals(2, server.replica().term());
@@ -525,7 +527,7 @@ final class ElectionTest {
   /// Otherwise two different entries could have the same index and term.
   @Test
   void theOnlyVoterNeedsANewTermAfterARestart() {
-    TestServer server = TestServer.founded(1, 1);
+    TestServer server = TestServer.bootstrapped(1, 1);
     server.tick(1);
     server.restart();
     assertNotEquals(Role.PRIMARY, server.replica().role());
@@ -535,7 +537,7 @@ final class ElectionTest {
 
   @Test
   void noMessageOfANewTermIsSentBeforeTheTermIsOnDisk() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.receive(
         2, new Replicate(1, at(1, 1), List.of(TestLog.entry(2, 1, "members 1 2l 3l")), 1));
     server.takeSent();

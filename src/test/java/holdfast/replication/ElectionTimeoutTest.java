@@ -17,7 +17,7 @@ final class ElectionTimeoutTest {
   private long now;
 
   /// Has the two voters respond to `rounds` heartbeats with the given round-trip times.
-  private void answer(int rounds, long nearTook, long farTook) {
+  private void respond(int rounds, long nearTook, long farTook) {
     for (int i = 0; i < rounds; i++) {
       now += SETTINGS.heartbeatTicks();
       timeout.onResponse(NEAR, now - nearTook, now);
@@ -27,7 +27,7 @@ final class ElectionTimeoutTest {
   }
 
   /// Has `voter` respond in one burst to all heartbeats that were sent during a pause.
-  private void answerAfterPause(ServerId voter, long pauseTicks) {
+  private void respondAfterPause(ServerId voter, long pauseTicks) {
     long asked = now;
     now += pauseTicks;
     for (; asked < now; asked += SETTINGS.heartbeatTicks()) {
@@ -37,7 +37,7 @@ final class ElectionTimeoutTest {
 
   @Test
   void isTheConfiguredOneIfTheQuorumIsNear() {
-    answer(20, 0, 30);
+    respond(20, 0, 30);
     assertEquals(SETTINGS.electionTicksMin(), timeout.min());
     assertEquals(SETTINGS.electionTicksMax(), timeout.max());
     assertEquals(30, timeout.roundTripTicks(), "to the farthest voter");
@@ -45,36 +45,36 @@ final class ElectionTimeoutTest {
 
   @Test
   void followsTheRoundTripTimeToTheQuorumUpAndDown() {
-    answer(20, 30, 35);
+    respond(20, 30, 35);
     assertTrue(timeout.min() >= 3 * 30, timeout.min() + " ticks");
-    answer(20, 1_000, 1_000);
+    respond(20, 1_000, 1_000);
     assertEquals(ElectionTimeout.FACTOR_MAX * SETTINGS.electionTicksMin(), timeout.min());
-    answer(20, 0, 0);
+    respond(20, 0, 0);
     assertEquals(SETTINGS.electionTicksMin(), timeout.min());
   }
 
   @Test
   void aPauseOfTheVotersDoesNotRaiseTheTimeout() {
-    answer(20, 1, 1);
+    respond(20, 1, 1);
     for (int pause = 0; pause < 5; pause++) {
-      answerAfterPause(NEAR, 600);
-      answerAfterPause(FAR, 600);
+      respondAfterPause(NEAR, 600);
+      respondAfterPause(FAR, 600);
       timeout.update(List.of(NEAR, FAR), 1);
       assertEquals(SETTINGS.electionTicksMin(), timeout.min());
-      answer(3, 1, 1);
+      respond(3, 1, 1);
     }
   }
 
   @Test
   void aVoterThatNeverRespondsInTimeDoesNotCountWhileOthersDo() {
-    answer(20, 1, 300);
+    respond(20, 1, 300);
     assertEquals(SETTINGS.electionTicksMin(), timeout.min());
   }
 
   /// The votes show the current round-trip times.
   @Test
   void aCandidateDiscardsOldRoundTripTimes() {
-    answer(20, 1, 1);
+    respond(20, 1, 1);
     timeout.reset();
     timeout.onResponse(NEAR, now - 80, now);
     timeout.update(List.of(NEAR, FAR), 1);

@@ -59,7 +59,8 @@ final class MembersTest {
     propose(server, "1 2 3 4l");
     assertEquals("1 2 3 4l", latest(server));
     assertEquals(membership(1, 1, "1 2 3"), server.replica().committedMembership());
-    assertEquals(1, server.sentTo(4, Replicate.class).size(), "the new member is probed immediately");
+    assertEquals(
+        1, server.sentTo(4, Replicate.class).size(), "the new member is probed immediately");
   }
 
   @Test
@@ -101,7 +102,7 @@ final class MembersTest {
 
   @Test
   void onlyThePrimaryChangesTheMembership() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     propose(server, "1 2 3 4l");
     assertEquals("1 2 3", latest(server));
     assertEquals(Optional.empty(), server.replica().nextStep(new MemberChange.Remove(id(2))));
@@ -138,11 +139,11 @@ final class MembersTest {
     TestServer server = committedPrimary(3, 2, 3);
     propose(server, "1 2 3 4l");
     server.acknowledge(2);
-    server.takeAnswers();
+    server.takeResponses();
     server.takeSent();
     server.step(new Event.ReadRequested(7));
     server.acknowledgeLastRound(4);
-    assertEquals(List.of(), server.takeAnswers());
+    assertEquals(List.of(), server.takeResponses());
     for (int i = 0;
         i < 2 * SETTINGS.electionTicksMin() && server.replica().role() == Role.PRIMARY;
         i++) {
@@ -229,7 +230,7 @@ final class MembersTest {
 
   @Test
   void aTruncatedMembershipIsNoLongerInEffect() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.receive(
         2, new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 1 2 x3")), 1));
     assertEquals("1 2 x3", latest(server));
@@ -241,13 +242,16 @@ final class MembersTest {
 
   @Test
   void aRemovedServerStartsElectionsUntilItKnowsThatItsRemovalIsCommitted() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     Replicate removal =
         new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 2 3 x1")), 1);
     server.receive(2, removal);
     server.takeSent();
     server.timeOut();
-    assertEquals(1, server.sentTo(2, RequestVote.class).size(), "it may have the only copy of the membership");
+    assertEquals(
+        1,
+        server.sentTo(2, RequestVote.class).size(),
+        "it may have the only copy of the membership");
     server.receive(2, new PeerMessage.Commit(2, 2));
     server.takeSent();
     server.tick(3 * SETTINGS.electionTicksMax());
@@ -257,7 +261,7 @@ final class MembersTest {
 
   @Test
   void aRemovedPrimaryCommitsItsRemovalWithoutItsOwnVoteAndStepsDown() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.receive(
         2, new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 2 3 x1")), 1));
     server.timeOut();
@@ -277,7 +281,7 @@ final class MembersTest {
 
   @Test
   void aMembershipAppliedAnywhereNoLongerWaitsForRemovedMembers() {
-    TestServer server = TestServer.founded(4, 1);
+    TestServer server = TestServer.bootstrapped(4, 1);
     server.receive(
         2, new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 1 2 3 x4")), 1));
     server.winElection();
@@ -292,12 +296,12 @@ final class MembersTest {
 
   @Test
   void aLearnerNeitherStartsAnElectionNorIsAskedForItsVote() {
-    TestServer learner = TestServer.founded(3, 1);
+    TestServer learner = TestServer.bootstrapped(3, 1);
     learner.receive(
         2, new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 1l 2 3")), 2));
     learner.tick(3 * SETTINGS.electionTicksMax());
     assertEquals(Role.BACKUP, learner.replica().role());
-    TestServer voter = TestServer.founded(3, 1);
+    TestServer voter = TestServer.bootstrapped(3, 1);
     voter.receive(2, new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 1 2 3l")), 2));
     voter.timeOut();
     assertEquals(1, voter.sentTo(2, RequestVote.class).size());
@@ -308,7 +312,7 @@ final class MembersTest {
 
   @Test
   void theVoteOfAMemberDoesNotCountOnceItsRemovalIsInTheLog() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.receive(
         2, new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 1 2 x3")), 1));
     server.timeOut();
@@ -324,7 +328,8 @@ final class MembersTest {
     TestServer server = committedPrimary(3, 2, 3);
     assertTrue(server.replica().acceptsMessagesFrom(id(2), "key2"));
     assertFalse(server.replica().acceptsMessagesFrom(id(2), "another"), "it lost its disk");
-    assertTrue(server.replica().acceptsMessagesFrom(id(7), "key7"), "this membership may be outdated");
+    assertTrue(
+        server.replica().acceptsMessagesFrom(id(7), "key7"), "this membership may be outdated");
     propose(server, "1 2 x3");
     assertTrue(server.replica().acceptsMessagesFrom(id(3), "key3"), "its removal is not committed");
     assertFalse(server.replica().acceptsMessagesFrom(id(3), "another"));

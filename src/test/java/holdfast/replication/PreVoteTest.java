@@ -39,15 +39,15 @@ final class PreVoteTest {
   }
 
   /// Returns server 1 of a bootstrapped cluster, in term 1, just after a heartbeat from primary 2.
-  private static TestServer follower(int voters) {
-    TestServer server = TestServer.founded(voters, 1);
+  private static TestServer backup(int voters) {
+    TestServer server = TestServer.bootstrapped(voters, 1);
     server.tick(3);
     server.receive(2, new Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
     server.takeSent();
     return server;
   }
 
-  private static Optional<VoteDenial> answer(
+  private static Optional<VoteDenial> responseTo(
       TestServer server, int candidate, RequestVote request) {
     server.takeSent();
     server.receive(candidate, request);
@@ -58,7 +58,7 @@ final class PreVoteTest {
 
   @Test
   void aPreCandidateAsksForTheNextTermButDoesNotEnterIt() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     assertEquals(1, server.replica().term());
     assertEquals(new HardState(1, Optional.empty()), server.savedHardState());
@@ -69,14 +69,14 @@ final class PreVoteTest {
 
   @Test
   void aServerThatIsCutOffNeverRaisesItsTerm() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.tick(50 * MAX);
     assertEquals(1, server.replica().term());
   }
 
   @Test
   void aMajorityOfRejectionsEndsThePreVote() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.timeOut();
     server.receive(2, preDenied(1, VoteDenial.PRIMARY_ALIVE));
     assertEquals(Role.CANDIDATE, server.replica().role());
@@ -91,7 +91,7 @@ final class PreVoteTest {
 
   @Test
   void aPreCandidateBecomesABackupAgainOnAHeartbeat() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.timeOut();
     server.receive(2, new Heartbeat(1, 1, 2, ElectionTiming.UNKNOWN));
     assertEquals(Role.BACKUP, server.replica().role());
@@ -100,7 +100,7 @@ final class PreVoteTest {
 
   @Test
   void aPreCandidateLearnsAHigherTermFromARejection() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(2, preDenied(4, VoteDenial.STALE_TERM));
     assertEquals(new HardState(4, Optional.empty()), server.savedHardState());
@@ -111,7 +111,7 @@ final class PreVoteTest {
 
   @Test
   void aGrantForAnotherTermDoesNotCount() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.receive(2, new VoteResponse(7, true, Optional.empty()));
     assertEquals(1, server.replica().term());
@@ -120,7 +120,7 @@ final class PreVoteTest {
 
   @Test
   void grantingAPreVoteDoesNotUseTheVote() {
-    TestServer server = TestServer.founded(5, 1);
+    TestServer server = TestServer.bootstrapped(5, 1);
     server.timeOut();
     server.receive(2, new VoteResponse(2, true, Optional.empty()));
     server.receive(3, new VoteResponse(2, true, Optional.empty()));
@@ -134,7 +134,7 @@ final class PreVoteTest {
 
   @Test
   void grantingAPreVoteChangesNothing() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.timeOut();
     server.takeSent();
     HardState before = server.savedHardState();
@@ -145,14 +145,15 @@ final class PreVoteTest {
         List.of(new VoteResponse(9, true, Optional.empty())),
         server.sentTo(2),
         "a grant carries the term asked for");
-    assertEquals(Optional.empty(), answer(server, 3, preVote(9, at(1, 1))), "any number");
+    assertEquals(Optional.empty(), responseTo(server, 3, preVote(9, at(1, 1))), "any number");
   }
 
   @Test
   void aVoterWithALivePrimaryDeniesItsVoteAndKeepsItsTerm() {
-    TestServer server = follower(3);
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(2, at(1, 1))));
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, vote(2, at(1, 1))));
+    TestServer server = backup(3);
+    assertEquals(
+        Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, preVote(2, at(1, 1))));
+    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, vote(2, at(1, 1))));
     assertEquals(1, server.sentTo(3).getFirst().term());
     assertEquals(new HardState(1, Optional.empty()), server.savedHardState());
     assertEquals(Optional.of(id(2)), server.replica().primary());
@@ -160,61 +161,65 @@ final class PreVoteTest {
 
   @Test
   void aPrimaryCountsAsAliveForTheShortestElectionTimeout() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.tick(MIN - 1);
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(
+        Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, preVote(2, at(1, 1))));
     server.tick(1);
-    assertEquals(Optional.empty(), answer(server, 3, preVote(2, at(1, 1))));
-    assertEquals(Optional.empty(), answer(server, 3, vote(2, at(1, 1))));
+    assertEquals(Optional.empty(), responseTo(server, 3, preVote(2, at(1, 1))));
+    assertEquals(Optional.empty(), responseTo(server, 3, vote(2, at(1, 1))));
   }
 
   @Test
   void aRestartedVoterAssumesThatAPrimaryIsAlive() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.tick(MIN - 1);
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(2, at(1, 1))));
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, vote(2, at(1, 1))));
+    assertEquals(
+        Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, preVote(2, at(1, 1))));
+    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, vote(2, at(1, 1))));
     server.tick(1);
-    assertEquals(Optional.empty(), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(Optional.empty(), responseTo(server, 3, preVote(2, at(1, 1))));
   }
 
   @Test
   void aPrimaryDeniesItsVote() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.winElection();
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(9, at(9, 9))));
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, vote(9, at(9, 9))));
+    assertEquals(
+        Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, preVote(9, at(9, 9))));
+    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, vote(9, at(9, 9))));
     assertEquals(Role.PRIMARY, server.replica().role());
     assertEquals(2, server.replica().term());
   }
 
   @Test
   void aTakeOverIsGrantedWhileThePrimaryIsAlive() {
-    TestServer server = follower(3);
-    assertEquals(Optional.empty(), answer(server, 3, new RequestVote(2, false, true, at(1, 1))));
+    TestServer server = backup(3);
+    assertEquals(
+        Optional.empty(), responseTo(server, 3, new RequestVote(2, false, true, at(1, 1))));
     assertEquals(new HardState(2, Optional.of(id(3))), server.savedHardState());
   }
 
   @Test
   void aTakeOverStillNeedsAnUpToDateLog() {
-    TestServer server = TestServer.founded(3, 1, 1);
+    TestServer server = TestServer.bootstrapped(3, 1, 1);
     assertEquals(
         Optional.of(VoteDenial.LOG_BEHIND),
-        answer(server, 3, new RequestVote(2, false, true, at(1, 1))));
+        responseTo(server, 3, new RequestVote(2, false, true, at(1, 1))));
   }
 
   /// A server that requests votes has stepped down, no matter how recent its last heartbeat is. So
   /// a primary that steps down for a higher term is re-elected within a few messages.
   @Test
   void aVoteRequestOfThePrimaryItselfIsNotRejected() {
-    TestServer server = follower(3);
-    assertEquals(Optional.empty(), answer(server, 2, preVote(4, at(1, 1))));
-    assertEquals(Optional.empty(), answer(server, 2, vote(4, at(1, 1))));
+    TestServer server = backup(3);
+    assertEquals(Optional.empty(), responseTo(server, 2, preVote(4, at(1, 1))));
+    assertEquals(Optional.empty(), responseTo(server, 2, vote(4, at(1, 1))));
   }
 
   @Test
   void aPrimaryThatStepsDownForAHigherTermCampaignsAgainSoon() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.winElection();
     server.receive(3, new HeartbeatAck(5, HeartbeatAck.NO_ROUND, 1, 1));
     assertEquals(Role.BACKUP, server.replica().role());
@@ -250,7 +255,7 @@ final class PreVoteTest {
 
   @Test
   void aBackupWithALivePrimaryIgnoresHigherTerms() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.receive(3, preDenied(8, VoteDenial.STALE_TERM));
     server.receive(3, new HeartbeatAck(8, HeartbeatAck.NO_ROUND, 1, 1));
     assertEquals(1, server.replica().term());
@@ -261,7 +266,7 @@ final class PreVoteTest {
   @Test
   void aVoterThatRejectsAnOutdatedLogSoonCampaignsItself() {
     TestServer server = withSilentPrimary(3);
-    assertEquals(Optional.of(VoteDenial.LOG_BEHIND), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(Optional.of(VoteDenial.LOG_BEHIND), responseTo(server, 3, preVote(2, at(1, 1))));
     assertEquals(Role.BACKUP, server.replica().role(), "not at once");
     server.tick(DIED);
     assertEquals(Role.CANDIDATE, server.replica().role());
@@ -272,11 +277,11 @@ final class PreVoteTest {
   @Test
   void aVoterThatRejectsAnOutdatedLogWaitsIfOthersHaveAQuorum() {
     TestServer server = withSilentPrimary(5);
-    assertEquals(Optional.of(VoteDenial.LOG_BEHIND), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(Optional.of(VoteDenial.LOG_BEHIND), responseTo(server, 3, preVote(2, at(1, 1))));
     server.tick(DIED - 1);
     assertEquals(Role.BACKUP, server.replica().role());
     server.step(new Event.PeerDied(id(5)));
-    assertEquals(Optional.of(VoteDenial.LOG_BEHIND), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(Optional.of(VoteDenial.LOG_BEHIND), responseTo(server, 3, preVote(2, at(1, 1))));
     server.tick(DIED);
     assertEquals(Role.CANDIDATE, server.replica().role(), "with one of them dead it has to");
   }
@@ -285,7 +290,8 @@ final class PreVoteTest {
   void rejectingAnOutdatedLogDoesNotDeposeALivePrimary() {
     TestServer server = withSilentPrimary(3);
     server.receive(2, new Heartbeat(1, 2, 2, ElectionTiming.UNKNOWN));
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(
+        Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, preVote(2, at(1, 1))));
     server.tick(MIN - 1);
     assertEquals(Role.BACKUP, server.replica().role());
   }
@@ -294,10 +300,10 @@ final class PreVoteTest {
   /// minimum election timeout, and its own timer expires a few ticks later.
   private static TestServer withSilentPrimary(int voters) {
     for (int seed = 0; seed < 100; seed++) {
-      TestServer patient = follower(voters, seed);
+      TestServer patient = backup(voters, seed);
       patient.tick(MIN + 2 * DIED);
       if (patient.replica().role() == Role.BACKUP) {
-        TestServer server = follower(voters, seed);
+        TestServer server = backup(voters, seed);
         server.tick(MIN);
         return server;
       }
@@ -305,7 +311,7 @@ final class PreVoteTest {
     throw new AssertionError("every election timeout is short");
   }
 
-  private static TestServer follower(int voters, int seed) {
+  private static TestServer backup(int voters, int seed) {
     TestServer server =
         new TestServer(
             id(1),
@@ -344,29 +350,31 @@ final class PreVoteTest {
 
   @Test
   void theDeathOfAnotherProcessStartsNoElection() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.step(new Event.PeerDied(id(3)));
     server.tick(MIN - 1);
     assertEquals(Role.BACKUP, server.replica().role());
     assertEquals(Optional.of(id(2)), server.replica().primary());
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(
+        Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, preVote(2, at(1, 1))));
   }
 
   @Test
   void aVoterThatKnowsOfThePrimarysDeathGrants() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.step(new Event.PeerDied(id(2)));
-    assertEquals(Optional.empty(), answer(server, 3, preVote(2, at(1, 1))));
-    assertEquals(Optional.empty(), answer(server, 3, vote(2, at(1, 1))));
+    assertEquals(Optional.empty(), responseTo(server, 3, preVote(2, at(1, 1))));
+    assertEquals(Optional.empty(), responseTo(server, 3, vote(2, at(1, 1))));
   }
 
   @Test
   void aNewLinkToThePrimaryCancelsTheEvidence() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.step(new Event.PeerDied(id(2)));
     server.step(new Event.PeerAlive(id(2)));
     assertEquals(Optional.of(id(2)), server.replica().primary());
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(
+        Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, preVote(2, at(1, 1))));
     server.tick(2 * HEARTBEAT - 1);
     server.receive(2, new Heartbeat(1, 1, 2, ElectionTiming.UNKNOWN));
     server.tick(MIN - 1);
@@ -376,14 +384,15 @@ final class PreVoteTest {
   /// The process may be a new one, which is not primary.
   @Test
   void afterANewLinkThePrimaryHasTwoHeartbeatIntervalsToSendAHeartbeat() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.step(new Event.PeerDied(id(2)));
     server.step(new Event.PeerAlive(id(2)));
     server.tick(2 * HEARTBEAT - 1);
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(
+        Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, preVote(2, at(1, 1))));
     server.tick(1);
     assertEquals(Role.BACKUP, server.replica().role());
-    assertEquals(Optional.empty(), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(Optional.empty(), responseTo(server, 3, preVote(2, at(1, 1))));
     server.tick(DIED);
     assertEquals(Role.CANDIDATE, server.replica().role());
   }
@@ -392,28 +401,29 @@ final class PreVoteTest {
   /// primary.
   @Test
   void otherMessagesOfADeadPrimaryDoNotCancelTheEvidence() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.step(new Event.PeerDied(id(2)));
     server.receive(2, vote(1, at(1, 1)));
     server.receive(2, new HeartbeatAck(1, 1, 1, 1));
     server.receive(2, new Heartbeat(0, 0, 1, ElectionTiming.UNKNOWN));
     assertEquals(Optional.empty(), server.replica().primary());
-    assertEquals(Optional.empty(), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(Optional.empty(), responseTo(server, 3, preVote(2, at(1, 1))));
   }
 
   @Test
   void aHeartbeatCancelsTheEvidence() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.step(new Event.PeerDied(id(2)));
     server.receive(2, new Heartbeat(1, 1, 2, ElectionTiming.UNKNOWN));
     server.tick(MIN - 1);
     assertEquals(Role.BACKUP, server.replica().role());
-    assertEquals(Optional.of(VoteDenial.PRIMARY_ALIVE), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(
+        Optional.of(VoteDenial.PRIMARY_ALIVE), responseTo(server, 3, preVote(2, at(1, 1))));
   }
 
   @Test
   void aNewLinkEndsAPreVoteThatBeganWithEvidence() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.step(new Event.PeerDied(id(2)));
     server.tick(DIED);
     server.step(new Event.PeerAlive(id(2)));
@@ -424,7 +434,7 @@ final class PreVoteTest {
   /// The other voters may detect the crash slightly later.
   @Test
   void afterADeathPreVotesAreRetriedWithGrowingDelays() {
-    TestServer server = follower(5);
+    TestServer server = backup(5);
     server.step(new Event.PeerDied(id(2)));
     int asked = 0;
     int thirdTick = 0;
@@ -444,7 +454,7 @@ final class PreVoteTest {
 
   @Test
   void aNewPrimaryResetsTheDelayBetweenAttempts() {
-    TestServer server = follower(5);
+    TestServer server = backup(5);
     server.step(new Event.PeerDied(id(2)));
     server.tick(30 * MAX);
     server.receive(2, new Heartbeat(1, 1, 2, ElectionTiming.UNKNOWN));
@@ -455,17 +465,17 @@ final class PreVoteTest {
 
   @Test
   void aNewLinkDoesNotMakeASilentPrimaryAlive() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.tick(MIN - 1);
     server.step(new Event.PeerDied(id(2)));
     server.step(new Event.PeerAlive(id(2)));
     server.tick(1);
-    assertEquals(Optional.empty(), answer(server, 3, preVote(2, at(1, 1))));
+    assertEquals(Optional.empty(), responseTo(server, 3, preVote(2, at(1, 1))));
   }
 
   @Test
   void withoutEvidenceThereIsOnePreVotePerElectionTimeout() {
-    TestServer server = follower(5);
+    TestServer server = backup(5);
     server.timeOut();
     server.takeSent();
     server.tick(MIN - 1);
@@ -474,7 +484,7 @@ final class PreVoteTest {
 
   @Test
   void noVoteIsExpectedFromADeadVoter() {
-    TestServer server = follower(5);
+    TestServer server = backup(5);
     server.step(new Event.PeerDied(id(2)));
     server.step(new Event.PeerDied(id(3)));
     server.tick(DIED);
@@ -487,7 +497,7 @@ final class PreVoteTest {
   /// dead.
   @Test
   void withAMajorityDeadABackupForgetsThePreviousPrimary() {
-    TestServer server = follower(5);
+    TestServer server = backup(5);
     for (int dead : new int[] {3, 4, 5}) {
       server.step(new Event.PeerDied(id(dead)));
     }
@@ -501,7 +511,7 @@ final class PreVoteTest {
 
   @Test
   void aVoterWithALivePrimaryMakesTheCandidateFollowItAgain() {
-    TestServer server = follower(5);
+    TestServer server = backup(5);
     server.step(new Event.PeerDied(id(4)));
     server.step(new Event.PeerDied(id(5)));
     server.tick(MAX);
@@ -512,7 +522,7 @@ final class PreVoteTest {
 
   @Test
   void rejectionsOfAnOutdatedLogDoNotShowThatAPrimaryIsAlive() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.timeOut();
     server.receive(2, preDenied(1, VoteDenial.LOG_BEHIND));
     server.receive(3, preDenied(1, VoteDenial.LOG_BEHIND));
@@ -524,7 +534,7 @@ final class PreVoteTest {
   /// it was down for a long time.
   @Test
   void withAMajorityDeadPreVotesAreRetriedWithGrowingDelays() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.step(new Event.PeerDied(id(2)));
     server.step(new Event.PeerDied(id(3)));
     int asked = 0;
@@ -542,7 +552,7 @@ final class PreVoteTest {
 
   @Test
   void aTakeOverRequestStartsAnElectionWithoutAPreVote() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.receive(2, new TakeOver(1));
     assertEquals(new HardState(2, Optional.of(id(1))), server.savedHardState());
     assertEquals(
@@ -551,7 +561,7 @@ final class PreVoteTest {
 
   @Test
   void onlyThePrimaryOfTheCurrentTermCanRequestATakeOver() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.receive(3, new TakeOver(1));
     server.receive(2, new TakeOver(0));
     assertEquals(Role.BACKUP, server.replica().role());
@@ -560,7 +570,7 @@ final class PreVoteTest {
 
   @Test
   void anElectionAfterAFailedTakeOverIsAnOrdinaryOne() {
-    TestServer server = follower(3);
+    TestServer server = backup(3);
     server.receive(2, new TakeOver(1));
     server.takeSent();
     server.tick(MAX);

@@ -35,7 +35,7 @@ final class PrimaryPreferenceTest {
 
   /// Returns server 1 of three, whose primary 2 has just died.
   private static TestServer withDeadPrimary(PrimaryPreference preference, Event... more) {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.replica().prefer(preference);
     server.receive(2, new PeerMessage.Heartbeat(2, 0, 1, ElectionTiming.UNKNOWN));
     server.step(more);

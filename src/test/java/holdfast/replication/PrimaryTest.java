@@ -39,11 +39,14 @@ final class PrimaryTest {
   /// Figure 8 of the Raft paper, (c) to (e).
   @Test
   void aPrimaryNeverCommitsAnEntryOfAnEarlierTermByCounting() {
-    TestServer server = TestServer.founded(5, 1, 2);
+    TestServer server = TestServer.bootstrapped(5, 1, 2);
     server.winElection();
     server.receive(2, new ReplicateAck(3, 2));
     server.receive(3, new ReplicateAck(3, 2));
-    assertEquals(1, server.replica().commitIndex(), "three of five hold 2@2, but it can still be overwritten");
+    assertEquals(
+        1,
+        server.replica().commitIndex(),
+        "three of five hold 2@2, but it can still be overwritten");
     assertFalse(server.replica().committedInOwnTerm());
     server.receive(2, new ReplicateAck(3, 3));
     server.receive(3, new ReplicateAck(3, 3));
@@ -79,7 +82,7 @@ final class PrimaryTest {
     server.holdSyncs();
     server.propose(1, "a");
     assertEquals(1, server.sentTo(2, Replicate.class).size());
-    assertEquals(List.of(), server.takeAnswers(), "the response waits for the fsync");
+    assertEquals(List.of(), server.takeResponses(), "the response waits for the fsync");
   }
 
   @Test
@@ -147,7 +150,7 @@ final class PrimaryTest {
             new ReplicaResponse.Appended(1, at(3, 2)),
             new ReplicaResponse.Appended(2, at(4, 2)),
             new ReplicaResponse.Appended(3, at(5, 2))),
-        server.takeAnswers());
+        server.takeResponses());
   }
 
   @Test
@@ -167,11 +170,11 @@ final class PrimaryTest {
             new ReplicaResponse.Appended(2, at(4, 2)),
             new ReplicaResponse.Rejected(3, ReplicaResponse.Reason.BUSY),
             new ReplicaResponse.Rejected(4, ReplicaResponse.Reason.BUSY)),
-        server.takeAnswers(),
+        server.takeResponses(),
         "no proposal overtakes a rejected one");
     server.acknowledge(2);
     server.propose(5, "b");
-    assertEquals(List.of(new ReplicaResponse.Appended(5, at(5, 2))), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.Appended(5, at(5, 2))), server.takeResponses());
   }
 
   @Test
@@ -179,18 +182,18 @@ final class PrimaryTest {
     TestServer server = TestServer.committedPrimary(3);
     byte[] large = new byte[(int) SETTINGS.uncommittedBytesMax() + 1];
     server.step(new Event.Proposed(List.of(new Event.Proposal(1, large))));
-    assertEquals(List.of(new ReplicaResponse.Appended(1, at(3, 2))), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.Appended(1, at(3, 2))), server.takeResponses());
     server.propose(2, "a");
     assertEquals(
         List.of(new ReplicaResponse.Rejected(2, ReplicaResponse.Reason.BUSY)),
-        server.takeAnswers());
+        server.takeResponses());
   }
 
   // ---- heartbeats and check quorum
 
   @Test
   void everyOtherMemberGetsAHeartbeatEveryInterval() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.receive(
         2, new Replicate(1, at(1, 1), List.of(TestLog.entry(2, 1, "members 1 2 -3 4l")), 1));
     server.winElection();
@@ -249,7 +252,7 @@ final class PrimaryTest {
 
   @Test
   void membersThatDoNotCountFormNoQuorum() {
-    TestServer server = TestServer.founded(5, 1);
+    TestServer server = TestServer.bootstrapped(5, 1);
     server.receive(
         2, new Replicate(1, at(1, 1), List.of(TestLog.entry(2, 1, "members 1 2 3 -4 5l")), 1));
     server.winElection();
@@ -281,12 +284,12 @@ final class PrimaryTest {
         List.of(
             new ReplicaResponse.ReadRejected(7),
             new ReplicaResponse.Rejected(8, ReplicaResponse.Reason.NOT_PRIMARY)),
-        server.takeAnswers());
+        server.takeResponses());
     assertEquals(List.of(), server.takeSent());
   }
 
   @Test
-  void aMemberIsUpWhileItRespondsHeartbeats() {
+  void aMemberIsUpWhileItAcknowledgesHeartbeats() {
     TestServer server = TestServer.primary(5);
     assertTrue(server.replica().isUp(id(1)));
     assertFalse(server.replica().isUp(id(2)), "it has not responded yet");
@@ -308,14 +311,14 @@ final class PrimaryTest {
 
   @Test
   void aResponseWithAHigherTermDeposesAPrimary() {
-    List<PeerMessage> answers =
+    List<PeerMessage> responses =
         List.of(
             new ReplicateAck(9, 1),
             new ReplicateConflict(9, 0, LogPosition.NONE),
             new HeartbeatAck(9, HeartbeatAck.NO_ROUND, 1, 1));
-    for (PeerMessage answer : answers) {
+    for (PeerMessage response : responses) {
       TestServer server = TestServer.committedPrimary(3);
-      server.receive(3, answer);
+      server.receive(3, response);
       assertEquals(Role.BACKUP, server.replica().role());
       assertEquals(new HardState(9, Optional.empty()), server.savedHardState());
     }

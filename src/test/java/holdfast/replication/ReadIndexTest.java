@@ -22,11 +22,11 @@ final class ReadIndexTest {
     assertEquals(before + 1, server.lastRound(2));
     server.acknowledgeRound(2, before);
     server.acknowledgeRound(3, before);
-    assertEquals(List.of(), server.takeAnswers());
+    assertEquals(List.of(), server.takeResponses());
     server.acknowledgeRound(2, before + 1);
-    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeResponses());
     server.acknowledgeRound(3, before + 1);
-    assertEquals(List.of(), server.takeAnswers(), "only one response");
+    assertEquals(List.of(), server.takeResponses(), "only one response");
   }
 
   @Test
@@ -36,7 +36,7 @@ final class ReadIndexTest {
     server.takeSent();
     server.tick(SETTINGS.heartbeatTicks());
     server.acknowledgeLastRound(3);
-    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeResponses());
   }
 
   @Test
@@ -47,7 +47,7 @@ final class ReadIndexTest {
     server.acknowledgeLastRound(2);
     assertEquals(
         List.of(new ReplicaResponse.ReadReady(7, 2), new ReplicaResponse.ReadReady(8, 2)),
-        server.takeAnswers());
+        server.takeResponses());
   }
 
   @Test
@@ -58,10 +58,10 @@ final class ReadIndexTest {
     }
     assertEquals(ReadIndexes.ROUNDS_MAX, server.sentTo(2, Heartbeat.class).size());
     server.acknowledgeLastRound(2);
-    assertEquals(ReadIndexes.ROUNDS_MAX, server.takeAnswers().size());
+    assertEquals(ReadIndexes.ROUNDS_MAX, server.takeResponses().size());
     assertEquals(ReadIndexes.ROUNDS_MAX + 1, server.sentTo(2, Heartbeat.class).size());
     server.acknowledgeLastRound(2);
-    assertEquals(ReadIndexes.ROUNDS_MAX, server.takeAnswers().size());
+    assertEquals(ReadIndexes.ROUNDS_MAX, server.takeResponses().size());
   }
 
   @Test
@@ -71,11 +71,11 @@ final class ReadIndexTest {
     assertEquals(List.of(), server.sentTo(2, Heartbeat.class));
     server.tick(SETTINGS.heartbeatTicks());
     server.acknowledgeLastRound(2);
-    assertEquals(List.of(), server.takeAnswers());
+    assertEquals(List.of(), server.takeResponses());
     server.takeSent();
     server.acknowledge(2);
     server.acknowledgeLastRound(2);
-    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeResponses());
   }
 
   @Test
@@ -86,7 +86,7 @@ final class ReadIndexTest {
     server.receive(2, new RequestVote(3, false, true, at(2, 2)));
     assertEquals(
         List.of(new ReplicaResponse.ReadRejected(7), new ReplicaResponse.ReadRejected(8)),
-        server.takeAnswers());
+        server.takeResponses());
   }
 
   @Test
@@ -98,23 +98,23 @@ final class ReadIndexTest {
     }
     server.step(reads.toArray(new Event[0]));
     assertEquals(
-        List.of(new ReplicaResponse.ReadRejected(ReadIndexes.WAITING_MAX)), server.takeAnswers());
+        List.of(new ReplicaResponse.ReadRejected(ReadIndexes.WAITING_MAX)), server.takeResponses());
     server.acknowledgeLastRound(2);
-    assertEquals(ReadIndexes.WAITING_MAX, server.takeAnswers().size());
+    assertEquals(ReadIndexes.WAITING_MAX, server.takeResponses().size());
     server.step(new Event.ReadRequested(7));
     server.acknowledgeLastRound(2);
-    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeResponses());
   }
 
   @Test
   void theOnlyVoterConfirmsReadsAtOnceAfterItsFirstCommit() {
-    TestServer server = TestServer.founded(1, 1);
+    TestServer server = TestServer.bootstrapped(1, 1);
     server.holdSyncs();
     server.tick(1);
     server.step(new Event.ReadRequested(7));
     server.syncAll();
-    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 2)), server.takeResponses());
     server.step(new Event.ReadRequested(8));
-    assertEquals(List.of(new ReplicaResponse.ReadReady(8, 2)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(8, 2)), server.takeResponses());
   }
 }

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.TestFactory;
 /// expected trace, up to an empty line. `-Dscripts.rewrite=true` rewrites the traces; read the diff
 /// and explain it.
 final class ReplicaScriptTest {
-  private static final Path FOLDER = Path.of("src/test/resources/holdfast/replication");
+  private static final Path DIRECTORY = Path.of("src/test/resources/holdfast/replication");
   private static final boolean REWRITE = Boolean.getBoolean("scripts.rewrite");
 
   @TestFactory
   Stream<DynamicTest> everyScriptGivesItsTrace() throws IOException {
     List<Path> scripts;
-    try (Stream<Path> files = Files.list(FOLDER)) {
+    try (Stream<Path> files = Files.list(DIRECTORY)) {
       scripts = files.filter(file -> file.toString().endsWith(".txt")).sorted().toList();
     }
     return scripts.stream()

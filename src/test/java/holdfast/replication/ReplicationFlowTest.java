@@ -33,7 +33,7 @@ final class ReplicationFlowTest {
   /// Returns server 1 of three, primary in term 2. Its log ends at index 2, and server 2 has all of
   /// it.
   private static TestServer primary() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.winElection();
     server.acknowledge(2);
     server.takeSent();
@@ -68,7 +68,7 @@ final class ReplicationFlowTest {
 
   @Test
   void aNewPrimaryProbesWithItsNextEntry() {
-    TestServer server = TestServer.founded(3, 1, 1, 1);
+    TestServer server = TestServer.bootstrapped(3, 1, 1, 1);
     server.timeOut();
     server.receive(2, new PeerMessage.VoteResponse(2, true, Optional.empty()));
     server.receive(2, new PeerMessage.VoteResponse(2, false, Optional.empty()));
@@ -98,7 +98,7 @@ final class ReplicationFlowTest {
 
   @Test
   void afterAConflictInAKnownTermTheProbeStartsAtTheEndOfThatTerm() {
-    TestServer server = TestServer.founded(3, 1, 1, 1, 2, 2, 3);
+    TestServer server = TestServer.bootstrapped(3, 1, 1, 1, 2, 2, 3);
     server.winElection();
     // The backup has terms 1 1 1 2 2 2 there, the primary 1 1 1 2 2 3.
     server.receive(3, new ReplicateConflict(4, 6, at(4, 2)));
@@ -107,7 +107,7 @@ final class ReplicationFlowTest {
 
   @Test
   void afterAConflictInAnUnknownTermTheProbeSkipsThatTerm() {
-    TestServer server = TestServer.founded(3, 1, 1, 4, 4, 4, 4);
+    TestServer server = TestServer.bootstrapped(3, 1, 1, 4, 4, 4, 4);
     server.winElection();
     // The backup has terms 1 1 1 3 3 3 there.
     server.receive(3, new ReplicateConflict(5, 6, at(4, 3)));
@@ -119,7 +119,7 @@ final class ReplicationFlowTest {
 
   @Test
   void aConflictForAnotherReplicateThanTheProbeIsIgnored() {
-    TestServer server = TestServer.founded(3, 1, 1, 1, 1);
+    TestServer server = TestServer.bootstrapped(3, 1, 1, 1, 1);
     server.winElection();
     server.receive(3, new ReplicateConflict(2, 4, at(3, 0)));
     server.receive(3, new ReplicateConflict(2, 4, at(2, 0)));
@@ -128,7 +128,7 @@ final class ReplicationFlowTest {
 
   @Test
   void aLostProbeIsResentAfterALaterHeartbeatIsAcknowledged() {
-    TestServer server = TestServer.founded(3, 1, 1);
+    TestServer server = TestServer.bootstrapped(3, 1, 1);
     server.winElection();
     server.tick(SETTINGS.heartbeatTicks() - 1);
     assertEquals(List.of(), server.sentTo(3, Replicate.class));
@@ -294,7 +294,7 @@ final class ReplicationFlowTest {
 
   @Test
   void aNewLinkToAMemberThatNeverRespondedKeepsTheNextIndex() {
-    TestServer server = TestServer.founded(3, 1, 1, 1);
+    TestServer server = TestServer.bootstrapped(3, 1, 1, 1);
     server.winElection();
     server.step(new Event.PeerAlive(id(3)));
     assertEquals(at(3, 1), server.sentTo(3, Replicate.class).getFirst().prev());
@@ -329,7 +329,7 @@ final class ReplicationFlowTest {
 
   @Test
   void entriesOnDiskAreReadOneBatchAtATime() {
-    TestServer server = TestServer.founded(3, TestLog.repeated(1, 20));
+    TestServer server = TestServer.bootstrapped(3, TestLog.repeated(1, 20));
     server.winElection();
     server.receive(3, new ReplicateConflict(2, 20, at(2, 0)));
     assertEquals(List.of(List.of(2L, 3L, 4L, 5L)), batches(server, 3));

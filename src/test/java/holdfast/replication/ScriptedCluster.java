@@ -92,7 +92,7 @@ final class ScriptedCluster {
       case "isolate" -> isolate(words.getFirst());
       case "cut" -> cuts.add(words.getFirst());
       case "heal" -> cuts.clear();
-      case "bootstrap" -> found(words);
+      case "bootstrap" -> bootstrap(words);
       case "propose" -> propose(words);
       case "read" -> step(words.getFirst(), new Event.ReadRequested(Long.parseLong(words.get(1))));
       case "take-over" ->
@@ -104,7 +104,7 @@ final class ScriptedCluster {
       case "alive" -> step(words.getFirst(), new Event.PeerAlive(id(words.get(1))));
       case "crash" -> crash(id(words.getFirst()));
       case "restart" -> restart(id(words.getFirst()));
-      case "corrupt" -> server(words.getFirst()).damageLastRecord();
+      case "corrupt" -> server(words.getFirst()).corruptLastRecord();
       case "accept-loss" -> step(words.getFirst(), new Event.LossAccepted());
       case "hold-sync" -> server(words.getFirst()).holdSyncs();
       case "sync" -> server(words.getFirst()).syncAll();
@@ -197,9 +197,9 @@ final class ScriptedCluster {
     }
   }
 
-  private void found(List<String> words) {
+  private void bootstrap(List<String> words) {
     TestServer server = server(words.removeFirst());
-    Check.that(server.foundingWanted(), "server %s needs no bootstrap entry", server.id);
+    Check.that(server.bootstrapNeeded(), "server %s needs no bootstrap entry", server.id);
     server.step(new Event.BootstrapProposed(TestLog.bytes(String.join(" ", words))));
   }
 

@@ -13,7 +13,7 @@ final class SendWindowTest {
   private static final long QUEUE_MS = 100;
 
   /// 10 Mbit/s.
-  private static final long NARROW = 1_250;
+  private static final long SLOW = 1_250;
 
   private record Message(long number, long arrivesMs) {}
 
@@ -47,8 +47,8 @@ final class SendWindowTest {
 
   @Test
   void aSlowLinkIsSaturatedWithAShortQueue() {
-    run(2_000, NARROW, 80);
-    assertEquals(NARROW, run(5_000, NARROW, 80) / 5_000.0, NARROW / 20.0);
+    run(2_000, SLOW, 80);
+    assertEquals(SLOW, run(5_000, SLOW, 80) / 5_000.0, SLOW / 20.0);
     assertTrue(queueMs <= 2 * QUEUE_MS, queueMs + " ms");
   }
 
@@ -67,27 +67,27 @@ final class SendWindowTest {
 
   @Test
   void theQueueShrinksSoonAfterBandwidthDrops() {
-    run(2_000, 10 * NARROW, 80);
-    run(5_000, NARROW, 80);
+    run(2_000, 10 * SLOW, 80);
+    run(5_000, SLOW, 80);
     assertTrue(queueMs <= 2 * QUEUE_MS, queueMs + " ms");
   }
 
   /// Delays from a slow disk or a longer route must not be mistaken for queueing.
   @Test
   void lateAcknowledgementsDoNotReduceThroughputForLong() {
-    run(2_000, NARROW, 5);
-    run(15_000, NARROW, 300);
-    assertEquals(NARROW, run(5_000, NARROW, 300) / 5_000.0, NARROW / 10.0);
+    run(2_000, SLOW, 5);
+    run(15_000, SLOW, 300);
+    assertEquals(SLOW, run(5_000, SLOW, 300) / 5_000.0, SLOW / 10.0);
   }
 
   /// The receiver acknowledges nothing for seconds, and then everything at once.
   @Test
   void aPauseOfTheReceiverChangesNeitherThroughputNorQueue() {
-    run(5_000, NARROW, 80);
+    run(5_000, SLOW, 80);
     for (int pause = 0; pause < 5; pause++) {
       now += 6_000;
-      run(1_000, NARROW, 80);
-      assertEquals(NARROW, run(2_000, NARROW, 80) / 2_000.0, NARROW / 10.0);
+      run(1_000, SLOW, 80);
+      assertEquals(SLOW, run(2_000, SLOW, 80) / 2_000.0, SLOW / 10.0);
     }
     assertTrue(queueMs <= 2 * QUEUE_MS, queueMs + " ms");
   }

@@ -33,9 +33,9 @@ final class SurvivorTest {
   private static final int TAKEOVER = 60;
   private static final ReplicaSettings OFF = TestServer.SETTINGS;
   private static final ReplicaSettings SETTINGS = OFF.toBuilder().survivorTicks(TAKEOVER).build();
-  private static final Event ALONE = founding("members 1 2l 3l");
+  private static final Event ALONE = newTimeline("members 1 2l 3l");
 
-  private static Event founding(String list) {
+  private static Event newTimeline(String list) {
     return new Event.TimelineProposed(bytes(list), false);
   }
 
@@ -219,7 +219,8 @@ final class SurvivorTest {
     assertTrue(server.replica().isSolo());
     long term = new Timeline(1, 1).firstTerm();
     assertEquals(new HardState(term, Optional.of(id(1))), server.savedHardState());
-    assertEquals(at(4, term), server.replica().last(), "after all its entries, and without a no-op");
+    assertEquals(
+        at(4, term), server.replica().last(), "after all its entries, and without a no-op");
     assertEquals(4, server.replica().commitIndex(), "with what was not known to be committed");
     assertEquals(membership(4, term, "1 2l 3l"), server.replica().appliedMembership());
     assertTrue(server.replica().committedInOwnTerm());
@@ -231,7 +232,7 @@ final class SurvivorTest {
   @Test
   void aVoterWithACorruptLastRecordContinuesAloneOnlyIfForced() {
     TestServer server = oneOfTwo();
-    server.damageLastRecord();
+    server.corruptLastRecord();
     server.restart();
     server.tick(TAKEOVER);
     assertEquals(Optional.empty(), server.replica().soloMembership());
@@ -275,14 +276,16 @@ final class SurvivorTest {
     assertEquals(Optional.empty(), server.replica().soloMembership());
     server.receive(2, new RequestVote(new Timeline(4, 2).firstTerm(), true, false, at(1, 1)));
     server.tick(TAKEOVER - 1);
-    assertEquals(Optional.empty(), server.replica().soloMembership(), "a message from any timeline counts");
+    assertEquals(
+        Optional.empty(), server.replica().soloMembership(), "a message from any timeline counts");
     server.step(ALONE);
     assertNotEquals(Role.PRIMARY, server.replica().role());
     server.tick(1);
     server.receive(3, new RequestVote(9, true, false, at(1, 1)));
     server.step(ALONE);
     assertEquals(Role.PRIMARY, server.replica().role(), "a message from a learner does not count");
-    assertEquals(new Timeline(5, 1), Timeline.of(server.replica().term()), "higher than any timeline seen");
+    assertEquals(
+        new Timeline(5, 1), Timeline.of(server.replica().term()), "higher than any timeline seen");
   }
 
   @Test
@@ -344,9 +347,9 @@ final class SurvivorTest {
   void onlyTheExpectedMembershipCreatesATimeline() {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER);
-    server.step(founding("members 1 2 3l"));
-    server.step(founding("members 1 2l"));
-    server.step(founding("c"));
+    server.step(newTimeline("members 1 2 3l"));
+    server.step(newTimeline("members 1 2l"));
+    server.step(newTimeline("c"));
     assertNotEquals(Role.PRIMARY, server.replica().role());
   }
 

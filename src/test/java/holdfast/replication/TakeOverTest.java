@@ -44,7 +44,7 @@ final class TakeOverTest {
     TestServer server = primaryInSync();
     server.propose(1, "a");
     server.step(new Event.TakeOverRequested(Optional.of(id(3))));
-    server.takeAnswers();
+    server.takeResponses();
     server.takeSent();
     server.propose(2, "b");
     server.step(new Event.ReadRequested(7));
@@ -53,7 +53,7 @@ final class TakeOverTest {
         List.of(
             new ReplicaResponse.Rejected(2, ReplicaResponse.Reason.HANDING_OVER),
             new ReplicaResponse.ReadReady(7, 2)),
-        server.takeAnswers());
+        server.takeResponses());
     server.acknowledge(2);
     assertEquals(3, server.replica().commitIndex());
   }
@@ -104,7 +104,7 @@ final class TakeOverTest {
     }
     assertFalse(server.replica().handingOver());
     server.propose(2, "b");
-    assertEquals(List.of(new ReplicaResponse.Appended(2, at(3, 2))), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.Appended(2, at(3, 2))), server.takeResponses());
   }
 
   @Test

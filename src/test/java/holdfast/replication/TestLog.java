@@ -89,7 +89,7 @@ public final class TestLog {
 
   /// Returns the bootstrap command for servers 1 to `voters`, all with keys, such as `members 1 2
   /// 3`.
-  static String founding(int voters) {
+  static String bootstrapCommand(int voters) {
     StringBuilder command = new StringBuilder("members");
     for (int i = 1; i <= voters; i++) {
       command.append(' ').append(i);
@@ -102,7 +102,7 @@ public final class TestLog {
   public static List<LogEntry> log(int voters, long... terms) {
     List<LogEntry> entries = new ArrayList<>();
     for (int i = 0; i < terms.length; i++) {
-      entries.add(entry(i + 1, terms[i], i == 0 ? founding(voters) : "c" + (i + 1)));
+      entries.add(entry(i + 1, terms[i], i == 0 ? bootstrapCommand(voters) : "c" + (i + 1)));
     }
     return entries;
   }
@@ -113,7 +113,7 @@ public final class TestLog {
       List<LogEntry> entries,
       Membership configured,
       long appliedIndex,
-      long doubtTerm) {
+      long lostTailTerm) {
     List<LogPosition> terms = new ArrayList<>();
     List<Membership> memberships = new ArrayList<>();
     for (LogEntry entry : entries) {
@@ -133,7 +133,7 @@ public final class TestLog {
         appliedIndex,
         appliedIndex,
         true,
-        doubtTerm);
+        lostTailTerm);
   }
 
   /// Reads from `entries`, the first of which has index 1.

@@ -40,17 +40,17 @@ final class TestServer {
   private HardState hardState;
   private List<LogEntry> disk;
   private long applied;
-  private long doubtTerm;
+  private long lostTailTerm;
 
   /// While false, nothing is synced, and messages that need a sync wait.
   private boolean syncing = true;
 
   private final List<Effects> unsynced = new ArrayList<>();
   private final List<Envelope> sent = new ArrayList<>();
-  private final List<ReplicaResponse> answers = new ArrayList<>();
+  private final List<ReplicaResponse> responses = new ArrayList<>();
   private Consumer<Envelope> network = sent::add;
   private Consumer<String> trace = line -> {};
-  private boolean foundingWanted;
+  private boolean bootstrapNeeded;
 
   TestServer(
       ServerId id,
@@ -78,11 +78,11 @@ final class TestServer {
 
   /// Returns server 1 of a bootstrapped cluster of `voters`, whose log has one entry for each of
   /// `terms`. Only the bootstrap entry is known to be committed.
-  static TestServer founded(int voters, long... terms) {
-    return founded(SETTINGS, voters, terms);
+  static TestServer bootstrapped(int voters, long... terms) {
+    return bootstrapped(SETTINGS, voters, terms);
   }
 
-  static TestServer founded(ReplicaSettings settings, int voters, long... terms) {
+  static TestServer bootstrapped(ReplicaSettings settings, int voters, long... terms) {
     return new TestServer(
         TestLog.id(1),
         TestLog.configured(voters),
@@ -96,7 +96,7 @@ final class TestServer {
   /// Returns server 1 of `voters` as primary in term 2, with an unacknowledged no-op entry at index
   /// 2.
   static TestServer primary(int voters) {
-    TestServer server = founded(voters, 1);
+    TestServer server = bootstrapped(voters, 1);
     server.winElection();
     return server;
   }
@@ -124,12 +124,12 @@ final class TestServer {
   /// Restarts the replica from its disk.
   void restart() {
     unsynced.clear();
-    foundingWanted = false;
+    bootstrapNeeded = false;
     replica =
         new Replica(
             id,
             settings,
-            TestLog.stored(hardState, disk, configured, applied, doubtTerm),
+            TestLog.stored(hardState, disk, configured, applied, lostTailTerm),
             (from, entries, bytes) -> TestLog.read(disk, from, entries, bytes),
             TestLog::membershipOf,
             TestLog.NOOP,
@@ -137,10 +137,10 @@ final class TestServer {
   }
 
   /// Drops the last entry from the disk, as startup recovery does with a corrupt record.
-  void damageLastRecord() {
+  void corruptLastRecord() {
     disk.removeLast();
     applied = Math.min(applied, disk.size());
-    doubtTerm = hardState.term();
+    lostTailTerm = hardState.term();
   }
 
   /// Takes one step with `events` and carries out its effects.
@@ -149,7 +149,7 @@ final class TestServer {
     long term = replica.term();
     Effects effects = replica.step(List.of(events));
     traceRole(role, term, effects);
-    foundingWanted = effects.bootstrapNeeded();
+    bootstrapNeeded = effects.bootstrapNeeded();
     for (Envelope envelope : effects.sendBeforeSync()) {
       Check.that(
           effects.hardState().isEmpty()
@@ -202,14 +202,14 @@ final class TestServer {
                       id, saved.term(), saved.vote().map(ServerId::toString).orElse("none")));
         });
     write(effects.entries());
-    if (doubtTerm > 0 && !replica.mayHaveLostEntries()) {
-      doubtTerm = 0;
+    if (lostTailTerm > 0 && !replica.mayHaveLostEntries()) {
+      lostTailTerm = 0;
       trace.accept(id + " trusts its log again");
     }
     send(effects.sendAfterSync());
-    for (ReplicaResponse answer : effects.responses()) {
-      trace.accept(id + " responds " + answer);
-      answers.add(answer);
+    for (ReplicaResponse response : effects.responses()) {
+      trace.accept(id + " responds " + response);
+      responses.add(response);
     }
     if (effects.mustSync()) {
       step(new Event.Synced(disk.isEmpty() ? LogPosition.NONE : disk.getLast().position()));
@@ -277,7 +277,7 @@ final class TestServer {
       receive(voter, new PeerMessage.VoteResponse(term, false, Optional.empty()));
     }
     takeSent();
-    takeAnswers();
+    takeResponses();
   }
 
   /// Acknowledges all REPLICATEs sent to `backup`.
@@ -316,9 +316,9 @@ final class TestServer {
     return taken;
   }
 
-  List<ReplicaResponse> takeAnswers() {
-    List<ReplicaResponse> taken = List.copyOf(answers);
-    answers.clear();
+  List<ReplicaResponse> takeResponses() {
+    List<ReplicaResponse> taken = List.copyOf(responses);
+    responses.clear();
     return taken;
   }
 
@@ -330,7 +330,7 @@ final class TestServer {
     return List.copyOf(disk);
   }
 
-  boolean foundingWanted() {
-    return foundingWanted;
+  boolean bootstrapNeeded() {
+    return bootstrapNeeded;
   }
 }

@@ -28,7 +28,7 @@ final class TimelineFilterTest {
   private static final long HIGHEST = new Timeline(2, 2).firstTerm();
 
   /// Returns server 1 as the primary of a timeline that it has created.
-  private static TestServer founder() {
+  private static TestServer timelineCreator() {
     TestServer server =
         new TestServer(
             id(1),
@@ -63,7 +63,7 @@ final class TimelineFilterTest {
 
   @Test
   void messagesOfALowerTimelineAreIgnored() {
-    TestServer server = founder();
+    TestServer server = timelineCreator();
     server.takeSent();
     server.receive(2, new Replicate(7, at(1, 1), List.of(TestLog.entry(2, 7, "a")), 2));
     server.receive(2, new Heartbeat(7, 2, 1, ElectionTiming.UNKNOWN));
@@ -89,14 +89,14 @@ final class TimelineFilterTest {
         List.of(
             new ReplicaResponse.ReadRejected(7),
             new ReplicaResponse.Rejected(1, ReplicaResponse.Reason.NOT_PRIMARY)),
-        server.takeAnswers());
+        server.takeResponses());
     assertEquals(term, server.replica().term(), "the higher term belongs to another timeline");
     assertEquals(2, server.replica().last().index());
   }
 
   @Test
   void aServerThatSeesAHigherTimelineNeitherCampaignsNorVotes() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     for (int i = 0; i < 3 * SETTINGS.electionTicksMax(); i++) {
       server.receive(3, new Heartbeat(HIGHER, 5, i + 1, ElectionTiming.UNKNOWN));
       server.tick(1);
@@ -115,7 +115,7 @@ final class TimelineFilterTest {
 
   @Test
   void aServerJoinsTheHighestTimelineItSees() {
-    TestServer server = TestServer.founded(3, 1);
+    TestServer server = TestServer.bootstrapped(3, 1);
     server.receive(3, new Heartbeat(HIGHER, 5, 1, ElectionTiming.UNKNOWN));
     server.receive(2, new Heartbeat(HIGHEST, 5, 1, ElectionTiming.UNKNOWN));
     server.receive(3, new Heartbeat(HIGHER, 5, 2, ElectionTiming.UNKNOWN));
@@ -136,7 +136,7 @@ final class TimelineFilterTest {
 
   @Test
   void aServerThatJoinsNeedsASnapshotUntilItRespondsInThisTimeline() {
-    TestServer server = founder();
+    TestServer server = timelineCreator();
     server.receive(2, new TakeMeIn(1));
     assertEquals(List.of(id(2)), server.replica().membersNeedingSnapshot());
     assertTrue(server.replica().isOnLowerTimeline(id(2)));
@@ -154,7 +154,7 @@ final class TimelineFilterTest {
 
   @Test
   void serversOfTheSameOrAHigherTimelineGetNoSnapshot() {
-    TestServer server = founder();
+    TestServer server = timelineCreator();
     server.receive(2, new TakeMeIn(server.replica().term()));
     server.receive(3, new TakeMeIn(HIGHEST));
     assertEquals(List.of(), server.replica().membersNeedingSnapshot());

@@ -39,7 +39,7 @@ final class AdminWorkload {
   }
 
   private final int client;
-  private final Directory directory;
+  private final KnownIds knownIds;
   private final RandomGenerator random;
   private int drafts;
   private boolean isAppointed;
@@ -50,16 +50,16 @@ final class AdminWorkload {
   private long item;
   private long seq;
 
-  AdminWorkload(int client, Directory directory, RandomGenerator random) {
+  AdminWorkload(int client, KnownIds knownIds, RandomGenerator random) {
     this.client = client;
-    this.directory = directory;
+    this.knownIds = knownIds;
     this.random = random;
   }
 
   /// @param isMigrated whether the client's server has applied the migration to schema version 3
   Draft next(long self, boolean isMigrated) {
     drafts++;
-    long other = directory.anyAccount(random).orElse(self);
+    long other = knownIds.anyAccount(random).orElse(self);
     return switch (random.nextInt(6)) {
       case 0 -> singleSignOn(self);
       case 1, 2 -> administer(self, other);
@@ -74,12 +74,12 @@ final class AdminWorkload {
   void onDone(Command.Write command, long id) {
     switch (command) {
       case Command.ImportRoom room -> {
-        directory.addRoom(id);
+        knownIds.addRoom(id);
         onLocked(room.item(), ConversationId.room(id));
       }
       case Command.ImportDirect direct -> onLocked(direct.item(), direct.conversation());
       case Command.ImportAccount _, Command.CreateAccount _, Command.SsoRegister _ ->
-          directory.addAccount(id);
+          knownIds.addAccount(id);
       default -> {}
     }
   }
@@ -118,7 +118,7 @@ final class AdminWorkload {
           0, "appoint", (time, key) -> new Command.SetAdministrator(time, key, self, remove));
     }
     long actor = random.nextInt(4) == 0 ? 0 : self;
-    long room = directory.anyRoom(random).orElse(self);
+    long room = knownIds.anyRoom(random).orElse(self);
     String name = newName();
     Digest code = new Digest(client, drafts);
     boolean flag = random.nextBoolean();

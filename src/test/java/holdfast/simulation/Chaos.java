@@ -41,9 +41,9 @@ final class Chaos {
 
   private static final List<Fault> ON_ELECTION =
       List.of(Fault.CRASH, Fault.CRASH, Fault.PAUSE, Fault.ISOLATE);
-  private static final long SOON_US_MAX = 40 * Agenda.MS;
-  private static final long SLOW_US_MAX = 900 * Agenda.MS;
-  private static final long LASTS_US_MAX = 4 * Agenda.SECOND;
+  private static final long SOON_US_MAX = 40 * Scheduler.MS;
+  private static final long SLOW_US_MAX = 900 * Scheduler.MS;
+  private static final long LASTS_US_MAX = 4 * Scheduler.SECOND;
 
   /// Longer than the age at which log entries are deleted.
   private static final long OFF_MS_MAX = Duration.ofDays(10).toMillis();
@@ -83,7 +83,7 @@ final class Chaos {
   void begin() {
     world.onElected(this::onElected);
     world.onVote(this::onVote);
-    world.stallCopies(world.plan().longCopies());
+    world.stallSnapshots(world.plan().stallsSnapshots());
     for (Server one : world.servers()) {
       for (Server other : world.servers()) {
         world.network().setQuality(one.id().value(), other.id().value(), world.plan().quality());
@@ -92,15 +92,15 @@ final class Chaos {
     next();
   }
 
-  private void later(long delay, Runnable mending) {
+  private void later(long delay, Runnable repair) {
     int before = healings;
     world
-        .agenda()
+        .scheduler()
         .after(
             delay,
             () -> {
               if (healings == before) {
-                mending.run();
+                repair.run();
               }
             });
   }
@@ -108,56 +108,56 @@ final class Chaos {
   private void next() {
     long wait = (long) (-Math.log(1 - random.nextDouble()) * world.plan().faultEveryUs());
     world
-        .agenda()
+        .scheduler()
         .after(
             wait,
             () -> {
               if (!over && !faults.isEmpty()) {
-                make(faults.get(random.nextInt(faults.size())));
+                inject(faults.get(random.nextInt(faults.size())));
                 next();
               }
             });
   }
 
-  private void make(Fault fault) {
+  private void inject(Fault fault) {
     Server any = anyServer();
     Server primary = world.primary().map(p -> world.server(p.id())).orElse(any);
-    long lasts = (long) (lastsUsMax * random.nextDouble() * random.nextDouble());
-    world.trace().line(world.agenda().now(), "fault %s", fault);
+    long durationUs = (long) (lastsUsMax * random.nextDouble() * random.nextDouble());
+    world.trace().line(world.scheduler().now(), "fault %s", fault);
     switch (fault) {
-      case CRASH -> crash(any, lasts);
-      case CRASH_PRIMARY -> crash(primary, lasts);
+      case CRASH -> crash(any, durationUs);
+      case CRASH_PRIMARY -> crash(primary, durationUs);
       case POWER_CUT -> {
         if (world.plan().outage()) {
-          world.servers().forEach(server -> crash(server, random.nextLong(1 + lasts)));
+          world.servers().forEach(server -> crash(server, random.nextLong(1 + durationUs)));
         }
       }
       case DAYS_OFF -> {
-        world.servers().forEach(server -> crash(server, random.nextLong(1 + lasts)));
+        world.servers().forEach(server -> crash(server, random.nextLong(1 + durationUs)));
         long ms = random.nextLong(OFF_MS_MAX);
-        world.trace().line(world.agenda().now(), "all servers are off for %d ms", ms);
+        world.trace().line(world.scheduler().now(), "all servers are off for %d ms", ms);
         world.leap(ms);
       }
-      case PAUSE -> pause(any, lasts);
-      case PAUSE_PRIMARY -> pause(primary, lasts);
-      case ISOLATE -> split(List.of(any), lasts);
-      case ISOLATE_PRIMARY -> split(List.of(primary), lasts);
+      case PAUSE -> pause(any, durationUs);
+      case PAUSE_PRIMARY -> pause(primary, durationUs);
+      case ISOLATE -> split(List.of(any), durationUs);
+      case ISOLATE_PRIMARY -> split(List.of(primary), durationUs);
       case SPLIT ->
-          split(world.servers().stream().filter(_ -> random.nextBoolean()).toList(), lasts);
-      case ONE_WAY -> cut(any, anyServer(), random.nextBoolean(), lasts);
-      case BAD_LINKS -> badLinks(any, lasts);
+          split(world.servers().stream().filter(_ -> random.nextBoolean()).toList(), durationUs);
+      case ONE_WAY -> cut(any, anyServer(), random.nextBoolean(), durationUs);
+      case BAD_LINKS -> badLinks(any, durationUs);
       case SLOW_DISK -> {
         any.setSlowUs(random.nextLong(SLOW_US_MAX));
-        later(lasts, () -> any.setSlowUs(0));
+        later(durationUs, () -> any.setSlowUs(0));
       }
       case SLOW_CLOCK -> {
         primary.setClockStretch(1 + 5 * random.nextDouble());
-        later(2 * lasts, () -> primary.setClockStretch(1));
+        later(2 * durationUs, () -> primary.setClockStretch(1));
       }
       case TAKE_OVER -> takeOver(primary);
       case TAKE_OVER_AND_CUT -> {
         takeOver(primary);
-        later(random.nextLong(SOON_US_MAX), () -> split(List.of(primary), lasts));
+        later(random.nextLong(SOON_US_MAX), () -> split(List.of(primary), durationUs));
       }
       case FALSE_EVIDENCE -> {
         Server observer = anyServer();
@@ -171,10 +171,10 @@ final class Chaos {
       case MEMBER_MOVED -> operator.move(any);
       case DISK_LOST -> {
         operator.loseDisk(any);
-        later(lasts, () -> restart(any));
+        later(durationUs, () -> restart(any));
       }
       case BELIEVED_DEAD -> {
-        split(List.of(primary), lasts);
+        split(List.of(primary), durationUs);
         for (Server other : world.servers()) {
           if (other != primary) {
             world.believesDead(other, primary);
@@ -187,7 +187,7 @@ final class Chaos {
   private void takeOver(Server primary) {
     Optional<ServerId> target =
         random.nextBoolean() ? Optional.empty() : Optional.of(anyServer().id());
-    primary.process().ifPresent(p -> p.arrive(() -> p.office().transferPrimary(target)));
+    primary.process().ifPresent(p -> p.arrive(() -> p.driver().transferPrimary(target)));
   }
 
   /// Injects a fault right after an election, when a primary is most likely to leave work half
@@ -198,15 +198,15 @@ final class Chaos {
     }
     Server server = world.server(process.id());
     Fault fault = ON_ELECTION.get(random.nextInt(ON_ELECTION.size()));
-    long lasts = random.nextLong(LASTS_US_MAX / 2);
+    long durationUs = random.nextLong(LASTS_US_MAX / 2);
     later(
         random.nextLong(SOON_US_MAX),
         () -> {
-          world.trace().line(world.agenda().now(), "new primary: fault %s", fault);
+          world.trace().line(world.scheduler().now(), "new primary: fault %s", fault);
           switch (fault) {
-            case CRASH -> crash(server, lasts);
-            case PAUSE -> pause(server, lasts);
-            default -> split(List.of(server), lasts);
+            case CRASH -> crash(server, durationUs);
+            case PAUSE -> pause(server, durationUs);
+            default -> split(List.of(server), durationUs);
           }
         });
   }
@@ -215,8 +215,8 @@ final class Chaos {
   private void onVote(ServerId voter) {
     if (!over && random.nextInt(100) < newPrimaryPercent / 2) {
       Server server = world.server(voter);
-      long lasts = random.nextLong(SOON_US_MAX);
-      later(random.nextLong(SOON_US_MAX / 4), () -> crash(server, lasts));
+      long durationUs = random.nextLong(SOON_US_MAX);
+      later(random.nextLong(SOON_US_MAX / 4), () -> crash(server, durationUs));
     }
   }
 
@@ -224,20 +224,20 @@ final class Chaos {
     return world.servers().get(random.nextInt(world.servers().size()));
   }
 
-  private void crash(Server server, long lasts) {
-    if (server.process().isPresent() && maySpare()) {
+  private void crash(Server server, long durationUs) {
+    if (server.process().isPresent() && mayStopAnother()) {
       world.crash(server);
-      if (world.plan().losesDatabases() && lasts % 3 == 0 && isReplaceable(server.disk())) {
-        world.trace().line(world.agenda().now(), "%s loses its database", server.id());
+      if (world.plan().losesDatabases() && durationUs % 3 == 0 && isReplaceable(server.disk())) {
+        world.trace().line(world.scheduler().now(), "%s loses its database", server.id());
         server.disk().loseDatabase();
       }
       // Only one server at a time, so that the others can elect a primary without an operator.
-      if (world.plan().damagesLogs()
-          && world.servers().stream().noneMatch(one -> one.disk().isInDoubt())
-          && server.disk().damageLastRecord()) {
-        world.trace().line(world.agenda().now(), "%s has a corrupt last record", server.id());
+      if (world.plan().corruptsLogs()
+          && world.servers().stream().noneMatch(one -> one.disk().mayHaveLostEntries())
+          && server.disk().corruptLastRecord()) {
+        world.trace().line(world.scheduler().now(), "%s has a corrupt last record", server.id());
       }
-      later(lasts, () -> restart(server));
+      later(durationUs, () -> restart(server));
     }
   }
 
@@ -259,59 +259,59 @@ final class Chaos {
 
   /// Returns whether a majority would still be running if one more server stopped, or the plan
   /// allows outages.
-  private boolean maySpare() {
+  private boolean mayStopAnother() {
     int running =
         (int) world.servers().stream().filter(s -> s.process().isPresent()).count() - paused.size();
     return world.plan().outage() || 2 * (running - 1) > world.servers().size();
   }
 
-  private void pause(Server server, long lasts) {
+  private void pause(Server server, long durationUs) {
     Optional<ServerProcess> process = server.process();
-    if (process.isPresent() && !paused.contains(process.get()) && maySpare()) {
+    if (process.isPresent() && !paused.contains(process.get()) && mayStopAnother()) {
       paused.add(process.get());
       process.get().pause();
-      later(lasts, () -> resume(process.get()));
+      later(durationUs, () -> resume(process.get()));
     }
   }
 
   private void resume(ServerProcess process) {
     if (paused.remove(process)) {
-      world.trace().line(world.agenda().now(), "%s resumes", process.id());
+      world.trace().line(world.scheduler().now(), "%s resumes", process.id());
       process.resume();
     }
   }
 
-  private void split(List<Server> side, long lasts) {
+  private void split(List<Server> side, long durationUs) {
     boolean parks = random.nextInt(3) == 0;
     for (Server one : side) {
       for (Server other : world.servers()) {
         if (!side.contains(other)) {
-          cut(one, other, parks, lasts);
-          cut(other, one, parks, lasts);
+          cut(one, other, parks, durationUs);
+          cut(other, one, parks, durationUs);
         }
       }
     }
   }
 
-  private void cut(Server from, Server to, boolean parks, long lasts) {
+  private void cut(Server from, Server to, boolean parks, long durationUs) {
     if (from == to) {
       return;
     }
-    world.trace().line(world.agenda().now(), "%s->%s is cut", from.id(), to.id());
+    world.trace().line(world.scheduler().now(), "%s->%s is cut", from.id(), to.id());
     world.network().cut(from.id().value(), to.id().value(), parks);
-    later(lasts, () -> mend(from, to));
+    later(durationUs, () -> restoreLink(from, to));
   }
 
-  private void mend(Server from, Server to) {
+  private void restoreLink(Server from, Server to) {
     if (!world.network().reaches(from.id().value(), to.id().value())) {
-      world.trace().line(world.agenda().now(), "%s->%s is restored", from.id(), to.id());
+      world.trace().line(world.scheduler().now(), "%s->%s is restored", from.id(), to.id());
       world.network().heal(from.id().value(), to.id().value());
       world.link(from, to);
       world.link(to, from);
     }
   }
 
-  private void badLinks(Server server, long lasts) {
+  private void badLinks(Server server, long durationUs) {
     Network.Quality bad = Network.Quality.drawn(random);
     for (Server other : world.servers()) {
       int a = server.id().value();
@@ -319,7 +319,7 @@ final class Chaos {
       world.network().setQuality(a, b, bad);
       world.network().setQuality(b, a, bad);
       later(
-          lasts,
+          durationUs,
           () -> {
             world.network().setQuality(a, b, world.plan().quality());
             world.network().setQuality(b, a, world.plan().quality());
@@ -347,7 +347,7 @@ final class Chaos {
       one.setSlowUs(0);
       one.setClockStretch(1);
       for (Server other : world.servers()) {
-        mend(one, other);
+        restoreLink(one, other);
         world.network().setQuality(one.id().value(), other.id().value(), Network.Quality.PERFECT);
       }
     }
@@ -362,7 +362,7 @@ final class Chaos {
   /// each other.
   void heal(List<Server> some) {
     healings++;
-    world.stallCopies(false);
+    world.stallSnapshots(false);
     for (Server server : some) {
       server.process().ifPresent(this::resume);
       server.setSlowUs(0);
@@ -371,7 +371,7 @@ final class Chaos {
     }
     for (Server one : some) {
       for (Server other : some) {
-        mend(one, other);
+        restoreLink(one, other);
         world.network().setQuality(one.id().value(), other.id().value(), Network.Quality.PERFECT);
       }
     }

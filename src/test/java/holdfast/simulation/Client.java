@@ -31,8 +31,8 @@ import java.util.random.RandomGenerator;
 /// few in flight at a time. If the server fails or times out, it retries the writes in flight on
 /// another server, with the same request ids.
 final class Client {
-  private static final long WIRE_US_MAX = 2 * Agenda.MS;
-  private static final long BACKOFF_US_MAX = 60 * Agenda.MS;
+  private static final long WIRE_US_MAX = 2 * Scheduler.MS;
+  private static final long BACKOFF_US_MAX = 60 * Scheduler.MS;
   private static final long READ_NANOS_MAX = 5_000_000_000L;
   private static final int ROOM_NAMES = 4;
 
@@ -57,7 +57,7 @@ final class Client {
 
     private void submit(Request request) {
       process
-          .office()
+          .driver()
           .pendingWrites()
           .submit(
               session,
@@ -73,9 +73,9 @@ final class Client {
     private void toServer(Consumer<ServerProcess> onArrival) {
       latestArrival = Math.max(latestArrival, wireTime());
       world
-          .agenda()
+          .scheduler()
           .after(
-              latestArrival - world.agenda().now(),
+              latestArrival - world.scheduler().now(),
               () -> process.arrive(() -> onArrival.accept(process)));
     }
 
@@ -83,9 +83,9 @@ final class Client {
     void toClient(Consumer<Client> onArrival) {
       latestReply = Math.max(latestReply, wireTime());
       world
-          .agenda()
+          .scheduler()
           .after(
-              latestReply - world.agenda().now(),
+              latestReply - world.scheduler().now(),
               () -> {
                 if (connection.equals(Optional.of(this)) && process.alive()) {
                   onArrival.accept(Client.this);
@@ -94,7 +94,7 @@ final class Client {
     }
 
     private long wireTime() {
-      return world.agenda().now() + 50 + random.nextLong(WIRE_US_MAX);
+      return world.scheduler().now() + 50 + random.nextLong(WIRE_US_MAX);
     }
   }
 
@@ -106,7 +106,7 @@ final class Client {
     private boolean surelyNotDone = true;
 
     /// Whether the write was rejected on this connection and has not been resent.
-    private boolean refused;
+    private boolean rejected;
 
     InFlight(Request request) {
       this.request = request;
@@ -128,13 +128,13 @@ final class Client {
   private int made;
   private boolean registers;
   private boolean stopped;
-  private boolean dialling;
+  private boolean dialing;
 
   Client(World world, int number, RandomGenerator random) {
     this.world = world;
     this.number = number;
     this.random = random;
-    this.admin = new AdminWorkload(number, world.directory(), random);
+    this.admin = new AdminWorkload(number, world.knownIds(), random);
   }
 
   void start() {
@@ -148,7 +148,7 @@ final class Client {
   }
 
   /// Returns whether all requests have completed.
-  boolean satisfied() {
+  boolean isIdle() {
     return inFlight.isEmpty();
   }
 
@@ -170,46 +170,46 @@ final class Client {
       do {
         write(
             account
-                .map(world.plan().survivor() ? this::somethingOfAnyTimeline : this::somethingToSay)
+                .map(world.plan().survivor() ? this::timelineIndependentWrite : this::randomWrite)
                 .orElseGet(this::register));
       } while (inFlight.size() < window && random.nextInt(window) > 0);
     }
-    world.agenda().after(1 + random.nextLong(2 * world.plan().thinkUs()), this::think);
+    world.scheduler().after(1 + random.nextLong(2 * world.plan().thinkUs()), this::think);
   }
 
   private void write(Request request) {
-    world.laws().asked(request);
+    world.invariants().requested(request);
     InFlight added = new InFlight(request);
     inFlight.add(added);
     connection.ifPresent(c -> send(c, added));
   }
 
   private void send(Connection over, InFlight write) {
-    write.refused = false;
-    world.trace().line(world.agenda().now(), "client sends %s", write.request.name());
+    write.rejected = false;
+    world.trace().line(world.scheduler().now(), "client sends %s", write.request.name());
     over.toServer(_ -> over.submit(write.request));
     world
-        .agenda()
+        .scheduler()
         .after(
-            world.plan().patienceUs(),
+            world.plan().clientTimeoutUs(),
             () -> {
               if (connection.equals(Optional.of(over)) && inFlight.contains(write)) {
-                leave();
+                reconnect();
               }
             });
   }
 
   private void read() {
     connection.ifPresent(over -> {
-      long floor = world.laws().readFloor();
+      long floor = world.invariants().readFloor();
       over.toServer(process -> {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> _ =
             done.thenRun(() -> {
-              long index = process.office().appliedIndex();
-              over.toClient(_ -> world.laws().readDone(process, floor, index));
+              long index = process.driver().appliedIndex();
+              over.toClient(_ -> world.invariants().readDone(process, floor, index));
             });
-        process.office().readIndexes().confirm(done, process.nanos() + READ_NANOS_MAX);
+        process.driver().readIndexes().confirm(done, process.nanos() + READ_NANOS_MAX);
       });
     });
   }
@@ -227,8 +227,8 @@ final class Client {
     }
 
     @Override
-    public void failed(RequestRejectedException refusal) {
-      over.toClient(client -> client.onFailed(over, request, refusal.code()));
+    public void failed(RequestRejectedException rejection) {
+      over.toClient(client -> client.onFailed(over, request, rejection.code()));
     }
   }
 
@@ -241,7 +241,7 @@ final class Client {
         .ifPresent(write -> {
           inFlight.remove(write);
           known = Optional.of(outcome.id());
-          world.laws().acknowledged(request, outcome);
+          world.invariants().acknowledged(request, outcome);
           learn(request, outcome);
         });
   }
@@ -254,52 +254,52 @@ final class Client {
     InFlight write = found.get();
     world
         .trace()
-        .line(world.agenda().now(), "client request %s is rejected: %s", request.name(), code);
-    write.refused = true;
+        .line(world.scheduler().now(), "client request %s is rejected: %s", request.name(), code);
+    write.rejected = true;
     write.surelyNotDone &= code != ErrorCode.TIMEOUT;
     // The connection's later writes are rejected too, so reconnecting preserves the order.
     boolean givesUp = write.surelyNotDone && account.isPresent() && random.nextInt(4) == 0;
     if (givesUp) {
       inFlight.remove(write);
       if (write.surelyNotDone) {
-        world.laws().givenUp(request);
+        world.invariants().givenUp(request);
       }
     }
     // Wait for the other responses that are already in flight.
     world
-        .agenda()
-        .after(WIRE_US_MAX + random.nextLong(BACKOFF_US_MAX), () -> goOn(over, write, givesUp));
+        .scheduler()
+        .after(WIRE_US_MAX + random.nextLong(BACKOFF_US_MAX), () -> retry(over, write, givesUp));
   }
 
   /// Retries the rejected writes, on the same connection or a new one.
-  private void goOn(Connection over, InFlight refused, boolean gaveUp) {
-    if (!connection.equals(Optional.of(over)) || (!gaveUp && !refused.refused)) {
+  private void retry(Connection over, InFlight failed, boolean gaveUp) {
+    if (!connection.equals(Optional.of(over)) || (!gaveUp && !failed.rejected)) {
       return;
     }
-    if (!gaveUp && inFlight.stream().allMatch(write -> write.refused) && random.nextBoolean()) {
+    if (!gaveUp && inFlight.stream().allMatch(write -> write.rejected) && random.nextBoolean()) {
       List.copyOf(inFlight).forEach(write -> send(over, write));
     } else {
-      leave(Optional.of(refused));
+      reconnect(Optional.of(failed));
     }
   }
 
   void onCrash(ServerProcess process) {
     if (connection.isPresent() && connection.get().process == process) {
-      leave();
+      reconnect();
     }
   }
 
-  private void leave() {
-    leave(Optional.empty());
+  private void reconnect() {
+    reconnect(Optional.empty());
   }
 
   /// Closes the connection and reconnects. Any write without a response may still take effect.
-  private void leave(Optional<InFlight> refused) {
+  private void reconnect(Optional<InFlight> failed) {
     Connection over = connection.orElseThrow();
-    over.toServer(process -> process.office().pendingWrites().drop(over.session));
+    over.toServer(process -> process.driver().pendingWrites().drop(over.session));
     connection = Optional.empty();
     for (InFlight write : inFlight) {
-      write.surelyNotDone &= refused.isPresent() && refused.get() == write;
+      write.surelyNotDone &= failed.isPresent() && failed.get() == write;
     }
     dial();
   }
@@ -314,16 +314,16 @@ final class Client {
   }
 
   private void dial() {
-    if (dialling || connection.isPresent()) {
+    if (dialing || connection.isPresent()) {
       return;
     }
-    dialling = true;
+    dialing = true;
     world
-        .agenda()
+        .scheduler()
         .after(
             1 + random.nextLong(BACKOFF_US_MAX),
             () -> {
-              dialling = false;
+              dialing = false;
               Server server = nextServer();
               if (server.process().isEmpty()) {
                 dial();
@@ -332,7 +332,9 @@ final class Client {
               Connection over = new Connection(server.process().orElseThrow());
               known = Optional.of(over.process.disk().appliedId());
               connection = Optional.of(over);
-              world.trace().line(world.agenda().now(), "client %d is on %s", number, server.id());
+              world
+                  .trace()
+                  .line(world.scheduler().now(), "client %d is on %s", number, server.id());
               List.copyOf(inFlight).forEach(write -> send(over, write));
             });
   }
@@ -349,7 +351,7 @@ final class Client {
         key -> time -> TestCommands.register(time, key, "hash"));
   }
 
-  private Request somethingToSay(long self) {
+  private Request randomWrite(long self) {
     if (made % 3 == 2 && hasVersion(Command.VERSION_1_1)) {
       AdminWorkload.Draft draft = admin.next(self, hasVersion(Command.VERSION_1_2));
       return request(
@@ -358,11 +360,11 @@ final class Client {
           draft.name(),
           key -> time -> draft.command().apply(time, key));
     }
-    Optional<Long> room = world.directory().anyRoom(random);
-    Optional<Directory.Known> message = world.directory().anyMessage(random);
+    Optional<Long> room = world.knownIds().anyRoom(random);
+    Optional<KnownIds.Known> message = world.knownIds().anyMessage(random);
     int choice = random.nextInt(23);
     if (choice == 0) {
-      return somethingAboutItself(self);
+      return writeAboutOwnAccount(self);
     }
     if (choice == 1) {
       String name = "#room" + random.nextInt(ROOM_NAMES);
@@ -414,27 +416,27 @@ final class Client {
     if (choice <= 13 && room.isPresent()) {
       return send(self, ConversationId.room(room.get()), Optional.empty());
     }
-    long other = world.directory().anyAccount(random).orElse(self);
+    long other = world.knownIds().anyAccount(random).orElse(self);
     return made % 3 == 0
-        ? somethingAboutSomebody(self, other, room.orElse(self))
+        ? writeAboutOtherUser(self, other, room.orElse(self))
         : send(self, ConversationId.direct(self, other), Optional.empty());
   }
 
   /// Returns a write that refers to no timeline-specific id, because the simulation does not
   /// translate ids. A room name may still be taken in the next timeline.
-  private Request somethingOfAnyTimeline(long self) {
+  private Request timelineIndependentWrite(long self) {
     if (random.nextInt(12) == 0) {
       String name = "#room" + made % SHARED_NAMES;
       return request(
           self, "create", key -> time -> new Command.CreateRoom(time, key, name, "", false));
     }
-    long other = world.directory().anyAccount(random).orElse(self);
+    long other = world.knownIds().anyAccount(random).orElse(self);
     return send(self, ConversationId.direct(self, other), Optional.empty());
   }
 
   /// Returns a write that affects another user. The choice consumes no random number, so adding
   /// kinds does not change existing seeds.
-  private Request somethingAboutSomebody(long self, long other, long room) {
+  private Request writeAboutOtherUser(long self, long other, long room) {
     RoomRole role = ROLES.get(made % ROLES.size());
     String topic = "topic " + made;
     return switch (made / 3 % 10) {
@@ -453,7 +455,7 @@ final class Client {
     };
   }
 
-  private Request somethingAboutItself(long self) {
+  private Request writeAboutOwnAccount(long self) {
     String value = "value " + made;
     // The password may have changed since sign-up, so both outcomes are tested.
     Digest verified = new Account(self, "", "hash", 0, 0, 0).passwordDigest();
@@ -485,7 +487,7 @@ final class Client {
     String text = "said " + number + "-" + (made + 1);
     Optional<Audience> audience =
         hasVersion(Command.VERSION_1_1) && conversation.isRoom() && made % 2 == 0
-            ? Optional.of(new Audience(world.directory().accounts(), made % 8 == 0))
+            ? Optional.of(new Audience(world.knownIds().accounts(), made % 8 == 0))
             : Optional.empty();
     return request(
         self,
@@ -497,7 +499,7 @@ final class Client {
   }
 
   /// Marks a message as read or seen, or mutes its thread.
-  private Request mark(long self, Directory.Known message) {
+  private Request mark(long self, KnownIds.Known message) {
     ConversationId in = message.conversation();
     long id = message.id();
     return switch (hasVersion(Command.VERSION_1_1) ? random.nextInt(3) : 0) {
@@ -543,17 +545,17 @@ final class Client {
         switch (request.at().apply(0)) {
           case Command.Register _ -> {
             account = Optional.of(id);
-            world.directory().addAccount(id);
+            world.knownIds().addAccount(id);
           }
-          case Command.CreateRoom _ -> world.directory().addRoom(id);
+          case Command.CreateRoom _ -> world.knownIds().addRoom(id);
           case Command.Write other -> admin.onDone(other, id);
         }
       }
       case Outcome.Sent(long id, ConversationId conversation, _, _) ->
-          world.directory().addMessage(conversation, id);
+          world.knownIds().addMessage(conversation, id);
       // After FORGOTTEN, the account may or may not exist, so sign up again under a new name.
-      case Outcome.Rejected refused ->
-          registers &= account.isPresent() || refused.code() != RejectionCode.FORGOTTEN;
+      case Outcome.Rejected failed ->
+          registers &= account.isPresent() || failed.code() != RejectionCode.FORGOTTEN;
     }
   }
 }

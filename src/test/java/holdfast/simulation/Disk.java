@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /// span several steps, and become durable only some time after they are committed. A crash loses a
 /// random suffix of the transactions that are not durable yet.
 class Disk implements Store {
-  private static final long SETTLE_NANOS = 20_000_000;
+  private static final long COMMIT_INTERVAL_NANOS = 20_000_000;
 
   /// The database is synced after this many committed transactions.
   private static final int DURABLE_EVERY = 8;
@@ -52,7 +52,7 @@ class Disk implements Store {
   private long applied;
   private long appliedId;
   private byte[] digest = new byte[RunningDigest.BYTES];
-  private long settled;
+  private long committedIndex;
 
   /// The first index whose entry is not certain to survive a crash.
   private long firstUnsynced = 1;
@@ -66,10 +66,10 @@ class Disk implements Store {
   private Optional<String> lostCluster = Optional.empty();
 
   /// When the open transaction began, if there is one.
-  private Optional<Long> unsettledNanos = Optional.empty();
+  private Optional<Long> transactionStartNanos = Optional.empty();
 
-  private int settlings;
-  private final List<Runnable> whenSettled = new ArrayList<>();
+  private int commits;
+  private final List<Runnable> afterCommit = new ArrayList<>();
 
   private final SnapshotTransfers snapshots;
 
@@ -85,7 +85,7 @@ class Disk implements Store {
 
   private record LastRecord(List<LogEntry> added, List<LogEntry> replaced, long commitBefore) {}
 
-  private long doubtTerm;
+  private long lostTailTerm;
 
   /// A consistent copy of the chat tables, with the log position that it reflects.
   ///
@@ -114,20 +114,20 @@ class Disk implements Store {
 
   @Override
   public void begin() {
-    mustHaveRoom();
-    world.laws().observe(process());
-    if (unsettledNanos.isEmpty()) {
-      unsettledNanos = Optional.of(server.nanos());
+    requireSpace();
+    world.invariants().observe(process());
+    if (transactionStartNanos.isEmpty()) {
+      transactionStartNanos = Optional.of(server.nanos());
     }
   }
 
-  protected final void mustHaveRoom() {
-    Violation.unless(
-        snapshots.bytes() <= server.roomBytes(),
+  protected final void requireSpace() {
+    ViolationException.unless(
+        snapshots.bytes() <= server.spaceBytes(),
         "snapshots take %d bytes on the disk of server %s, which has only %d bytes of space: a write would fail",
         snapshots.bytes(),
         server.id(),
-        server.roomBytes());
+        server.spaceBytes());
     if (server.isDiskFull()) {
       throw new DiskFullException("the disk of server " + server.id() + " is full", null);
     }
@@ -135,8 +135,8 @@ class Disk implements Store {
 
   @Override
   public void save(Optional<HardState> newHardState, List<LogEntry> entries, long commitIndex) {
-    mustHaveRoom();
-    world.laws().observe(process());
+    requireSpace();
+    world.invariants().observe(process());
     HardState before = hardState;
     long commitBefore = savedCommit;
     hardState = newHardState.orElse(hardState);
@@ -152,7 +152,7 @@ class Disk implements Store {
     logJournal.sync();
     firstUnsynced = last().index() + 1;
     if (!entries.isEmpty()) {
-      world.laws().synced(process(), entries);
+      world.invariants().synced(process(), entries);
       if (hardState.equals(before)) {
         lastRecord = Optional.of(new LastRecord(entries, replaced, commitBefore));
       }
@@ -166,14 +166,14 @@ class Disk implements Store {
 
   /// Returns the entries that were replaced.
   private List<LogEntry> append(List<LogEntry> entries) {
-    world.laws().appends(process(), entries);
+    world.invariants().appends(process(), entries);
     long from = entries.getFirst().index();
-    Violation.unless(
-        from <= last().index() + 1 && from > settled,
+    ViolationException.unless(
+        from <= last().index() + 1 && from > committedIndex,
         "entries from %d are appended to a log that ends at %s, applied up to %d",
         from,
         last(),
-        settled);
+        committedIndex);
     List<LogEntry> replaced = new ArrayList<>();
     while (last().index() >= from) {
       LogEntry removed = log.removeLast();
@@ -181,7 +181,7 @@ class Disk implements Store {
       logJournal.changed(() -> log.add(removed));
     }
     for (LogEntry entry : entries) {
-      Violation.unless(
+      ViolationException.unless(
           entry.index() == last().index() + 1 && entry.term() >= last().term(),
           "%s is appended after %s",
           entry,
@@ -195,9 +195,9 @@ class Disk implements Store {
 
   @Override
   public void setApplied(long index, long id, byte[] runningDigest) {
-    Check.that(unsettledNanos.isPresent(), "no transaction is open");
+    Check.that(transactionStartNanos.isPresent(), "no transaction is open");
     world
-        .laws()
+        .invariants()
         .digest(
             server.id(),
             process()
@@ -224,47 +224,48 @@ class Disk implements Store {
 
   @Override
   public void commit() {
-    if (unsettledNanos.isEmpty()) {
+    if (transactionStartNanos.isEmpty()) {
       return;
     }
-    mustHaveRoom();
-    Violation.unless(
+    requireSpace();
+    ViolationException.unless(
         applied < firstUnsynced, "%d is committed to the database, but not saved", applied);
-    settleNow();
+    commitNow();
   }
 
-  private void settleNow() {
+  private void commitNow() {
     journal.commit();
-    unsettledNanos = Optional.empty();
-    settled = applied;
-    if (++settlings % DURABLE_EVERY == 0) {
+    transactionStartNanos = Optional.empty();
+    committedIndex = applied;
+    if (++commits % DURABLE_EVERY == 0) {
       journal.sync();
     }
-    List<Runnable> due = List.copyOf(whenSettled);
-    whenSettled.clear();
+    List<Runnable> due = List.copyOf(afterCommit);
+    afterCommit.clear();
     due.forEach(Runnable::run);
   }
 
   /// Runs `work`, which reads committed state, as soon as no transaction is open.
-  void whenSettled(Runnable work) {
-    if (unsettledNanos.isEmpty()) {
+  void afterCommit(Runnable work) {
+    if (transactionStartNanos.isEmpty()) {
       work.run();
     } else {
-      whenSettled.add(work);
+      afterCommit.add(work);
     }
   }
 
   @Override
   public OptionalLong commitDueNanos() {
-    return unsettledNanos.isPresent()
-        ? OptionalLong.of(Math.max(0, unsettledNanos.get() + SETTLE_NANOS - server.nanos()))
+    return transactionStartNanos.isPresent()
+        ? OptionalLong.of(
+            Math.max(0, transactionStartNanos.get() + COMMIT_INTERVAL_NANOS - server.nanos()))
         : OptionalLong.empty();
   }
 
   @Override
   public void rollback() {
     journal.rollback();
-    unsettledNanos = Optional.empty();
+    transactionStartNanos = Optional.empty();
   }
 
   @Override
@@ -285,11 +286,11 @@ class Disk implements Store {
   }
 
   protected final void removeUpTo(long index) {
-    Violation.unless(
-        index <= settled,
+    ViolationException.unless(
+        index <= committedIndex,
         "compacted up to %d, but the database is committed only up to %d",
         index,
-        settled);
+        committedIndex);
     journal.sync();
     while (log.compacted().index() < index) {
       log.removeFirst();
@@ -301,7 +302,7 @@ class Disk implements Store {
     snapshots.tidy();
     lastRecord = Optional.empty();
     if (ready().isPresent()) {
-      world.laws().installs(server, this::install);
+      world.invariants().installs(server, this::install);
     }
   }
 
@@ -320,7 +321,7 @@ class Disk implements Store {
       store.read(found.last().index() + 1, Integer.MAX_VALUE, Long.MAX_VALUE).forEach(found::add);
     }
     for (LogEntry entry : log.entries()) {
-      Violation.unless(
+      ViolationException.unless(
           entry.index() <= found.compacted().index()
               || found.has(entry.position())
               || moved
@@ -338,7 +339,7 @@ class Disk implements Store {
     applied = store.appliedIndex();
     savedCommit = store.savedCommitIndex();
     if (installed(store)) {
-      world.laws().installed();
+      world.invariants().installed();
       snapshots.installed(store.snapshots().installed());
     }
     restarted();
@@ -374,7 +375,7 @@ class Disk implements Store {
 
   /// Corrupts the last record of a server that has just crashed, and repairs the log as the next
   /// start would (see `LogRepair`). Returns false if that record has no entries to lose.
-  boolean damageLastRecord() {
+  boolean corruptLastRecord() {
     Optional<LastRecord> lost =
         lastRecord
             .filter(record -> record.added().getFirst().index() > log.compacted().index())
@@ -393,20 +394,20 @@ class Disk implements Store {
       savedCommit = applied;
     }
     lastRecord = Optional.empty();
-    doubtTerm = hardState.term();
+    lostTailTerm = hardState.term();
     logJournal.sync();
     journal.sync();
     restarted();
     return true;
   }
 
-  boolean isInDoubt() {
-    return doubtTerm > 0;
+  boolean mayHaveLostEntries() {
+    return lostTailTerm > 0;
   }
 
   @Override
   public void endDoubt() {
-    doubtTerm = 0;
+    lostTailTerm = 0;
   }
 
   /// Closes the store on a clean shutdown.
@@ -417,9 +418,9 @@ class Disk implements Store {
   }
 
   private void restarted() {
-    unsettledNanos = Optional.empty();
-    whenSettled.clear();
-    settled = applied;
+    transactionStartNanos = Optional.empty();
+    afterCommit.clear();
+    committedIndex = applied;
     firstUnsynced = last().index() + 1;
   }
 
@@ -476,7 +477,7 @@ class Disk implements Store {
 
   @Override
   public long committedIndex() {
-    return settled;
+    return committedIndex;
   }
 
   @Override
@@ -514,7 +515,7 @@ class Disk implements Store {
 
   @Override
   public long syncMs() {
-    return server.slowUs() / Agenda.MS;
+    return server.slowUs() / Scheduler.MS;
   }
 
   @Override
@@ -524,7 +525,7 @@ class Disk implements Store {
 
   /// Returns whether the entry, or its effect on the database, would survive a crash at this
   /// moment.
-  boolean holdsForSure(LogPosition position) {
+  boolean holdsDurably(LogPosition position) {
     return position.index() <= log.compacted().index()
         || left.contains(position)
         || (position.index() < firstUnsynced && log.has(position));
@@ -563,7 +564,7 @@ class Disk implements Store {
         isStateless ? committed : applied,
         committed,
         !isStateless,
-        doubtTerm);
+        lostTailTerm);
   }
 
   // ---- snapshots

@@ -15,30 +15,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// loss. Without packet loss, a crash may cost at most two terms.
 @Tag("slow")
 final class DistantServersTest {
-  private static final long PATIENCE_US = 60 * Agenda.SECOND;
+  private static final long TIMEOUT_US = 60 * Scheduler.SECOND;
   private static final int LOSS_PERMILLE = 10;
-  private static final int DEATHS = Cases.of(10);
+  private static final int CRASHES = Cases.of(10);
   private static final int[] SERVERS = {3, 5};
 
   /// The time until the round-trip samples from elections have been replaced.
-  private static final long SETTLE_US = 10 * Agenda.SECOND;
+  private static final long SETTLE_US = 10 * Scheduler.SECOND;
 
-  private static final long QUIET_US = Cases.of(300) * Agenda.SECOND;
+  private static final long QUIET_US = Cases.of(300) * Scheduler.SECOND;
 
   private static final long BYTES_PER_SECOND = 10_000_000;
 
   private static final int WRITERS = 4;
   private static final int SILENCES = Cases.of(10);
-  private static final long SILENCE_US = 6 * Agenda.SECOND;
-  private static final long SILENCE_COST_US_MAX = 1_500 * Agenda.MS;
-  private static final long CALM_US = Agenda.SECOND;
+  private static final long SILENCE_US = 6 * Scheduler.SECOND;
+  private static final long SILENCE_COST_US_MAX = 1_500 * Scheduler.MS;
+  private static final long CALM_US = Scheduler.SECOND;
 
   private static World world(int servers, long distanceMs, int lossPermille) {
-    Network.Quality quality = new Network.Quality(lossPermille, 0, 2 * Agenda.MS, true);
+    Network.Quality quality = new Network.Quality(lossPermille, 0, 2 * Scheduler.MS, true);
     Plan plan =
         Plan.builder(servers)
-            .syncUsMax(5 * Agenda.MS)
-            .distanceUs(distanceMs * Agenda.MS)
+            .syncUsMax(5 * Scheduler.MS)
+            .distanceUs(distanceMs * Scheduler.MS)
             .quality(quality)
             .build();
     World world = new World(new SplittableRandom(distanceMs), plan, new Trace(false));
@@ -51,7 +51,7 @@ final class DistantServersTest {
   }
 
   private static void await(World world, String what, BooleanSupplier done) {
-    assertTrue(world.agenda().runUntil(done, world.agenda().now() + PATIENCE_US), what);
+    assertTrue(world.scheduler().runUntil(done, world.scheduler().now() + TIMEOUT_US), what);
   }
 
   /// Returns the primary, if it has committed an entry of its term.
@@ -82,9 +82,9 @@ final class DistantServersTest {
       World world = world(servers, distanceMs, LOSS_PERMILLE);
       world.servers().forEach(world::start);
       settled(world);
-      world.agenda().runUntil(world.agenda().now() + SETTLE_US);
+      world.scheduler().runUntil(world.scheduler().now() + SETTLE_US);
       long term = settled(world).replica().term();
-      world.agenda().runUntil(world.agenda().now() + QUIET_US);
+      world.scheduler().runUntil(world.scheduler().now() + QUIET_US);
       assertEquals(term, settled(world).replica().term(), servers + " servers");
     }
   }
@@ -95,9 +95,9 @@ final class DistantServersTest {
     for (int servers : SERVERS) {
       World world = world(servers, distanceMs, 0);
       world.servers().forEach(world::start);
-      for (int death = 0; death < DEATHS; death++) {
+      for (int death = 0; death < CRASHES; death++) {
         settled(world);
-        world.agenda().runUntil(world.agenda().now() + SETTLE_US);
+        world.scheduler().runUntil(world.scheduler().now() + SETTLE_US);
         ServerProcess primary = settled(world);
         Server dead = world.server(primary.id());
         world.crash(dead);
@@ -117,10 +117,10 @@ final class DistantServersTest {
       World world = world(servers, 1, 0);
       world.servers().forEach(world::start);
       settled(world);
-      world.agenda().runUntil(world.agenda().now() + SETTLE_US);
+      world.scheduler().runUntil(world.scheduler().now() + SETTLE_US);
       long term = settled(world).replica().term();
-      world.network().layLines(BYTES_PER_SECOND, longerMs * Agenda.MS / 2);
-      world.agenda().runUntil(world.agenda().now() + QUIET_US);
+      world.network().limitBandwidth(BYTES_PER_SECOND, longerMs * Scheduler.MS / 2);
+      world.scheduler().runUntil(world.scheduler().now() + QUIET_US);
       long terms = settled(world).replica().term() - term;
       assertTrue(terms <= 2, "%d terms, %d servers".formatted(terms, servers));
     }
@@ -138,15 +138,15 @@ final class DistantServersTest {
       world.newClient();
     }
     for (int silence = 0; silence < SILENCES; silence++) {
-      world.agenda().runUntil(world.agenda().now() + CALM_US);
+      world.scheduler().runUntil(world.scheduler().now() + CALM_US);
       ServerProcess primary = world.primary().orElseThrow();
-      long committed = world.laws().committedLength();
-      long since = world.agenda().now();
+      long committed = world.invariants().committedLength();
+      long since = world.scheduler().now();
       primary.pause();
-      await(world, "a commit", () -> world.laws().committedLength() > committed);
-      long costUs = world.agenda().now() - since;
+      await(world, "a commit", () -> world.invariants().committedLength() > committed);
+      long costUs = world.scheduler().now() - since;
       assertTrue(costUs <= SILENCE_COST_US_MAX, "silence %d: %d us".formatted(silence, costUs));
-      world.agenda().runUntil(since + SILENCE_US);
+      world.scheduler().runUntil(since + SILENCE_US);
       primary.resume();
     }
   }

@@ -159,7 +159,7 @@ final class FileDisk extends Disk {
   /// may or may not preserve it.
   @Override
   public void save(Optional<HardState> hardState, List<LogEntry> entries, long commitIndex) {
-    mustHaveRoom();
+    requireSpace();
     boolean early = random.nextBoolean();
     if (early) {
       store.save(hardState, entries, commitIndex);
@@ -183,7 +183,7 @@ final class FileDisk extends Disk {
 
   @Override
   public void commit() {
-    mustHaveRoom();
+    requireSpace();
     store.commit();
     super.commit();
   }

@@ -55,13 +55,13 @@ final class MemoryLog {
 
   /// Returns a copy in which all entries are compacted, as in a snapshot.
   MemoryLog withoutEntries() {
-    List<Membership> stated = memberships();
+    List<Membership> known = memberships();
     Set<LogPosition> all = new HashSet<>(past);
     entries.forEach(entry -> all.add(entry.position()));
     return new MemoryLog(
         world,
         last(),
-        stated.isEmpty() ? Optional.empty() : Optional.of(stated.getLast()),
+        known.isEmpty() ? Optional.empty() : Optional.of(known.getLast()),
         all,
         List.of());
   }
@@ -192,19 +192,19 @@ final class MemoryLog {
 
   /// Returns the latest membership.
   Membership membership(Membership configured) {
-    List<Membership> stated = memberships();
-    return stated.isEmpty() ? configured : stated.getLast();
+    List<Membership> known = memberships();
+    return known.isEmpty() ? configured : known.getLast();
   }
 
   /// Returns the memberships whose majorities a commit needs, if the log is known to be committed
   /// up to `commitIndex`. These are the latest one and, during a change, the previous one.
-  List<Membership> viewsBeyond(long commitIndex, Membership configured) {
-    List<Membership> stated = memberships();
-    if (stated.isEmpty()) {
+  List<Membership> membershipsNeededAfter(long commitIndex, Membership configured) {
+    List<Membership> known = memberships();
+    if (known.isEmpty()) {
       return List.of(configured);
     }
-    Membership latest = stated.getLast();
-    Membership before = stated.size() > 1 ? stated.get(stated.size() - 2) : configured;
+    Membership latest = known.getLast();
+    Membership before = known.size() > 1 ? known.get(known.size() - 2) : configured;
     boolean founds =
         before.isBootstrapped() && !Timeline.of(before.term()).equals(Timeline.of(latest.term()));
     return latest.index() <= commitIndex || before.voters().equals(latest.voters()) || founds

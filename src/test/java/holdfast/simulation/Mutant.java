@@ -42,7 +42,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 /// all other project classes are reloaded with it in a new class loader. The first line of the
 /// patch names the test that must fail: `Caught by: ElectionTest#aVoteSurvivesARestart`.
 final class Mutant {
-  private static final Path FOLDER = Path.of("src/test/resources/mutants");
+  private static final Path DIRECTORY = Path.of("src/test/resources/mutants");
   private static final Path TESTS = Path.of("src/test/java");
   private static final String PATCH = ".patch";
   private static final String PATH_PREFIX = "--- a/";
@@ -105,12 +105,12 @@ final class Mutant {
   @SuppressWarnings("unchecked")
   LongFunction<String> simulation() throws ReflectiveOperationException {
     return (LongFunction<String>)
-        classes.loadClass(SeedJudge.class.getName()).getConstructor().newInstance();
+        classes.loadClass(SeedChecker.class.getName()).getConstructor().newInstance();
   }
 
   /// Returns the names of all mutants, sorted.
   static List<String> names() throws IOException {
-    try (Stream<Path> files = Files.list(FOLDER)) {
+    try (Stream<Path> files = Files.list(DIRECTORY)) {
       return files
           .map(file -> file.getFileName().toString())
           .filter(file -> file.endsWith(PATCH))
@@ -125,7 +125,7 @@ final class Mutant {
 
   /// Applies the patch, which must match the current sources.
   static Source source(String name) throws IOException {
-    List<String> diff = Files.readAllLines(FOLDER.resolve(name + PATCH));
+    List<String> diff = Files.readAllLines(DIRECTORY.resolve(name + PATCH));
     Path file =
         Path.of(
             diff.stream()
@@ -161,7 +161,8 @@ final class Mutant {
 
   /// Returns the test that the patch `name` names in its first line.
   static TestMethod test(String name) throws IOException {
-    Matcher named = CAUGHT_BY.matcher(Files.readAllLines(FOLDER.resolve(name + PATCH)).getFirst());
+    Matcher named =
+        CAUGHT_BY.matcher(Files.readAllLines(DIRECTORY.resolve(name + PATCH)).getFirst());
     if (!named.matches()) {
       throw new IOException(name + " must begin with the line \"Caught by: SomeTest#method\"");
     }
@@ -172,8 +173,8 @@ final class Mutant {
     if (sources.size() != 1) {
       throw new IOException(name + " must name exactly one class, but found " + sources);
     }
-    String folder = TESTS.relativize(sources.getFirst().getParent()).toString();
-    return new TestMethod(folder.replace('/', '.') + "." + named.group(1), named.group(2));
+    String directory = TESTS.relativize(sources.getFirst().getParent()).toString();
+    return new TestMethod(directory.replace('/', '.') + "." + named.group(1), named.group(2));
   }
 
   private static synchronized Map<String, byte[]> compile(String name, Source source)

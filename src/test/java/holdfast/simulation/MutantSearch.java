@@ -34,19 +34,19 @@ public final class MutantSearch {
     for (String name : names) {
       LongFunction<String> simulation = Mutant.load(name).simulation();
       List<Long> catching = new ArrayList<>();
-      Map<String, Integer> said = new TreeMap<>();
+      Map<String, Integer> violations = new TreeMap<>();
       long number = from;
       for (; number < from + count && catching.size() < SEEDS_SHOWN; number++) {
         long seed = seeds.applyAsLong(number);
         String broken = simulation.apply(seed);
         if (!broken.isEmpty()) {
           catching.add(seed);
-          said.merge(broken.replaceAll("[0-9]+", "N"), 1, Integer::sum);
+          violations.merge(broken.replaceAll("[0-9]+", "N"), 1, Integer::sum);
         }
       }
       allCaught &= !catching.isEmpty();
       System.out.println(name + ": caught by " + catching + " of " + (number - from) + " seeds");
-      said.entrySet().stream()
+      violations.entrySet().stream()
           .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
           .limit(SEEDS_SHOWN)
           .forEach(entry -> System.out.println("  " + entry.getValue() + " x " + entry.getKey()));

@@ -16,12 +16,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Verifies that the tests can fail: each mutant must fail the test that its patch names.
 final class MutantsTest {
-  private static final Mutant NO_MISTAKE = Mutant.none();
+  private static final Mutant ORIGINAL = Mutant.none();
 
   /// The exceptions that signal a violated invariant, in the product or the simulation. Other
   /// exceptions do not count as detecting a mutant.
   private static final Set<String> OWN_ASSERTIONS =
-      Set.of(Check.InvariantException.class.getName(), Violation.class.getName());
+      Set.of(Check.InvariantException.class.getName(), ViolationException.class.getName());
 
   static List<String> mutants() throws IOException {
     return Mutant.names();
@@ -36,7 +36,7 @@ final class MutantsTest {
   @MethodSource("sampledMutants")
   void eachMutantFailsItsTest(String name) throws IOException {
     Mutant.TestMethod test = Mutant.test(name);
-    assertEquals(List.of(), NO_MISTAKE.failures(test), test + " fails without the mutant");
+    assertEquals(List.of(), ORIGINAL.failures(test), test + " fails without the mutant");
     List<Throwable> failures = Mutant.load(name).failures(test);
     assertTrue(
         failures.stream().anyMatch(MutantsTest::isAssertion),

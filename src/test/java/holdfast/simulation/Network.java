@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 final class Network {
   /// The fault rates of a link. Probabilities are in thousandths.
   record Quality(int lossPermille, int twicePermille, long delayUsMax, boolean ordered) {
-    static final Quality PERFECT = new Quality(0, 0, Agenda.MS, true);
+    static final Quality PERFECT = new Quality(0, 0, Scheduler.MS, true);
     private static final int[] LOSS_PERMILLE = {0, 0, 0, 5, 30, 150};
     private static final int[] TWICE_PERMILLE = {0, 0, 10, 100};
     private static final long[] DELAY_MS_MAX = {1, 1, 3, 10, 40, 200};
@@ -20,28 +20,28 @@ final class Network {
       return new Quality(
           LOSS_PERMILLE[random.nextInt(LOSS_PERMILLE.length)],
           TWICE_PERMILLE[random.nextInt(TWICE_PERMILLE.length)],
-          DELAY_MS_MAX[random.nextInt(DELAY_MS_MAX.length)] * Agenda.MS,
+          DELAY_MS_MAX[random.nextInt(DELAY_MS_MAX.length)] * Scheduler.MS,
           random.nextBoolean());
     }
   }
 
   private static final long DELAY_US_MIN = 50;
 
-  private static final long RETRANSMISSION_US_MIN = 200 * Agenda.MS;
+  private static final long RETRANSMISSION_US_MIN = 200 * Scheduler.MS;
 
   /// The maximum number of messages buffered on a cut link. Further messages are lost.
   private static final int PARKED_MAX = 200;
 
   private static final class Link {
     private Quality quality = Quality.PERFECT;
-    private Optional<Line> line = Optional.empty();
+    private Optional<Uplink> uplink = Optional.empty();
     private boolean cut;
     private boolean parks;
     private long latestArrival;
     private final List<Runnable> parked = new ArrayList<>();
   }
 
-  private final Agenda agenda;
+  private final Scheduler scheduler;
   private final RandomGenerator random;
   private final Link[][] links;
 
@@ -50,9 +50,9 @@ final class Network {
 
   /// @param distanceUs the one-way delay. If it is not 0, links behave like TCP: a lost message is
   ///   retransmitted, and later messages wait for it
-  Network(Agenda agenda, RandomGenerator random, int servers, long distanceUs) {
+  Network(Scheduler scheduler, RandomGenerator random, int servers, long distanceUs) {
     this.distanceUs = distanceUs;
-    this.agenda = agenda;
+    this.scheduler = scheduler;
     this.random = random;
     links = new Link[servers + 1][servers + 1];
     for (int from = 1; from <= servers; from++) {
@@ -66,12 +66,12 @@ final class Network {
   /// fault rates apply. Otherwise delivery is in order and without loss, unless the link is cut.
   ///
   /// @param bytes the message size, which matters only if bandwidth is limited
-  void send(int from, int to, boolean wild, LongSupplier bytes, Runnable arrival) {
+  void send(int from, int to, boolean unreliable, LongSupplier bytes, Runnable arrival) {
     Link link = links[from][to];
     Runnable delivery =
-        link.line
-            .<Runnable>map(
-                line -> () -> agenda.after(line.send(agenda.now(), bytes.getAsLong()), arrival))
+        link.uplink
+            .<Runnable>map(uplink ->
+                () -> scheduler.after(uplink.send(scheduler.now(), bytes.getAsLong()), arrival))
             .orElse(arrival);
     if (link.cut) {
       if (link.parks && link.parked.size() < PARKED_MAX) {
@@ -80,12 +80,12 @@ final class Network {
       return;
     }
     Quality quality = link.quality;
-    if (!wild) {
+    if (!unreliable) {
       schedule(link, delivery, true);
       return;
     }
     if (distanceUs > 0) {
-      schedule(link, delivery, true, sentAgainUs(quality.lossPermille()));
+      schedule(link, delivery, true, retransmissionDelayUs(quality.lossPermille()));
       return;
     }
     if (hits(quality.lossPermille())) {
@@ -121,18 +121,18 @@ final class Network {
   }
 
   /// Gives each server an uplink that all its outgoing links share.
-  void layLines(long bytesPerSecond, long delayUs) {
+  void limitBandwidth(long bytesPerSecond, long delayUs) {
     for (int from = 1; from < links.length; from++) {
-      Line line = new Line(bytesPerSecond, delayUs);
+      Uplink uplink = new Uplink(bytesPerSecond, delayUs);
       for (int to = 1; to < links.length; to++) {
-        links[from][to].line = Optional.of(line);
+        links[from][to].uplink = Optional.of(uplink);
       }
     }
   }
 
   /// Returns the delay caused by TCP retransmissions, with exponential back-off, or 0 if the packet
   /// is not lost.
-  private long sentAgainUs(int lossPermille) {
+  private long retransmissionDelayUs(int lossPermille) {
     long waited = 0;
     long next = 2 * distanceUs + RETRANSMISSION_US_MIN;
     while (hits(lossPermille)) {
@@ -149,10 +149,10 @@ final class Network {
   private void schedule(Link link, Runnable delivery, boolean ordered, long lateUs) {
     long delay = DELAY_US_MIN + random.nextLong(link.quality.delayUsMax()) + distanceUs + lateUs;
     if (ordered) {
-      delay = Math.max(delay, link.latestArrival - agenda.now());
-      link.latestArrival = agenda.now() + delay;
+      delay = Math.max(delay, link.latestArrival - scheduler.now());
+      link.latestArrival = scheduler.now() + delay;
     }
-    agenda.after(delay, delivery);
+    scheduler.after(delay, delivery);
   }
 
   private boolean hits(int permille) {

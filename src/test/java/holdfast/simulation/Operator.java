@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 /// A simulated operator who adds, removes, replaces and moves servers, one change at a time. Each
 /// change is retried until it is done or rejected. A member that has lost its disk is replaced.
 final class Operator {
-  private static final long ASK_EVERY_US = 150 * Agenda.MS;
+  private static final long ASK_EVERY_US = 150 * Scheduler.MS;
   private static final int PORTS = 1_000;
 
   /// The number of spare machines, so that every member that loses its disk can be replaced.
@@ -47,7 +47,7 @@ final class Operator {
   private List<Server> lost() {
     return world.machines().stream()
         .filter(Server::hasLostDisk)
-        .filter(s -> world.laws().membership().member(s.id()).isPresent())
+        .filter(s -> world.invariants().membership().member(s.id()).isPresent())
         .toList();
   }
 
@@ -56,7 +56,7 @@ final class Operator {
   }
 
   private void ask() {
-    lookAround();
+    reconcileMachines();
     if (current.isEmpty() && !lost().isEmpty()) {
       // If the replacement is rejected, retry later with the same machine.
       Server newcomer = replacement.orElseGet(() -> world.newMachine().orElseThrow());
@@ -66,14 +66,14 @@ final class Operator {
     if (current.isPresent() && asked.filter(ServerProcess::alive).isEmpty()) {
       askAnyServer(current.get());
     }
-    world.agenda().after(ASK_EVERY_US, this::ask);
+    world.scheduler().after(ASK_EVERY_US, this::ask);
   }
 
   /// Starts and stops machines to match the membership. A change that one primary rejected may have
   /// been committed by another, so its new member must be started. A removed server learns of its
   /// removal from the servers that it knows; if they have all left, it must be stopped manually.
-  private void lookAround() {
-    Membership membership = world.laws().membership();
+  private void reconcileMachines() {
+    Membership membership = world.invariants().membership();
     for (Server machine : world.machines()) {
       boolean member = membership.member(machine.id()).isPresent();
       if (member && current.isEmpty() && !world.isInService(machine)) {
@@ -105,8 +105,8 @@ final class Operator {
     asked = Optional.of(process);
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
     CompletableFuture<Void> _ =
-        result.thenAccept(made -> world.agenda().after(0, () -> onResult(wanted, made)));
-    process.arrive(() -> process.office().changeMembers(wanted.change(), result));
+        result.thenAccept(made -> world.scheduler().after(0, () -> onResult(wanted, made)));
+    process.arrive(() -> process.driver().changeMembers(wanted.change(), result));
   }
 
   private void onResult(Wanted wanted, ChangeResult result) {
@@ -118,7 +118,7 @@ final class Operator {
       case ChangeResult.Done _ -> {
         current = Optional.empty();
         replacement = replacement.filter(kept -> !wanted.newcomer().equals(Optional.of(kept)));
-        world.laws().changed(wanted.change());
+        world.invariants().changed(wanted.change());
         wanted.newcomer().ifPresent(world::join);
       }
       case ChangeResult.Refused _ -> current = Optional.empty();
@@ -127,7 +127,7 @@ final class Operator {
   }
 
   private void want(MemberChange change, Optional<Server> newcomer) {
-    world.trace().line(world.agenda().now(), "operator requests %s", change);
+    world.trace().line(world.scheduler().now(), "operator requests %s", change);
     current = Optional.of(new Wanted(change, newcomer));
   }
 
@@ -176,14 +176,14 @@ final class Operator {
   /// Destroys a member's disk, if no membership change is pending and the remaining disks are a
   /// majority of both the current and the initial voters.
   void loseDisk(Server server) {
-    Membership membership = world.laws().membership();
+    Membership membership = world.invariants().membership();
     boolean settled =
         world.machines().stream()
             .filter(world::isInService)
             .allMatch(s ->
                 s.disk()
                     .log()
-                    .viewsBeyond(membership.index(), world.configured())
+                    .membershipsNeededAfter(membership.index(), world.configured())
                     .equals(List.of(membership)));
     long intact =
         membership.voters().stream()

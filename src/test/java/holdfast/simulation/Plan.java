@@ -25,7 +25,7 @@ record Plan(
     int clients,
     int window,
     long thinkUs,
-    long patienceUs,
+    long clientTimeoutUs,
     long requestTimeoutUs,
     int readPercent,
     long tickUs,
@@ -53,7 +53,7 @@ record Plan(
   private static final long[] TICKS_US = {25_000, 50_000};
 
   /// The worst-case time per pipelined write, with small batches and slow disks.
-  private static final long WRITE_US_MAX = 60 * Agenda.MS;
+  private static final long WRITE_US_MAX = 60 * Scheduler.MS;
 
   private static final int FEW = 5;
   private static final int REQUESTS_KEPT = 20;
@@ -87,25 +87,25 @@ record Plan(
   /// Returns whether the servers are distant and have low bandwidth. Never true with many writes in
   /// flight or a low limit on uncommitted bytes, because clients would time out.
   boolean isFarApart() {
-    return thinkUs / Agenda.MS % 16 == 1
+    return thinkUs / Scheduler.MS % 16 == 1
         && window <= FEW
         && settings.uncommittedBytesMax() >= 1_000_000;
   }
 
   /// Returns whether snapshot transfers stall until all faults are healed, as with a large
   /// database.
-  boolean longCopies() {
+  boolean stallsSnapshots() {
     return readPercent % 3 == 0;
   }
 
   /// Returns whether servers that crash may lose their database.
   boolean losesDatabases() {
-    return chaosUs / Agenda.MS % 3 == 0 && !files && !survivor() && !membersChange();
+    return chaosUs / Scheduler.MS % 3 == 0 && !files && !survivor() && !membersChange();
   }
 
   /// Returns whether a crash may corrupt the last record of the log.
-  boolean damagesLogs() {
-    return chaosUs / Agenda.MS % 3 == 1
+  boolean corruptsLogs() {
+    return chaosUs / Scheduler.MS % 3 == 1
         && servers >= 3
         && !files
         && !survivor()
@@ -125,7 +125,7 @@ record Plan(
     return forgets()
         ? new ChatLimits(
             limits.requestAgeMs(),
-            REQUESTS_KEPT + (int) (thinkUs / Agenda.MS % REQUESTS_KEPT) + 2 * clients * window,
+            REQUESTS_KEPT + (int) (thinkUs / Scheduler.MS % REQUESTS_KEPT) + 2 * clients * window,
             limits.roomMembersMax(),
             limits.roomsPerAccountMax())
         : limits;
@@ -146,7 +146,7 @@ record Plan(
         clients,
         window,
         thinkUs,
-        patienceUs,
+        clientTimeoutUs,
         requestTimeoutUs,
         readPercent,
         tickUs,
@@ -165,12 +165,12 @@ record Plan(
   /// Returns a plan without faults, for a test that injects its own.
   ///
   /// @param survivorTicks the `survivor.takeover` setting, or 0 to disable survivor mode
-  static Plan calm(int servers, int survivorTicks) {
+  static Plan faultless(int servers, int survivorTicks) {
     return builder(servers)
         .clients(2)
-        .clientTimeoutUs(Agenda.SECOND)
-        .requestTimeoutUs(3 * Agenda.SECOND)
-        .tickUs(25 * Agenda.MS)
+        .clientTimeoutUs(Scheduler.SECOND)
+        .requestTimeoutUs(3 * Scheduler.SECOND)
+        .tickUs(25 * Scheduler.MS)
         .settings(
             ReplicaSettings.builder()
                 .electionTicks(24, 48)
@@ -196,16 +196,16 @@ record Plan(
         .machinesMax(random.nextInt(3) > 0 ? servers : servers + NEWCOMERS_MAX)
         .clients(1 + random.nextInt(4))
         .window(window)
-        .thinkUs(upTo(random, 5, 300) * Agenda.MS)
-        .clientTimeoutUs(upTo(random, 400, 1_500) * Agenda.MS + slackUs)
-        .requestTimeoutUs(upTo(random, 300, 5_000) * Agenda.MS + slackUs)
+        .thinkUs(upTo(random, 5, 300) * Scheduler.MS)
+        .clientTimeoutUs(upTo(random, 400, 1_500) * Scheduler.MS + slackUs)
+        .requestTimeoutUs(upTo(random, 300, 5_000) * Scheduler.MS + slackUs)
         .readPercent(10 + random.nextInt(60))
         .tickUs(tickUs)
-        .chaosUs(upTo(random, 0, 10_000) * Agenda.MS)
-        .faultEveryUs(upTo(random, 60, 1_500) * Agenda.MS)
+        .chaosUs(upTo(random, 0, 10_000) * Scheduler.MS)
+        .faultEveryUs(upTo(random, 60, 1_500) * Scheduler.MS)
         .outage(random.nextInt(4) > 0)
         .logKeepBytes(LOG_KEEP_BYTES[random.nextInt(LOG_KEEP_BYTES.length)])
-        .syncUsMax(upTo(random, 1, 20) * Agenda.MS)
+        .syncUsMax(upTo(random, 1, 20) * Scheduler.MS)
         .quality(Network.Quality.drawn(random))
         .settings(settings(random, tickUs, window))
         .files(files)
@@ -222,17 +222,17 @@ record Plan(
     return builder(servers)
         .clients(2 + random.nextInt(3))
         .window(1 + random.nextInt(4))
-        .thinkUs(upTo(random, 20, 600) * Agenda.MS)
-        .clientTimeoutUs(upTo(random, 400, 1_500) * Agenda.MS)
-        .requestTimeoutUs(upTo(random, 200, 5_000) * Agenda.MS)
+        .thinkUs(upTo(random, 20, 600) * Scheduler.MS)
+        .clientTimeoutUs(upTo(random, 400, 1_500) * Scheduler.MS)
+        .requestTimeoutUs(upTo(random, 200, 5_000) * Scheduler.MS)
         .readPercent(random.nextInt(20))
         .tickUs(tickUs)
-        .chaosUs(upTo(random, 3_000, 60_000) * Agenda.MS)
-        .faultEveryUs(upTo(random, 100, 3_000) * Agenda.MS)
+        .chaosUs(upTo(random, 3_000, 60_000) * Scheduler.MS)
+        .faultEveryUs(upTo(random, 100, 3_000) * Scheduler.MS)
         // A forced timeline loses entries that the other servers have already compacted.
         .logKeepBytes(
             forced ? ALL_BYTES : SURVIVORS_KEEP_BYTES[random.nextInt(SURVIVORS_KEEP_BYTES.length)])
-        .syncUsMax(upTo(random, 1, 20) * Agenda.MS)
+        .syncUsMax(upTo(random, 1, 20) * Scheduler.MS)
         .quality(Network.Quality.drawn(random))
         .settings(
             settings.toBuilder().survivorTicks(takeover + 1 + random.nextInt(2 * takeover)).build())
@@ -275,16 +275,16 @@ record Plan(
     private int machinesMax;
     private int clients = 1;
     private int window = 1;
-    private long thinkUs = 300 * Agenda.MS;
-    private long clientTimeoutUs = 10 * Agenda.SECOND;
-    private long requestTimeoutUs = 10 * Agenda.SECOND;
+    private long thinkUs = 300 * Scheduler.MS;
+    private long clientTimeoutUs = 10 * Scheduler.SECOND;
+    private long requestTimeoutUs = 10 * Scheduler.SECOND;
     private int readPercent;
-    private long tickUs = 10 * Agenda.MS;
+    private long tickUs = 10 * Scheduler.MS;
     private long chaosUs;
     private long faultEveryUs;
     private boolean outage = true;
     private long logKeepBytes = ALL_BYTES;
-    private long syncUsMax = Agenda.MS;
+    private long syncUsMax = Scheduler.MS;
     private long distanceUs;
     private Network.Quality quality = Network.Quality.PERFECT;
     private ReplicaSettings settings = ReplicaSettings.defaults();

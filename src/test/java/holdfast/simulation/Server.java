@@ -36,7 +36,7 @@ final class Server {
   private boolean opening;
 
   /// The disk space available for snapshots and the log together.
-  private long roomBytes = Long.MAX_VALUE;
+  private long spaceBytes = Long.MAX_VALUE;
 
   /// The newest command version that the installed program can read.
   private int commandVersion;
@@ -102,9 +102,9 @@ final class Server {
   }
 
   /// Returns whether the entry is durable on the current disk, or was durable on a lost one.
-  boolean heldForSure(LogPosition position) {
-    return disk.holdsForSure(position)
-        || lost.stream().anyMatch(before -> before.holdsForSure(position));
+  boolean heldDurably(LogPosition position) {
+    return disk.holdsDurably(position)
+        || lost.stream().anyMatch(before -> before.holdsDurably(position));
   }
 
   ServerId id() {
@@ -141,12 +141,12 @@ final class Server {
     diskFull = full;
   }
 
-  long roomBytes() {
-    return roomBytes;
+  long spaceBytes() {
+    return spaceBytes;
   }
 
-  void setRoomBytes(long bytes) {
-    roomBytes = bytes;
+  void setSpaceBytes(long bytes) {
+    spaceBytes = bytes;
   }
 
   Optional<ServerProcess> process() {
@@ -174,7 +174,7 @@ final class Server {
 
   /// Returns the monotonic clock, like `System.nanoTime`.
   long nanos() {
-    return clockNanos + (long) ((world.agenda().now() - clockSinceUs) * 1_000 / clockStretch);
+    return clockNanos + (long) ((world.scheduler().now() - clockSinceUs) * 1_000 / clockStretch);
   }
 
   /// Returns the virtual time in which the monotonic clock advances by `nanos`.
@@ -184,7 +184,7 @@ final class Server {
 
   void setClockStretch(double stretch) {
     clockNanos = nanos();
-    clockSinceUs = world.agenda().now();
+    clockSinceUs = world.scheduler().now();
     clockStretch = stretch;
   }
 }

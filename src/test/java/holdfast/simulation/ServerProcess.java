@@ -56,7 +56,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
   private final PeerLinks.Handler links;
   private final Fiber fiber = new Fiber(this::live);
   private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
-  private Set<ServerId> dialled = Set.of();
+  private Set<ServerId> dialed = Set.of();
 
   /// The peers that this server has a link to, with their member keys.
   private final Map<ServerId, String> linked = new HashMap<>();
@@ -117,13 +117,13 @@ final class ServerProcess implements Peers, LocalClients, Host {
 
   /// Starts the replica loop.
   void start() {
-    world.laws().started(this);
+    world.invariants().started(this);
     waitFor(0);
   }
 
   private void later(Runnable end) {
     world
-        .agenda()
+        .scheduler()
         .after(
             0,
             () -> {
@@ -146,7 +146,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
     return replica.core();
   }
 
-  ReplicaDriver office() {
+  ReplicaDriver driver() {
     return replica;
   }
 
@@ -205,10 +205,10 @@ final class ServerProcess implements Peers, LocalClients, Host {
   private void live() {
     while (true) {
       if (replica().last().equals(server.disk().last())) {
-        savedUs = world.agenda().now();
+        savedUs = world.scheduler().now();
       }
       loop.pass();
-      world.laws().observe(this);
+      world.invariants().observe(this);
       long rest = loop.restNanos();
       idle = true;
       awake = !inbox.isEmpty() || rest == 0;
@@ -222,7 +222,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
   private void waitFor(long us) {
     long wait = waits;
     world
-        .agenda()
+        .scheduler()
         .after(
             us,
             () -> {
@@ -240,7 +240,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
 
   /// Suspends the replica thread for the duration of an fsync. Called by the disk during a pass.
   void awaitSync() {
-    world.laws().observe(this);
+    world.invariants().observe(this);
     waitFor(world.syncTime(server));
     Fiber.pause();
   }
@@ -266,15 +266,15 @@ final class ServerProcess implements Peers, LocalClients, Host {
 
   @Override
   public boolean send(ServerId to, PeerFrame frame) {
-    world.laws().observe(this);
+    world.invariants().observe(this);
     if (!linked.containsKey(to)) {
       return false;
     }
     Optional<PeerMessage> message = coreMessage(frame);
     if (world.trace().on()) {
-      world.trace().line(world.agenda().now(), "%s->%s %s", id(), to, text(frame, message));
+      world.trace().line(world.scheduler().now(), "%s->%s %s", id(), to, text(frame, message));
     }
-    message.ifPresent(m -> world.laws().sent(id(), new Envelope(to, m)));
+    message.ifPresent(m -> world.invariants().sent(id(), new Envelope(to, m)));
     world.deliver(this, to, linked.get(to), frame);
     return true;
   }
@@ -304,21 +304,21 @@ final class ServerProcess implements Peers, LocalClients, Host {
 
   @Override
   public void dial(List<Member> members) {
-    Set<ServerId> before = dialled;
-    dialled = new HashSet<>();
+    Set<ServerId> before = dialed;
+    dialed = new HashSet<>();
     for (Member member : members) {
       if (!member.id().equals(id())) {
-        dialled.add(member.id());
+        dialed.add(member.id());
         if (!before.contains(member.id())) {
           world.link(server, world.server(member.id()));
         }
       }
     }
-    linked.keySet().retainAll(dialled);
+    linked.keySet().retainAll(dialed);
   }
 
   boolean dials(ServerId peer) {
-    return dialled.contains(peer);
+    return dialed.contains(peer);
   }
 
   @Override
@@ -341,7 +341,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
 
   @Override
   public void onApplied(AppliedEntry entry) {
-    world.laws().applied(this, entry);
+    world.invariants().applied(this, entry);
   }
 
   @Override
@@ -419,7 +419,8 @@ final class ServerProcess implements Peers, LocalClients, Host {
 
   @Override
   public void onDatabaseLost() {
-    Violation.unless(false, "server %s gives up although another server has a database", id());
+    ViolationException.unless(
+        false, "server %s gives up although another server has a database", id());
   }
 
   @Override
@@ -451,12 +452,12 @@ final class ServerProcess implements Peers, LocalClients, Host {
     private void plan(long us) {
       long planned = steps;
       world
-          .agenda()
+          .scheduler()
           .after(
               us,
               () -> {
                 if (alive && !ended && planned == steps) {
-                  disk().whenSettled(this::step);
+                  disk().afterCommit(this::step);
                 }
               });
     }

@@ -17,35 +17,35 @@ import java.util.random.RandomGenerator;
 /// 3. All servers are healed, and must converge.
 /// 4. One more event with a known maximum cost is injected into the idle cluster.
 final class Simulation {
-  private static final long PROGRESS_US = 20 * Agenda.SECOND;
+  private static final long PROGRESS_US = 20 * Scheduler.SECOND;
 
   /// Every seed that is a multiple of this number runs in survivor mode.
   static final long SURVIVORS_EVERY = 4;
 
   /// The uplink bandwidth per destination server. Simulated messages are small, so it must be low
   /// for retransmissions to saturate it.
-  private static final long LINE_BYTES_PER_SECOND = 50_000;
+  private static final long UPLINK_BYTES_PER_SECOND = 50_000;
 
-  private static final long LINE_DELAY_US = 40 * Agenda.MS;
+  private static final long UPLINK_DELAY_US = 40 * Scheduler.MS;
 
   private static final long FILES_EVERY = 100;
-  private static final long QUIET_US = 4 * Agenda.SECOND;
+  private static final long QUIET_US = 4 * Scheduler.SECOND;
 
   /// Longer than the maximum election timeout.
-  private static final long SETTLE_US = 1_500 * Agenda.MS;
+  private static final long SETTLE_US = 1_500 * Scheduler.MS;
 
   /// The time by which a partitioned primary must have stepped down (check quorum): twice the
   /// maximum election timeout.
-  private static final long STEP_DOWN_US = 2_400 * Agenda.MS;
+  private static final long STEP_DOWN_US = 2_400 * Scheduler.MS;
 
   /// The number of primaries that are paused in a row. Each pause lasts up to `SILENCE_US_MAX`.
   private static final int SILENCES = 5;
 
-  private static final long SILENCE_US_MAX = 6 * Agenda.SECOND;
+  private static final long SILENCE_US_MAX = 6 * Scheduler.SECOND;
 
   /// The maximum time without a commit after a primary is paused: the maximum election timeout,
   /// plus one more election attempt. The typical time is half of that.
-  private static final long SILENCE_COST_US_MAX = 2 * Agenda.SECOND;
+  private static final long SILENCE_COST_US_MAX = 2 * Scheduler.SECOND;
 
   /// Statistics of a run.
   ///
@@ -62,7 +62,7 @@ final class Simulation {
       long installs,
       long changes,
       long disksLost,
-      long foundings,
+      long timelines,
       long rescued,
       long virtualUs,
       Set<String> effective) {}
@@ -85,8 +85,8 @@ final class Simulation {
   private final World world;
   private final Operator operator;
   private final Chaos chaos;
-  private final Clocks clocks;
-  private final FullDisks fullDisks;
+  private final ClockFaults clocks;
+  private final DiskSpaceFaults fullDisks;
   private final RandomGenerator random;
 
   private Simulation(long seed, Trace trace) {
@@ -95,13 +95,13 @@ final class Simulation {
     trace.line(0, "%s", plan);
     world = new World(root.split(), plan, trace);
     if (plan.isFarApart()) {
-      world.network().layLines(plan.servers() * LINE_BYTES_PER_SECOND, LINE_DELAY_US);
+      world.network().limitBandwidth(plan.servers() * UPLINK_BYTES_PER_SECOND, UPLINK_DELAY_US);
     }
     operator = new Operator(world, root.split());
     chaos = new Chaos(world, operator, root.split());
     random = root.split();
-    clocks = new Clocks(world, root.split());
-    fullDisks = new FullDisks(world, root.split());
+    clocks = new ClockFaults(world, root.split());
+    fullDisks = new DiskSpaceFaults(world, root.split());
   }
 
   /// Runs `seed`. Throws a `ViolationException`, or the product's own `Check.InvariantException`,
@@ -133,9 +133,9 @@ final class Simulation {
 
   private Report runAll() {
     for (Server server : world.servers()) {
-      world.agenda().after(random.nextLong(100 * Agenda.MS), () -> world.start(server));
+      world.scheduler().after(random.nextLong(100 * Scheduler.MS), () -> world.start(server));
     }
-    world.agenda().runUntil(100 * Agenda.MS);
+    world.scheduler().runUntil(100 * Scheduler.MS);
     for (int i = 0; i < plan.clients(); i++) {
       world.newClient();
     }
@@ -143,41 +143,41 @@ final class Simulation {
     fullDisks.begin();
     operator.begin();
     clocks.begin();
-    world.agenda().runUntil(plan.chaosUs());
+    world.scheduler().runUntil(plan.chaosUs());
     chaos.stop();
     fullDisks.end();
-    if (plan.longCopies()) {
+    if (plan.stallsSnapshots()) {
       loseWhatIsTolerated();
     }
     healMajority();
     phase("heal all");
     world.upgradeAll();
     chaos.heal(world.servers());
-    demandProgress();
+    requireProgress();
     world.clients().forEach(Client::stop);
-    demandConvergence();
+    requireConvergence();
     // Check quorum looks at the past, so a primary may still step down for up to one election
     // timeout after the healing.
-    world.agenda().runUntil(world.agenda().now() + SETTLE_US);
-    demandConvergence();
+    world.scheduler().runUntil(world.scheduler().now() + SETTLE_US);
+    requireConvergence();
     epilogue();
     return new Report(
         plan.servers(),
-        world.agenda().happened(),
-        world.laws().committedLength(),
-        world.laws().acknowledged(),
-        world.laws().readsDone(),
-        world.laws().installs(),
-        world.laws().changes(),
-        world.laws().disksLost(),
+        world.scheduler().eventsRun(),
+        world.invariants().committedLength(),
+        world.invariants().acknowledged(),
+        world.invariants().readsDone(),
+        world.invariants().installs(),
+        world.invariants().changes(),
+        world.invariants().disksLost(),
         0,
         0,
-        world.agenda().now(),
-        world.laws().effective());
+        world.scheduler().now(),
+        world.invariants().effective());
   }
 
   private void phase(String name) {
-    world.trace().line(world.agenda().now(), "---- %s", name);
+    world.trace().line(world.scheduler().now(), "---- %s", name);
   }
 
   /// Checks that `failures_tolerated` is correct: crashes that many random voters at once, and
@@ -185,7 +185,9 @@ final class Simulation {
   /// be down, paused or waiting for a snapshot.
   private void loseWhatIsTolerated() {
     chaos.calm();
-    world.agenda().runUntil(world.agenda().now() + world.noticeUs() + random.nextLong(QUIET_US));
+    world
+        .scheduler()
+        .runUntil(world.scheduler().now() + world.noticeUs() + random.nextLong(QUIET_US));
     Optional<ServerProcess> primary = world.primary().filter(p -> chaos.isUp(world.server(p.id())));
     int tolerated = primary.map(p -> p.replica().failuresTolerated()).orElse(0);
     if (tolerated == 0) {
@@ -201,14 +203,14 @@ final class Simulation {
     for (int i = 0; i < tolerated; i++) {
       world.crash(voters.remove(random.nextInt(voters.size())));
     }
-    demandProgress();
+    requireProgress();
   }
 
   /// Heals a random majority, partitions it from the rest, and requires progress. This is skipped
   /// while a membership change is pending, or while the log lacks a member's key, because such a
   /// member does not count towards a quorum.
   private void healMajority() {
-    Membership membership = world.laws().membership();
+    Membership membership = world.invariants().membership();
     boolean allCount =
         membership.members().stream().allMatch(member -> membership.counts(member.id()));
     boolean settled =
@@ -218,7 +220,7 @@ final class Simulation {
                 .allMatch(s ->
                     s.disk()
                         .log()
-                        .viewsBeyond(s.disk().appliedIndex(), world.configured())
+                        .membershipsNeededAfter(s.disk().appliedIndex(), world.configured())
                         .equals(List.of(membership)));
     if (!membership.isBootstrapped() || !allCount || !settled || random.nextBoolean()) {
       return;
@@ -232,30 +234,30 @@ final class Simulation {
     if (majority.stream().anyMatch(server -> !server.disk().hasState())) {
       return; // The only database may be on another server.
     }
-    if (majority.stream().anyMatch(server -> server.disk().isInDoubt())) {
+    if (majority.stream().anyMatch(server -> server.disk().mayHaveLostEntries())) {
       return; // The only copy of an acknowledged write may be on another server.
     }
     chaos.heal(majority);
     chaos.cutOff(majority);
-    demandProgress();
+    requireProgress();
   }
 
   /// Requires that a new client can sign up.
-  private void demandProgress() {
+  private void requireProgress() {
     Client prober = world.newClient();
     await("a new client signs up", PROGRESS_US, prober::registered);
     prober.stop();
   }
 
-  private void demandConvergence() {
+  private void requireConvergence() {
     await("all requests complete", PROGRESS_US, this::clientsSatisfied);
     await("all membership changes complete", PROGRESS_US, operator::idle);
     await("all servers converge", PROGRESS_US, this::converged);
-    world.laws().converged();
+    world.invariants().converged();
   }
 
   private boolean clientsSatisfied() {
-    return world.clients().stream().allMatch(Client::satisfied);
+    return world.clients().stream().allMatch(Client::isIdle);
   }
 
   private boolean converged() {
@@ -273,8 +275,8 @@ final class Simulation {
   }
 
   private void await(String what, long within, BooleanSupplier done) {
-    boolean happened = world.agenda().runUntil(done, world.agenda().now() + within);
-    Violation.unless(happened, "not within %d s: %s", within / Agenda.SECOND, what);
+    boolean happened = world.scheduler().runUntil(done, world.scheduler().now() + within);
+    ViolationException.unless(happened, "not within %d s: %s", within / Scheduler.SECOND, what);
   }
 
   // ---- the idle cluster
@@ -291,8 +293,8 @@ final class Simulation {
     backups.remove(primaryServer);
     switch (epilogue) {
       case NOTHING -> {
-        world.agenda().runUntil(world.agenda().now() + QUIET_US);
-        demandSamePrimary(primary);
+        world.scheduler().runUntil(world.scheduler().now() + QUIET_US);
+        requireSamePrimary(primary);
       }
       case BACKUP_CUT_OFF, BACKUP_DEAF, BACKUP_MUTE, BACKUP_PAUSED, BACKUP_RESTARTED ->
           oneBackupInTrouble(epilogue, primary, backups.get(random.nextInt(backups.size())));
@@ -301,7 +303,7 @@ final class Simulation {
       case HAND_OVER -> handOver(primary);
     }
     chaos.heal(world.servers());
-    demandConvergence();
+    requireConvergence();
   }
 
   /// Checks pre-vote and check quorum. A backup that is partitioned in one or both directions,
@@ -322,11 +324,11 @@ final class Simulation {
       case BACKUP_RESTARTED -> world.crash(backup);
       default -> throw new IllegalStateException("not a backup fault: " + trouble);
     }
-    world.agenda().runUntil(world.agenda().now() + random.nextLong(QUIET_US));
+    world.scheduler().runUntil(world.scheduler().now() + random.nextLong(QUIET_US));
     chaos.heal(world.servers());
-    world.agenda().runUntil(world.agenda().now() + QUIET_US);
-    demandSamePrimary(primary);
-    Violation.unless(
+    world.scheduler().runUntil(world.scheduler().now() + QUIET_US);
+    requireSamePrimary(primary);
+    ViolationException.unless(
         primary.replica().term() == term, "term %d became %d", term, primary.replica().term());
   }
 
@@ -334,8 +336,8 @@ final class Simulation {
     world.network().cut(from.id().value(), to.id().value(), false);
   }
 
-  private void demandSamePrimary(ServerProcess primary) {
-    Violation.unless(
+  private void requireSamePrimary(ServerProcess primary) {
+    ViolationException.unless(
         world.primary().equals(Optional.of(primary)),
         "server %s was a working primary, but has lost its role",
         primary.id());
@@ -348,11 +350,11 @@ final class Simulation {
       case PRIMARY_KILLED -> world.crash(server);
       default -> throw new IllegalStateException("not a primary fault: " + how);
     }
-    long lostAt = world.agenda().now();
-    demandProgress();
+    long lostAt = world.scheduler().now();
+    requireProgress();
     if (how == Epilogue.PRIMARY_CUT_OFF) {
-      world.agenda().runUntil(Math.max(world.agenda().now(), lostAt + STEP_DOWN_US));
-      Violation.unless(
+      world.scheduler().runUntil(Math.max(world.scheduler().now(), lostAt + STEP_DOWN_US));
+      ViolationException.unless(
           primary.replica().role() != Role.PRIMARY,
           "server %s is cut off and has not stepped down",
           primary.id());
@@ -363,23 +365,23 @@ final class Simulation {
   /// election timeout and prolong the next outage.
   private void pausePrimaries() {
     for (int i = 0; i < SILENCES; i++) {
-      long since = world.agenda().now();
-      long committed = world.laws().committedLength();
+      long since = world.scheduler().now();
+      long committed = world.invariants().committedLength();
       chaos.pause(world.server(world.primary().orElseThrow().id()));
       await(
           "a commit after the primary fell silent",
           SILENCE_COST_US_MAX,
-          () -> world.laws().committedLength() > committed);
-      world.agenda().runUntil(since + random.nextLong(SILENCE_US_MAX));
+          () -> world.invariants().committedLength() > committed);
+      world.scheduler().runUntil(since + random.nextLong(SILENCE_US_MAX));
       chaos.heal(world.servers());
-      world.agenda().runUntil(world.agenda().now() + random.nextLong(QUIET_US));
+      world.scheduler().runUntil(world.scheduler().now() + random.nextLong(QUIET_US));
     }
   }
 
   private void handOver(ServerProcess primary) {
-    primary.arrive(() -> primary.office().transferPrimary(Optional.empty()));
-    world.agenda().runUntil(world.agenda().now() + QUIET_US);
-    Violation.unless(
+    primary.arrive(() -> primary.driver().transferPrimary(Optional.empty()));
+    world.scheduler().runUntil(world.scheduler().now() + QUIET_US);
+    ViolationException.unless(
         world.servers().size() == 1 || !world.primary().equals(Optional.of(primary)),
         "server %s was asked to hand over and did not",
         primary.id());

@@ -37,7 +37,7 @@ public final class SimulationRunner {
           from = Long.parseLong(arguments[++i]);
           count = Long.parseLong(arguments[++i]);
         }
-        case "--founding" -> System.exit(replayFounding(Long.parseLong(arguments[++i])) ? 0 : 1);
+        case "--founding" -> System.exit(replayBootstrap(Long.parseLong(arguments[++i])) ? 0 : 1);
         case "--survivors" -> seeds = number -> number * Simulation.SURVIVORS_EVERY;
         case "--files" -> seeds = Simulation::onFiles;
         case "--threads" -> threads = Integer.parseInt(arguments[++i]);
@@ -48,10 +48,10 @@ public final class SimulationRunner {
     System.exit(clean ? 0 : 1);
   }
 
-  private static boolean replayFounding(long seed) {
+  private static boolean replayBootstrap(long seed) {
     Trace trace = new Trace(true);
     try {
-      FoundingSimulation.run(seed, trace);
+      BootstrapSimulation.run(seed, trace);
       return true;
     } catch (RuntimeException e) {
       e.printStackTrace(System.out);
@@ -81,7 +81,7 @@ public final class SimulationRunner {
     AtomicLong next = new AtomicLong(from);
     AtomicLong violations = new AtomicLong();
     AtomicLong events = new AtomicLong();
-    AtomicLong foundings = new AtomicLong();
+    AtomicLong timelines = new AtomicLong();
     AtomicLong installs = new AtomicLong();
     AtomicLong rescued = new AtomicLong();
     long start = System.nanoTime();
@@ -97,7 +97,7 @@ public final class SimulationRunner {
                   try {
                     Simulation.Report report = Simulation.run(seed, new Trace(false));
                     events.addAndGet(report.events());
-                    foundings.addAndGet(report.foundings());
+                    timelines.addAndGet(report.timelines());
                     installs.addAndGet(report.installs());
                     rescued.addAndGet(report.rescued());
                   } catch (RuntimeException e) {
@@ -123,7 +123,7 @@ public final class SimulationRunner {
         ms / count,
         events.get() / count,
         installs.get(),
-        foundings.get(),
+        timelines.get(),
         rescued.get());
     return violations.get() == 0;
   }

@@ -29,7 +29,7 @@ final class SimulationTest {
 
   private static final Set<String> MUST_TAKE_EFFECT =
       Set.of(
-          Laws.MIGRATION,
+          Invariants.MIGRATION,
           "SetAdministrator",
           "CreateAccount",
           "ResetPassword",
@@ -48,22 +48,22 @@ final class SimulationTest {
 
   @Test
   void noSeedViolatesAnInvariant() {
-    assertPromisesHold(1, SEEDS);
+    assertInvariantsHold(1, SEEDS);
   }
 
   @Tag("slow")
   @Test
   void noneOfManySeedsViolatesAnInvariant() {
-    assertPromisesHold(SEEDS + 1, MORE_SEEDS);
+    assertInvariantsHold(SEEDS + 1, MORE_SEEDS);
   }
 
   @Tag("nightly")
   @Test
   void noRandomSeedViolatesAnInvariant() {
-    assertPromisesHold(Cases.seed(), FRESH_SEEDS);
+    assertInvariantsHold(Cases.seed(), FRESH_SEEDS);
   }
 
-  private static void assertPromisesHold(long from, long count) {
+  private static void assertInvariantsHold(long from, long count) {
     Queue<String> failures = new ConcurrentLinkedQueue<>();
     List<Simulation.Report> reports =
         LongStream.range(from, from + count)
@@ -94,7 +94,7 @@ final class SimulationTest {
     StringBuilder failures = new StringBuilder();
     for (long seed = 1; seed <= SEEDS; seed++) {
       try {
-        FoundingSimulation.run(seed, new Trace(false));
+        BootstrapSimulation.run(seed, new Trace(false));
       } catch (RuntimeException e) {
         failures.append("bootstrap, seed %d: %s%n".formatted(seed, e.getMessage()));
       }

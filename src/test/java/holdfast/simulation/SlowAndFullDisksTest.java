@@ -14,15 +14,16 @@ import org.junit.jupiter.api.Test;
 /// Checks that `ReplicaLoop` acknowledges only what is on its disk, and retries writes that failed
 /// on a full disk. Uses five servers, with no random faults.
 final class SlowAndFullDisksTest {
-  private static final long PATIENCE_US = 30 * Agenda.SECOND;
+  private static final long TIMEOUT_US = 30 * Scheduler.SECOND;
 
   /// Much longer than a round trip, and shorter than the election timeout.
-  private static final long SLOW_SYNC_US = 100 * Agenda.MS;
+  private static final long SLOW_SYNC_US = 100 * Scheduler.MS;
 
   /// Several heartbeats, each of which is a step of the core.
-  private static final long SOME_STEPS_US = 500 * Agenda.MS;
+  private static final long SOME_STEPS_US = 500 * Scheduler.MS;
 
-  private final World world = new World(new SplittableRandom(1), Plan.calm(5, 0), new Trace(false));
+  private final World world =
+      new World(new SplittableRandom(1), Plan.faultless(5, 0), new Trace(false));
   private ServerProcess primary;
   private List<Server> backups;
 
@@ -42,11 +43,11 @@ final class SlowAndFullDisksTest {
   }
 
   private void await(String what, BooleanSupplier done) {
-    assertTrue(world.agenda().runUntil(done, world.agenda().now() + PATIENCE_US), what);
+    assertTrue(world.scheduler().runUntil(done, world.scheduler().now() + TIMEOUT_US), what);
   }
 
   private void run(long us) {
-    world.agenda().runUntil(world.agenda().now() + us);
+    world.scheduler().runUntil(world.scheduler().now() + us);
   }
 
   @Test
@@ -56,7 +57,7 @@ final class SlowAndFullDisksTest {
     world.newClient();
     await("a write is committed", () -> primary.replica().commitIndex() >= index);
     LogPosition entry = primary.entry(index).position();
-    assertTrue(backups.stream().filter(backup -> backup.disk().holdsForSure(entry)).count() >= 2);
+    assertTrue(backups.stream().filter(backup -> backup.disk().holdsDurably(entry)).count() >= 2);
   }
 
   @Test
@@ -71,7 +72,7 @@ final class SlowAndFullDisksTest {
     client.stop();
     run(SOME_STEPS_US);
     full.setDiskFull(false);
-    await("the entry is saved", () -> full.disk().holdsForSure(unsaved));
+    await("the entry is saved", () -> full.disk().holdsDurably(unsaved));
   }
 
   @Test
@@ -86,7 +87,7 @@ final class SlowAndFullDisksTest {
     assertEquals(term, full.disk().hardState().term());
     LogPosition opening = world.primary().orElseThrow().replica().last();
     full.setDiskFull(false);
-    await("the new term's entry is saved", () -> full.disk().holdsForSure(opening));
+    await("the new term's entry is saved", () -> full.disk().holdsDurably(opening));
     assertEquals(process.replica().term(), full.disk().hardState().term());
   }
 }

@@ -122,7 +122,7 @@ final class SnapshotTransfers implements SnapshotStore {
     Snapshot snapshot = arriving();
     for (SnapshotPart part : arrived) {
       SnapshotCursor read = SnapshotCursor.parse(part.to());
-      world.laws().copied(server, snapshot, read.readIndex(), read.digest());
+      world.invariants().copied(server, snapshot, read.readIndex(), read.digest());
     }
     return snapshot.position();
   }
@@ -152,7 +152,7 @@ final class SnapshotTransfers implements SnapshotStore {
   }
 
   private void requireRoom(long more) {
-    if (server.roomBytes() - bytes() - more < RESERVE_BYTES) {
+    if (server.spaceBytes() - bytes() - more < RESERVE_BYTES) {
       throw new DiskFullException("no room for a snapshot on server " + server.id(), null);
     }
   }
@@ -173,7 +173,7 @@ final class SnapshotTransfers implements SnapshotStore {
 
   /// Deletes the received parts at startup if disk space is low.
   void tidy() {
-    if (server.roomBytes() - bytes() < (ready ? RESERVE_BYTES / 2 : RESERVE_BYTES)) {
+    if (server.spaceBytes() - bytes() < (ready ? RESERVE_BYTES / 2 : RESERVE_BYTES)) {
       arrived.clear();
       ready = false;
     }

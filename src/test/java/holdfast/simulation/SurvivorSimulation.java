@@ -17,13 +17,13 @@ import java.util.random.RandomGenerator;
 ///    timelines.
 /// 4. All servers but one are killed, one at a time.
 final class SurvivorSimulation {
-  private static final long BEGIN_US = 30 * Agenda.SECOND;
-  private static final long PROGRESS_US = 200 * Agenda.SECOND;
+  private static final long BEGIN_US = 30 * Scheduler.SECOND;
+  private static final long PROGRESS_US = 200 * Scheduler.SECOND;
 
-  private static final long SETTLE_US = Agenda.SECOND;
+  private static final long SETTLE_US = Scheduler.SECOND;
 
   /// The maximum time between two timelines that an operator forces.
-  private static final long FORCED_US_MAX = 12 * Agenda.SECOND;
+  private static final long FORCED_US_MAX = 12 * Scheduler.SECOND;
 
   /// The largest cluster in which servers are killed one by one. With five or more voters, two can
   /// fail before either is demoted, and a third failure is then not tolerated.
@@ -31,9 +31,9 @@ final class SurvivorSimulation {
 
   private final Plan plan;
   private final World world;
-  private final TimelineLaws laws;
+  private final TimelineInvariants invariants;
   private final Chaos chaos;
-  private final FullDisks fullDisks;
+  private final DiskSpaceFaults fullDisks;
   private final RandomGenerator random;
   private boolean chaotic = true;
 
@@ -42,10 +42,10 @@ final class SurvivorSimulation {
     plan = Plan.drawnForSurvivors(root.split(), Simulation.isOnFiles(seed));
     trace.line(0, "%s", plan);
     world = new World(root.split(), plan, trace);
-    laws = (TimelineLaws) world.laws();
+    invariants = (TimelineInvariants) world.invariants();
     chaos = new Chaos(world, new Operator(world, root.split()), root.split());
     random = root.split();
-    fullDisks = new FullDisks(world, root.split());
+    fullDisks = new DiskSpaceFaults(world, root.split());
   }
 
   static Simulation.Report run(long seed, Trace trace) {
@@ -71,7 +71,7 @@ final class SurvivorSimulation {
         "all clients sign up",
         BEGIN_US,
         () -> world.clients().stream().allMatch(Client::registered));
-    long signedUp = laws.committedLength();
+    long signedUp = invariants.committedLength();
     await(
         "all servers have applied the sign-ups",
         BEGIN_US,
@@ -80,36 +80,36 @@ final class SurvivorSimulation {
     chaos.begin();
     fullDisks.begin();
     force();
-    world.agenda().runUntil(world.agenda().now() + plan.chaosUs());
+    world.scheduler().runUntil(world.scheduler().now() + plan.chaosUs());
     chaotic = false;
     chaos.stop();
     fullDisks.end();
     phase("heal all");
     world.upgradeAll();
     chaos.heal(world.servers());
-    demandProgress();
+    requireProgress();
     world.clients().forEach(Client::stop);
-    demandConvergence();
+    requireConvergence();
     if (plan.servers() <= KILLED_FROM_MAX && random.nextBoolean()) {
       killAllButOne();
     }
     return new Simulation.Report(
         plan.servers(),
-        world.agenda().happened(),
-        laws.committedLength(),
-        laws.acknowledged(),
-        laws.readsDone(),
-        laws.installs(),
+        world.scheduler().eventsRun(),
+        invariants.committedLength(),
+        invariants.acknowledged(),
+        invariants.readsDone(),
+        invariants.installs(),
         0,
         0,
-        laws.foundings(),
-        laws.rescued(),
-        world.agenda().now(),
-        laws.effective());
+        invariants.timelinesCreated(),
+        invariants.rescued(),
+        world.scheduler().now(),
+        invariants.effective());
   }
 
   private void phase(String name) {
-    world.trace().line(world.agenda().now(), "---- %s", name);
+    world.trace().line(world.scheduler().now(), "---- %s", name);
   }
 
   /// Periodically forces a random server to continue alone, as an operator would.
@@ -120,23 +120,23 @@ final class SurvivorSimulation {
     Server server = world.servers().get(random.nextInt(world.servers().size()));
     server
         .process()
-        .ifPresent(p -> p.arrive(() -> p.office().continueAlone(new CompletableFuture<>())));
-    world.agenda().after(random.nextLong(FORCED_US_MAX), this::force);
+        .ifPresent(p -> p.arrive(() -> p.driver().continueAlone(new CompletableFuture<>())));
+    world.scheduler().after(random.nextLong(FORCED_US_MAX), this::force);
   }
 
-  private void demandProgress() {
+  private void requireProgress() {
     Client prober = world.newClient();
     await("a new client signs up", PROGRESS_US, prober::registered);
     prober.stop();
   }
 
-  private void demandConvergence() {
+  private void requireConvergence() {
     await(
         "all requests complete",
         PROGRESS_US,
-        () -> world.clients().stream().allMatch(Client::satisfied));
+        () -> world.clients().stream().allMatch(Client::isIdle));
     await("one timeline is left, with everything rescued", PROGRESS_US, this::settled);
-    laws.converged();
+    invariants.converged();
   }
 
   /// Returns whether all servers are voters, have the same log, and have no rescued writes left to
@@ -161,7 +161,7 @@ final class SurvivorSimulation {
   /// last server must still serve clients.
   private void killAllButOne() {
     // Let pending restarts for snapshots finish, so that killed servers stay down.
-    world.agenda().runUntil(world.agenda().now() + SETTLE_US);
+    world.scheduler().runUntil(world.scheduler().now() + SETTLE_US);
     List<Server> left = new ArrayList<>(world.servers());
     while (left.size() > 1) {
       phase("kill one of " + left.size());
@@ -173,16 +173,16 @@ final class SurvivorSimulation {
         chaos.cutOff(List.of(victim));
       }
       // The status may be stale until the failure is detected.
-      world.agenda().runUntil(world.agenda().now() + world.noticeUs());
+      world.scheduler().runUntil(world.scheduler().now() + world.noticeUs());
     }
     await(
         "the last one continues alone",
         PROGRESS_US,
         () -> left.getFirst().process().map(p -> p.replica().isSolo()).orElse(false));
-    demandProgress();
+    requireProgress();
     phase("heal all again");
     chaos.heal(world.servers());
-    demandConvergence();
+    requireConvergence();
   }
 
   private boolean tolerates(List<Server> left) {
@@ -191,7 +191,7 @@ final class SurvivorSimulation {
   }
 
   private void await(String what, long within, BooleanSupplier done) {
-    boolean happened = world.agenda().runUntil(done, world.agenda().now() + within);
-    Violation.unless(happened, "not within %d s: %s", within / Agenda.SECOND, what);
+    boolean happened = world.scheduler().runUntil(done, world.scheduler().now() + within);
+    ViolationException.unless(happened, "not within %d s: %s", within / Scheduler.SECOND, what);
   }
 }

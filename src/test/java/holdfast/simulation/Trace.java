@@ -21,7 +21,7 @@ final class Trace {
   @FormatMethod
   void line(long now, @FormatString String message, Object... arguments) {
     if (on) {
-      text.append(String.format(Locale.ROOT, "%9.3f ", now / (double) Agenda.MS))
+      text.append(String.format(Locale.ROOT, "%9.3f ", now / (double) Scheduler.MS))
           .append(String.format(Locale.ROOT, message, arguments))
           .append('\n');
     }

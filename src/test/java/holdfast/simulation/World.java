@@ -22,24 +22,24 @@ import java.util.function.Consumer;
 
 /// The complete state of one run: machines, network, clients, virtual time and invariants.
 final class World {
-  private static final long LINK_NEWS_US_MAX = 5 * Agenda.MS;
+  private static final long LINK_EVENT_US_MAX = 5 * Scheduler.MS;
 
   /// The one-way trips until a crash is detected: the link closes, a reconnect is sent, and it is
   /// refused.
-  private static final long LINK_NEWS_TRIPS = 3;
+  private static final long LINK_EVENT_TRIPS = 3;
 
-  private static final long REDIAL_US_MAX = 500 * Agenda.MS;
-  private static final long INSTALL_US_MAX = 300 * Agenda.MS;
+  private static final long REDIAL_US_MAX = 500 * Scheduler.MS;
+  private static final long INSTALL_US_MAX = 300 * Scheduler.MS;
 
   /// The maximum skew of a correct clock.
-  static final long CLOCK_AHEAD_US_MAX = 2 * Agenda.SECOND;
+  static final long CLOCK_AHEAD_US_MAX = 2 * Scheduler.SECOND;
 
   /// Long after the epoch, so that clocks can be far behind.
   private static final long BEGIN_MS = 2_000_000_000_000L;
 
   /// The time until a clock jump has reached all servers. Old clock readings may arrive late, and
   /// then stay valid for ten seconds.
-  private static final long NOTICE_LEAP_US = 20 * Agenda.SECOND;
+  private static final long NOTICE_LEAP_US = 20 * Scheduler.SECOND;
 
   private static final CommandCodec CODEC = new CommandCodec();
 
@@ -47,10 +47,10 @@ final class World {
   private final Trace trace;
   private long beginMs = BEGIN_MS;
   private long leapUs;
-  private final Agenda agenda = new Agenda();
-  private Laws laws;
+  private final Scheduler scheduler = new Scheduler();
+  private Invariants invariants;
   private final Network network;
-  private final Directory directory = new Directory();
+  private final KnownIds knownIds = new KnownIds();
   private Membership configured;
 
   /// All machines that have ever existed, ordered by id. `servers` has those in service.
@@ -63,10 +63,10 @@ final class World {
   private final IdentityHashMap<byte[], Optional<Membership>> memberships = new IdentityHashMap<>();
 
   /// When the latest link event reaches the dialer, indexed by dialer and target.
-  private final long[][] linkNews;
+  private final long[][] linkEventTimes;
 
   /// Whether snapshot parts are currently dropped.
-  private boolean copiesStall;
+  private boolean snapshotsStalled;
 
   private Consumer<ServerProcess> onElected = _ -> {};
   private Consumer<ServerId> onVote = _ -> {};
@@ -75,9 +75,9 @@ final class World {
     this.random = random;
     this.plan = plan;
     this.trace = trace;
-    this.laws = Laws.of(this, plan);
-    this.network = new Network(agenda, random.split(), plan.machinesMax(), plan.distanceUs());
-    this.linkNews = new long[plan.machinesMax() + 1][plan.machinesMax() + 1];
+    this.invariants = Invariants.of(this, plan);
+    this.network = new Network(scheduler, random.split(), plan.machinesMax(), plan.distanceUs());
+    this.linkEventTimes = new long[plan.machinesMax() + 1][plan.machinesMax() + 1];
     List<Member> members = new ArrayList<>();
     for (int number = 1; number <= plan.servers(); number++) {
       members.add(member(new ServerId(number)));
@@ -86,7 +86,7 @@ final class World {
     for (Member member : members) {
       machines.add(
           new Server(
-              this, member.id(), configured, random.nextLong(CLOCK_AHEAD_US_MAX) / Agenda.MS));
+              this, member.id(), configured, random.nextLong(CLOCK_AHEAD_US_MAX) / Scheduler.MS));
     }
     this.servers = List.copyOf(machines);
   }
@@ -105,37 +105,38 @@ final class World {
     return trace;
   }
 
-  Agenda agenda() {
-    return agenda;
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   /// Returns the true time, in milliseconds since the epoch.
   long trueMs() {
-    return beginMs + agenda.now() / Agenda.MS;
+    return beginMs + scheduler.now() / Scheduler.MS;
   }
 
   /// Advances all clocks at once, as when machines resume after being suspended together.
   void leap(long ms) {
     beginMs += ms;
-    leapUs = agenda.now();
+    leapUs = scheduler.now();
   }
 
   /// Returns whether the clocks jumped so recently that some servers may not have noticed.
   boolean hasJustLeapt() {
-    return agenda.now() - leapUs < NOTICE_LEAP_US && beginMs > BEGIN_MS;
+    return scheduler.now() - leapUs < NOTICE_LEAP_US && beginMs > BEGIN_MS;
   }
 
-  Laws laws() {
-    return laws;
+  Invariants invariants() {
+    return invariants;
   }
 
   /// Resets the invariants after the only server with data has discarded its unused cluster. The
   /// servers in `file` may then bootstrap a new one.
-  void beginAnew(Membership file) {
-    Violation.unless(laws.acknowledged() == 0, "%d writes are lost", laws.acknowledged());
+  void resetCluster(Membership file) {
+    ViolationException.unless(
+        invariants.acknowledged() == 0, "%d writes are lost", invariants.acknowledged());
     configured = file;
-    laws = Laws.of(this, plan);
-    servers.stream().flatMap(server -> server.process().stream()).forEach(laws::started);
+    invariants = Invariants.of(this, plan);
+    servers.stream().flatMap(server -> server.process().stream()).forEach(invariants::started);
   }
 
   /// Returns the membership in `entry`, if any. Results are cached, because this is called very
@@ -164,8 +165,8 @@ final class World {
   }
 
   /// Returns the ids that the clients share.
-  Directory directory() {
-    return directory;
+  KnownIds knownIds() {
+    return knownIds;
   }
 
   Membership configured() {
@@ -197,7 +198,7 @@ final class World {
 
   /// Creates a machine with an empty disk, configured with the current members.
   Optional<Server> newMachine() {
-    return newMachine(new Membership(0, laws.membership().members()));
+    return newMachine(new Membership(0, invariants.membership().members()));
   }
 
   /// Creates a machine with an empty disk, configured with the members in `file`.
@@ -206,7 +207,7 @@ final class World {
       return Optional.empty();
     }
     ServerId id = new ServerId(machines.size() + 1);
-    Server added = new Server(this, id, file, random.nextLong(CLOCK_AHEAD_US_MAX) / Agenda.MS);
+    Server added = new Server(this, id, file, random.nextLong(CLOCK_AHEAD_US_MAX) / Scheduler.MS);
     added.upgrade();
     machines.add(added);
     return Optional.of(added);
@@ -222,7 +223,7 @@ final class World {
 
   /// Stops a server permanently.
   void leaves(Server server) {
-    trace.line(agenda.now(), "%s leaves", server.id());
+    trace.line(scheduler.now(), "%s leaves", server.id());
     end(server);
     servers = servers.stream().filter(other -> other != server).toList();
   }
@@ -233,8 +234,8 @@ final class World {
       crash(server);
     }
     server.loseDisk();
-    laws.lost(server);
-    trace.line(agenda.now(), "%s has lost its disk", server.id());
+    invariants.lost(server);
+    trace.line(scheduler.now(), "%s has lost its disk", server.id());
   }
 
   List<Client> clients() {
@@ -292,8 +293,8 @@ final class World {
   }
 
   /// Sets whether snapshot transfers are stalled.
-  void stallCopies(boolean stall) {
-    copiesStall = stall;
+  void stallSnapshots(boolean stall) {
+    snapshotsStalled = stall;
   }
 
   /// Sends a frame. Core messages must tolerate any network fault. Forwarding and snapshot frames
@@ -302,7 +303,7 @@ final class World {
   /// @param toKey the member key for which the link was established; a different key means a
   ///   different server
   void deliver(ServerProcess sender, ServerId to, String toKey, PeerFrame frame) {
-    if (copiesStall && frame instanceof PeerFrame.SnapshotRows) {
+    if (snapshotsStalled && frame instanceof PeerFrame.SnapshotRows) {
       return;
     }
     Server target = server(to);
@@ -325,7 +326,7 @@ final class World {
                 .process()
                 .filter(p -> ofCore || linked.equals(Optional.of(p)))
                 .filter(p -> p.disk().memberKey().equals(toKey))
-                .ifPresent(p -> p.arrive(() -> p.office().onFrame(sender.id(), fromKey, frame))));
+                .ifPresent(p -> p.arrive(() -> p.driver().onFrame(sender.id(), fromKey, frame))));
   }
 
   /// Returns a random duration for the next fsync.
@@ -337,7 +338,7 @@ final class World {
     if (!isInService(server)) {
       return;
     }
-    trace.line(agenda.now(), "%s starts", server.id());
+    trace.line(scheduler.now(), "%s starts", server.id());
     server.disk().open();
     ServerProcess process = new ServerProcess(this, server, random.split());
     server.runs(process);
@@ -369,7 +370,7 @@ final class World {
   /// Stops the process cleanly, and restarts it to install the snapshot that is ready.
   void restartWithSnapshot(Server server) {
     stop(server);
-    agenda.after(
+    scheduler.after(
         random.nextLong(INSTALL_US_MAX),
         () -> {
           if (server.process().isEmpty()) {
@@ -390,7 +391,7 @@ final class World {
     end(server);
     server.disk().crash(random);
     trace.line(
-        agenda.now(),
+        scheduler.now(),
         "%s crashes; %s, applied %d, last %s",
         server.id(),
         server.disk().hardState(),
@@ -404,7 +405,7 @@ final class World {
     server.stopped();
     for (Server other : servers) {
       if (other != server && connected(other, server)) {
-        diesFor(other, server);
+        reportDeath(other, server);
       }
     }
     clients.forEach(client -> client.onCrash(process));
@@ -418,38 +419,38 @@ final class World {
 
   /// Establishes a link from `dialer` to `target`, if the dialer wants one and both sides accept
   /// it.
-  void link(Server dialler, Server target) {
-    tellOf(
-        dialler,
+  void link(Server dialer, Server target) {
+    deliverLinkEvent(
+        dialer,
         target,
         process -> {
           Optional<ServerProcess> other = target.process();
-          if (target.isOpening() && process.dials(target.id()) && connected(dialler, target)) {
+          if (target.isOpening() && process.dials(target.id()) && connected(dialer, target)) {
             process
                 .links()
                 .onRefused(
                     target.id().value(),
                     new PeerLinks.Refusal("STARTING", "it is starting"),
                     Optional.of(identity(target)));
-            agenda.after(random.nextLong(REDIAL_US_MAX), () -> link(dialler, target));
+            scheduler.after(random.nextLong(REDIAL_US_MAX), () -> link(dialer, target));
             return;
           }
-          if (!process.dials(target.id()) || other.isEmpty() || !connected(dialler, target)) {
+          if (!process.dials(target.id()) || other.isEmpty() || !connected(dialer, target)) {
             return;
           }
           process.onLinkDown(target.id());
-          Optional<PeerLinks.Refusal> refusal = admits(other.get(), dialler);
-          refusal.ifPresent(why ->
+          Optional<PeerLinks.Refusal> rejection = admits(other.get(), dialer);
+          rejection.ifPresent(why ->
               process
                   .links()
                   .onRefused(
                       target.id().value(),
                       why,
                       Optional.of(identity(target)).filter(by -> by.clusterId().isPresent())));
-          refusal = refusal.or(() -> admits(process, target));
-          if (refusal.isPresent()) {
-            trace.line(agenda.now(), "%s->%s no link: %s", dialler.id(), target.id(), refusal);
-            agenda.after(random.nextLong(REDIAL_US_MAX), () -> link(dialler, target));
+          rejection = rejection.or(() -> admits(process, target));
+          if (rejection.isPresent()) {
+            trace.line(scheduler.now(), "%s->%s no link: %s", dialer.id(), target.id(), rejection);
+            scheduler.after(random.nextLong(REDIAL_US_MAX), () -> link(dialer, target));
           } else {
             process.onLinkUp(target.id(), identity(target));
           }
@@ -476,20 +477,20 @@ final class World {
   }
 
   /// Closes the link from `dialer` to `target`, and schedules a reconnect.
-  void unlink(Server dialler, Server target) {
-    tellOf(dialler, target, process -> process.onLinkDown(target.id()));
-    agenda.after(random.nextLong(REDIAL_US_MAX), () -> link(dialler, target));
+  void unlink(Server dialer, Server target) {
+    deliverLinkEvent(dialer, target, process -> process.onLinkDown(target.id()));
+    scheduler.after(random.nextLong(REDIAL_US_MAX), () -> link(dialer, target));
   }
 
   /// Makes `observer` wrongly consider `subject` dead. As in a real server, it then reconnects, and
   /// the new link corrects the mistake.
   void believesDead(Server observer, Server subject) {
-    diesFor(observer, subject);
-    agenda.after(random.nextLong(REDIAL_US_MAX), () -> link(observer, subject));
+    reportDeath(observer, subject);
+    scheduler.after(random.nextLong(REDIAL_US_MAX), () -> link(observer, subject));
   }
 
-  private void diesFor(Server observer, Server subject) {
-    tellOf(
+  private void reportDeath(Server observer, Server subject) {
+    deliverLinkEvent(
         observer,
         subject,
         process -> {
@@ -501,21 +502,23 @@ final class World {
   /// Delivers an event about a server's link to `subject`. Events arrive in order, because one
   /// thread monitors each link in a real server. So a report of a crash never arrives after the new
   /// link that supersedes it.
-  private void tellOf(Server server, Server subject, Consumer<ServerProcess> news) {
-    long[] latest = linkNews[server.id().value()];
+  private void deliverLinkEvent(Server server, Server subject, Consumer<ServerProcess> event) {
+    long[] latest = linkEventTimes[server.id().value()];
     int to = subject.id().value();
     latest[to] =
         Math.max(
             latest[to],
-            agenda.now() + LINK_NEWS_TRIPS * plan.distanceUs() + random.nextLong(LINK_NEWS_US_MAX));
+            scheduler.now()
+                + LINK_EVENT_TRIPS * plan.distanceUs()
+                + random.nextLong(LINK_EVENT_US_MAX));
     server
         .process()
         .ifPresent(process ->
-            agenda.after(
-                latest[to] - agenda.now(),
+            scheduler.after(
+                latest[to] - scheduler.now(),
                 () -> {
                   if (process.alive()) {
-                    news.accept(process);
+                    event.accept(process);
                   }
                 }));
   }

@@ -321,15 +321,15 @@ public class CommandCodecTest {
     byte[] key = new byte[32];
     key[0] = -1;
 
-    byte[] founding = CommandCodec.bootstrap(TIME, "abcd", key, members, 1);
-    Command.Found found = (Command.Found) CommandCodec.decode(founding);
+    byte[] bootstrap = CommandCodec.bootstrap(TIME, "abcd", key, members, 1);
+    Command.Found found = (Command.Found) CommandCodec.decode(bootstrap);
     assertEquals(TIME, found.time());
     assertEquals("abcd", found.clusterId());
     assertArrayEquals(key, found.tokenKey());
     CommandCodec codec = new CommandCodec();
     assertEquals(
         Optional.of(new Membership(1, 1, members, List.of())),
-        codec.membershipOf(new LogEntry(1, 1, founding)));
+        codec.membershipOf(new LogEntry(1, 1, bootstrap)));
 
     List<ServerId> retired = List.of(new ServerId(3), new ServerId(17));
     byte[] changed = CommandCodec.members(TIME, new Membership(0, members, retired), false);

@@ -29,19 +29,18 @@ final class ErrorMessagesTest {
   @EnumSource(ErrorCode.class)
   void everyErrorHasAMessageWithoutProtocolTerms(ErrorCode code) {
     for (String message : FOR_PROGRAMS) {
-      String sentence = ErrorMessages.of(code, message, Duration.ZERO);
-      assertFalse(sentence.matches(".*(`|[a-z]_[a-z]|[{}|]|\\btoken).*"), sentence);
-      for (String word : sentence.split("\\W+", -1)) {
-        assertFalse(RequestTypes.names().contains(word), sentence);
+      String text = ErrorMessages.of(code, message, Duration.ZERO);
+      assertFalse(text.matches(".*(`|[a-z]_[a-z]|[{}|]|\\btoken).*"), text);
+      for (String word : text.split("\\W+", -1)) {
+        assertFalse(RequestTypes.names().contains(word), text);
       }
     }
   }
 
   @Test
   void anUnderscoreIsNotAField() {
-    String sentence =
-        ErrorMessages.of(ErrorCode.BAD_REQUEST, "use digits, `_` or `-`", Duration.ZERO);
-    assertEquals("Use digits, _ or -.", sentence);
+    String text = ErrorMessages.of(ErrorCode.BAD_REQUEST, "use digits, `_` or `-`", Duration.ZERO);
+    assertEquals("Use digits, _ or -.", text);
   }
 
   @ParameterizedTest
@@ -58,7 +57,7 @@ final class ErrorMessagesTest {
         "RATE_LIMITED | retry after retry_after_ms | 0"
             + " | Too many attempts. Try again in a moment.",
       })
-  void theMessageSaysWhatToDo(ErrorCode code, String message, long waitMs, String sentence) {
-    assertEquals(sentence, ErrorMessages.of(code, message, Duration.ofMillis(waitMs)));
+  void theMessageSaysWhatToDo(ErrorCode code, String message, long waitMs, String text) {
+    assertEquals(text, ErrorMessages.of(code, message, Duration.ofMillis(waitMs)));
   }
 }

@@ -99,7 +99,7 @@ class HostileInputTest {
   private static int attack(
       List<byte[]> valid, Parser parser, Class<? extends Exception> allowed, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    int taken = 0;
+    int accepted = 0;
     for (int round = 0; round < ROUNDS; round++) {
       byte[] line =
           random.nextInt(20) == 0
@@ -107,14 +107,14 @@ class HostileInputTest {
               : mutated(valid.get(random.nextInt(valid.size())), random);
       try {
         parser.parse(line);
-        taken++;
+        accepted++;
       } catch (Exception e) {
         if (!allowed.isInstance(e)) {
           fail("seed " + seed + " round " + round + ": " + new String(line, UTF_8), e);
         }
       }
     }
-    return taken;
+    return accepted;
   }
 
   private static List<byte[]> withoutNewlines(List<byte[]> lines) {
@@ -124,9 +124,9 @@ class HostileInputTest {
   @Test
   void requestsNeverBreakTheParser() {
     List<byte[]> valid = withoutNewlines(SampleLines.all());
-    int taken = attack(valid, ClientCodec::parse, FrameException.class, 1);
+    int accepted = attack(valid, ClientCodec::parse, FrameException.class, 1);
     // Some mutations change only a text, so this detects a parser that rejects everything.
-    assertTrue(taken > ROUNDS / 100, "accepted " + taken);
+    assertTrue(accepted > ROUNDS / 100, "accepted " + accepted);
   }
 
   @Test
@@ -171,8 +171,8 @@ class HostileInputTest {
     List<byte[]> valid =
         withoutNewlines(
             PeerCodecTest.frames().stream().map(frame -> PeerCodec.encode(SELF, frame)).toList());
-    int taken = attack(valid, PeerCodec::decode, FrameException.class, 4);
-    assertTrue(taken > 0, "taken " + taken);
+    int accepted = attack(valid, PeerCodec::decode, FrameException.class, 4);
+    assertTrue(accepted > 0, "taken " + accepted);
   }
 
   @Test
@@ -182,8 +182,8 @@ class HostileInputTest {
             HandshakeCodecTest.frames().stream()
                 .map(frame -> HandshakeCodec.encode(2, frame))
                 .toList());
-    int taken = attack(valid, HandshakeCodec::decode, FrameException.class, 5);
-    assertTrue(taken > 0, "taken " + taken);
+    int accepted = attack(valid, HandshakeCodec::decode, FrameException.class, 5);
+    assertTrue(accepted > 0, "taken " + accepted);
   }
 
   @Test
@@ -192,8 +192,8 @@ class HostileInputTest {
         CommandCodecTest.writes().stream()
             .map(write -> CommandCodec.stamp(CommandCodec.body(write), 1_790_000_000_000L))
             .toList();
-    int taken = attack(valid, CommandCodec::decode, UnreadableCommandException.class, 6);
-    assertTrue(taken > 0, "taken " + taken);
+    int accepted = attack(valid, CommandCodec::decode, UnreadableCommandException.class, 6);
+    assertTrue(accepted > 0, "taken " + accepted);
     attack(valid, CommandCodec::timeOf, UnreadableCommandException.class, 7);
   }
 
@@ -205,8 +205,8 @@ class HostileInputTest {
         CommandCodecTest.writes().stream()
             .map(write -> CommandCodec.stamp(CommandCodec.body(write), 1_790_000_000_000L))
             .toList();
-    int taken = attack(valid, HostileInputTest::compareWithEmbedded, FrameException.class, 8);
-    assertTrue(taken > ROUNDS / 100, "taken " + taken);
+    int accepted = attack(valid, HostileInputTest::compareWithEmbedded, FrameException.class, 8);
+    assertTrue(accepted > ROUNDS / 100, "taken " + accepted);
   }
 
   private static Object compareWithEmbedded(byte[] command) throws FrameException {

@@ -29,11 +29,11 @@ final class MemberRulesTest {
     return rules(now, inSync, inSync);
   }
 
-  private static MemberRules rules(String now, List<Integer> answering, List<Integer> inSync) {
+  private static MemberRules rules(String now, List<Integer> responsive, List<Integer> inSync) {
     return new MemberRules(
         id(1),
         membership(9, now),
-        peer -> peer.equals(id(1)) || answering.contains(peer.value()),
+        peer -> peer.equals(id(1)) || responsive.contains(peer.value()),
         peer -> peer.equals(id(1)) || inSync.contains(peer.value()),
         peer -> true,
         false);
@@ -43,7 +43,7 @@ final class MemberRulesTest {
     return rules.denialOf(membership(10, wanted));
   }
 
-  private static String refusal(ChangeStep step) {
+  private static String rejection(ChangeStep step) {
     return assertInstanceOf(ChangeStep.Rejected.class, step).reason();
   }
 
@@ -112,7 +112,7 @@ final class MemberRulesTest {
         Optional.of(ChangeDenial.TOO_FEW_IN_SYNC), denial(rules("1 2 3", List.of(2)), "1 x2 3"));
     assertEquals(Optional.empty(), denial(rules("1 2 3", List.of(2)), "1 2 x3"));
     assertMentions(
-        refusal(rules("1 2 3", List.of(2)).nextStep(new MemberChange.Remove(id(2)))),
+        rejection(rules("1 2 3", List.of(2)).nextStep(new MemberChange.Remove(id(2)))),
         "server 2",
         "2 voters",
         "1 of",
@@ -125,7 +125,7 @@ final class MemberRulesTest {
   void aResponsiveVoterThatIsNotInSyncCannotReplaceAnother() {
     MemberRules rules = rules("1 2 3", List.of(2, 3), List.of(2));
     assertMentions(
-        refusal(rules.nextStep(new MemberChange.Remove(id(2)))),
+        rejection(rules.nextStep(new MemberChange.Remove(id(2)))),
         "server 2",
         "2 voters",
         "1 of",
@@ -173,18 +173,18 @@ final class MemberRulesTest {
   @Test
   void aRetiredIdIsRejected() {
     assertMentions(
-        refusal(rules("1 2 3 x5").nextStep(new MemberChange.Add(FIVE))), "id 5", "reused");
+        rejection(rules("1 2 3 x5").nextStep(new MemberChange.Add(FIVE))), "id 5", "reused");
     assertMentions(
-        refusal(rules("1 2 3 x5").nextStep(new MemberChange.Replace(id(3), FIVE))),
+        rejection(rules("1 2 3 x5").nextStep(new MemberChange.Replace(id(3), FIVE))),
         "id 5",
         "reused");
   }
 
   @Test
   void theRejectionOfAnotherDirectoryExplainsHowToReplaceTheMember() {
-    String sentence =
-        refusal(rules("1 2 3 5").nextStep(new MemberChange.Add(FIVE.withKey("other"))));
-    assertTrue(sentence.contains("an unused id"), sentence);
+    String message =
+        rejection(rules("1 2 3 5").nextStep(new MemberChange.Add(FIVE.withKey("other"))));
+    assertTrue(message.contains("an unused id"), message);
     assertEquals(
         new ChangeStep.Done(),
         rules("1 2 3 5").nextStep(new MemberChange.Add(member(5, false, false))),
@@ -194,7 +194,7 @@ final class MemberRulesTest {
   @Test
   void aDirectoryIsUsedUnderOneIdOnly() {
     assertMentions(
-        refusal(rules("1 2 3").nextStep(new MemberChange.Add(FIVE.withKey("key3")))),
+        rejection(rules("1 2 3").nextStep(new MemberChange.Add(FIVE.withKey("key3")))),
         "data directory",
         "server 3");
   }
@@ -202,11 +202,12 @@ final class MemberRulesTest {
   @Test
   void twoMembersCannotShareAPort() {
     Member there = member(5, false, true).movedTo("127.0.0.1", 9000, 8083);
-    String sentence = "the address 127.0.0.1:9000:8083 shares a port with server 3";
-    assertEquals(sentence, refusal(rules("1 2 3").nextStep(new MemberChange.Add(there))));
+    String message = "the address 127.0.0.1:9000:8083 shares a port with server 3";
+    assertEquals(message, rejection(rules("1 2 3").nextStep(new MemberChange.Add(there))));
     assertEquals(
-        sentence,
-        refusal(rules("1 2 3 5").nextStep(new MemberChange.Move(id(5), "127.0.0.1", 9000, 8083))));
+        message,
+        rejection(
+            rules("1 2 3 5").nextStep(new MemberChange.Move(id(5), "127.0.0.1", 9000, 8083))));
   }
 
   @Test
@@ -228,7 +229,7 @@ final class MemberRulesTest {
             .nextStep(move));
     assertEquals(
         "server 7 is not a member",
-        refusal(rules("1 2 3").nextStep(new MemberChange.Move(id(7), "10.0.0.9", 1, 2))));
+        rejection(rules("1 2 3").nextStep(new MemberChange.Move(id(7), "10.0.0.9", 1, 2))));
   }
 
   @Test
@@ -238,9 +239,11 @@ final class MemberRulesTest {
     assertEquals(new ChangeStep.Done(), rules("1 2 x3").nextStep(remove));
     assertEquals(
         "server 7 is not a member",
-        refusal(rules("1 2 3").nextStep(new MemberChange.Remove(id(7)))));
+        rejection(rules("1 2 3").nextStep(new MemberChange.Remove(id(7)))));
     assertMentions(
-        refusal(rules("1 2l").nextStep(new MemberChange.Remove(id(1)))), "server 1", "only voter");
+        rejection(rules("1 2l").nextStep(new MemberChange.Remove(id(1)))),
+        "server 1",
+        "only voter");
     assertEquals(
         membership(9, "1 2 3 x4"),
         proposal(rules("1 2 3 4l", List.of(2)).nextStep(new MemberChange.Remove(id(4)))),
@@ -261,12 +264,12 @@ final class MemberRulesTest {
     assertEquals(membership(9, "1 2 x3 5l"), proposal(rules("1 2 x3").nextStep(replace)));
     assertEquals(new ChangeStep.Done(), rules("1 2 x3 5l").nextStep(replace));
     assertMentions(
-        refusal(rules("1 2 3").nextStep(new MemberChange.Replace(id(3), member(3, false, true)))),
+        rejection(rules("1 2 3").nextStep(new MemberChange.Replace(id(3), member(3, false, true)))),
         "server 3",
         "itself");
     assertEquals(
         "server 7 is not a member",
-        refusal(rules("1 2 3").nextStep(new MemberChange.Replace(id(7), FIVE))));
+        rejection(rules("1 2 3").nextStep(new MemberChange.Replace(id(7), FIVE))));
   }
 
   @Test
@@ -283,14 +286,14 @@ final class MemberRulesTest {
     assertEquals(new ChangeStep.HandOver(Optional.of(id(2))), rules("1 2 3").nextStep(transfer));
     assertEquals(new ChangeStep.Done(), rules("1 2 3").nextStep(new MemberChange.Transfer(id(1))));
     assertMentions(
-        refusal(rules("1 2 3", List.of(3)).nextStep(transfer)), "server 2", "not responding");
+        rejection(rules("1 2 3", List.of(3)).nextStep(transfer)), "server 2", "not responding");
     assertMentions(
-        refusal(rules("1 2 3 4l").nextStep(new MemberChange.Transfer(id(4)))),
+        rejection(rules("1 2 3 4l").nextStep(new MemberChange.Transfer(id(4)))),
         "server 4",
         "not a voter");
     assertEquals(
         "server 7 is not a member",
-        refusal(rules("1 2 3").nextStep(new MemberChange.Transfer(id(7)))));
+        rejection(rules("1 2 3").nextStep(new MemberChange.Transfer(id(7)))));
   }
 
   @Test
@@ -303,6 +306,6 @@ final class MemberRulesTest {
     assertEquals(Optional.of(ChangeDenial.TOO_MANY), denial(rules(many.toString()), more));
     assertEquals(
         "the cluster already has the maximum of 64 members",
-        refusal(rules(many.toString()).nextStep(new MemberChange.Add(member(100, false, true)))));
+        rejection(rules(many.toString()).nextStep(new MemberChange.Add(member(100, false, true)))));
   }
 }

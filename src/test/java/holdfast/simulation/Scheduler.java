@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 
 /// Runs scheduled events in virtual time. Events that are due in the same microsecond run in the
 /// order in which they were scheduled.
-final class Agenda {
+final class Scheduler {
   static final long MS = 1_000;
   static final long SECOND = 1_000 * MS;
 
@@ -31,7 +31,7 @@ final class Agenda {
   }
 
   /// Returns the number of events that have run.
-  long happened() {
+  long eventsRun() {
     return order - items.size();
   }
 
@@ -62,7 +62,7 @@ final class Agenda {
 
   private void runNext() {
     Item next = items.remove();
-    Violation.unless(happened() <= ITEMS_MAX, "livelock: more than %d events", ITEMS_MAX);
+    ViolationException.unless(eventsRun() <= ITEMS_MAX, "livelock: more than %d events", ITEMS_MAX);
     now = next.at();
     next.action().run();
   }

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 
 /// Tests a cluster that is bootstrapped from a restored database. Its log begins after that state,
 /// and has no membership.
-final class FoundingFromStateTest {
+final class BootstrapFromStateTest {
   private static final LogPosition STATE = at(10, 5);
   private static final long FIRST_TERM = 1_000;
 
   private final List<Envelope> sent = new ArrayList<>();
-  private boolean foundingWanted;
+  private boolean bootstrapNeeded;
 
   private Replica replica(int number, LogPosition begins) {
     long term = begins.equals(LogPosition.NONE) ? 0 : FIRST_TERM;
@@ -55,7 +55,7 @@ final class FoundingFromStateTest {
     sent.clear();
     sent.addAll(effects.sendBeforeSync());
     sent.addAll(effects.sendAfterSync());
-    foundingWanted = effects.bootstrapNeeded();
+    bootstrapNeeded = effects.bootstrapNeeded();
   }
 
   private Replica elected() {
@@ -76,10 +76,10 @@ final class FoundingFromStateTest {
   @Test
   void theFirstPrimaryAppendsTheMembershipFirst() {
     Replica replica = elected();
-    assertTrue(foundingWanted);
+    assertTrue(bootstrapNeeded);
     assertEquals(STATE, replica.last(), "no no-op entry");
     step(replica, new Event.BootstrapProposed(bytes("members 1 2 -3")));
-    assertFalse(foundingWanted);
+    assertFalse(bootstrapNeeded);
     assertEquals(new LogPosition(FIRST_TERM + 1, STATE.index() + 1), replica.last());
     assertEquals(
         TestLog.membership(STATE.index() + 1, FIRST_TERM + 1, "1 2 -3"), replica.membership());

@@ -27,7 +27,7 @@ import java.util.Set;
 
 /// Checks the safety invariants after every event, with a global view of all servers and their
 /// history. This class has the invariants that hold with and without survivor mode.
-abstract class Laws {
+abstract class Invariants {
   /// An entry's command and the term of the preceding entry. Entries with the same index and term
   /// must have the same context (the Log Matching property).
   private record Context(long termBefore, byte[] command) {}
@@ -36,7 +36,7 @@ abstract class Laws {
   private record Vote(String voter, long term) {}
 
   /// The maximum skew of a correct clock, plus the duration of one step.
-  private static final long AHEAD_MS_MAX = World.CLOCK_AHEAD_US_MAX / Agenda.MS + 100;
+  private static final long AHEAD_MS_MAX = World.CLOCK_AHEAD_US_MAX / Scheduler.MS + 100;
 
   /// Allows for clock readings from other servers that arrive late.
   private static final long BEHIND_MS_MAX = 5_000;
@@ -54,7 +54,7 @@ abstract class Laws {
 
   private final Map<Long, ServerId> primaries = new HashMap<>();
   private final Map<Vote, ServerId> votes = new HashMap<>();
-  private final Map<String, Long> termsShown = new HashMap<>();
+  private final Map<String, Long> termsSent = new HashMap<>();
   private final Map<LogPosition, Context> entries = new HashMap<>();
   private final Map<LogPosition, String> digests = new HashMap<>();
   private final Map<String, Request> requests = new LinkedHashMap<>();
@@ -73,13 +73,13 @@ abstract class Laws {
   private long installs;
   private long disksLost;
 
-  protected Laws(World world) {
+  protected Invariants(World world) {
     this.world = world;
   }
 
   /// Returns the invariants for a run with `plan`.
-  static Laws of(World world, Plan plan) {
-    return plan.survivor() ? new TimelineLaws(world) : new OneHistory(world);
+  static Invariants of(World world, Plan plan) {
+    return plan.survivor() ? new TimelineInvariants(world) : new SingleLogInvariants(world);
   }
 
   /// Returns the number of acknowledged writes.
@@ -120,15 +120,16 @@ abstract class Laws {
 
   /// Checks that a restarted process has not forgotten any term that it has sent in a message.
   final void started(ServerProcess process) {
-    long shown = termsShown.getOrDefault(process.disk().memberKey(), 0L);
-    Violation.unless(
+    long shown = termsSent.getOrDefault(process.disk().memberKey(), 0L);
+    ViolationException.unless(
         process.replica().term() >= shown,
         "server %s restarts in term %d, but had sent a message in term %d",
         process.id(),
         process.replica().term(),
         shown);
     Replica core = process.replica();
-    Violation.unless(core.role() != Role.PRIMARY, "server %s starts as primary", process.id());
+    ViolationException.unless(
+        core.role() != Role.PRIMARY, "server %s starts as primary", process.id());
     seen.put(process, new Seen(core.role(), core.term(), core.commitIndex()));
   }
 
@@ -141,33 +142,34 @@ abstract class Laws {
     if (before.equals(now)) {
       return;
     }
-    Violation.unless(
+    ViolationException.unless(
         now.term() >= before.term(),
         "server %s goes from term %d to %d",
         process.id(),
         before.term(),
         now.term());
-    boolean goesOn = now.role() == before.role() && now.term() == before.term();
+    boolean sameRole = now.role() == before.role() && now.term() == before.term();
     boolean isPrimary = now.role() == Role.PRIMARY;
-    if (!goesOn) {
+    if (!sameRole) {
       world
           .trace()
-          .line(world.agenda().now(), "%s is %s in term %d", process.id(), now.role(), now.term());
+          .line(
+              world.scheduler().now(), "%s is %s in term %d", process.id(), now.role(), now.term());
     }
-    if (isPrimary && !goesOn) {
-      atMostOne(process, now.term());
+    if (isPrimary && !sameRole) {
+      checkOnePrimary(process, now.term());
       elected(process, now.term());
       world.elected(process);
     }
     if (now.commitIndex() != before.commitIndex()) {
-      commits(process, before.commitIndex(), now.commitIndex(), isPrimary && goesOn);
+      commits(process, before.commitIndex(), now.commitIndex(), isPrimary && sameRole);
     }
   }
 
   /// Checks that there is at most one primary per term.
-  private void atMostOne(ServerProcess process, long term) {
+  private void checkOnePrimary(ServerProcess process, long term) {
     ServerId other = primaries.putIfAbsent(term, process.id());
-    Violation.unless(
+    ViolationException.unless(
         other == null || other.equals(process.id()),
         "term %d has two primaries, %s and %s",
         term,
@@ -189,7 +191,7 @@ abstract class Laws {
     if (ofNextTerm) {
       return;
     }
-    termsShown.merge(world.server(from).disk().memberKey(), message.term(), Math::max);
+    termsSent.merge(world.server(from).disk().memberKey(), message.term(), Math::max);
     switch (message) {
       case PeerMessage.RequestVote request -> votes(from, request.term(), from);
       case PeerMessage.VoteResponse response -> {
@@ -205,7 +207,7 @@ abstract class Laws {
   private void votes(ServerId voter, long term, ServerId candidate) {
     Vote vote = new Vote(world.server(voter).disk().memberKey(), term);
     ServerId before = votes.putIfAbsent(vote, candidate);
-    Violation.unless(
+    ViolationException.unless(
         before == null || before.equals(candidate),
         "server %s votes in term %d for %s and for %s",
         voter,
@@ -221,7 +223,7 @@ abstract class Laws {
     for (LogEntry entry : added) {
       Context context = new Context(termBefore, entry.command());
       Context known = entries.putIfAbsent(entry.position(), context);
-      Violation.unless(
+      ViolationException.unless(
           known == null
               || (known.termBefore() == termBefore
                   && Arrays.equals(known.command(), entry.command())),
@@ -230,16 +232,16 @@ abstract class Laws {
           entry);
       termBefore = entry.term();
     }
-    kept(added);
+    onDurable(added);
   }
 
   /// Called when the entries are durable on one disk.
-  protected abstract void kept(List<LogEntry> added);
+  protected abstract void onDurable(List<LogEntry> added);
 
   /// Called before the entries are written.
   final void appends(ServerProcess process, List<LogEntry> added) {
     for (LogEntry entry : added) {
-      Violation.unless(
+      ViolationException.unless(
           CommandCodec.versionOf(entry.command()) <= process.commandVersion(),
           "server %s is sent %s, which its version cannot read",
           process.id(),
@@ -251,15 +253,15 @@ abstract class Laws {
     // In survivor mode, a server may receive older entries and create a timeline in the same step.
     boolean made =
         process.replica().role() == Role.PRIMARY && first.term() == process.replica().term();
-    Violation.unless(
+    ViolationException.unless(
         !truncates || !made, "primary %s truncates its log at %s", process.id(), first);
     if (process.replica().role() == Role.PRIMARY) {
       for (LogEntry entry : added) {
-        world.membershipOf(entry).ifPresent(m -> states(process, m));
+        world.membershipOf(entry).ifPresent(m -> onMembershipAppended(process, m));
       }
     }
     if (made) {
-      added.forEach(entry -> bearsTheTime(process, entry));
+      added.forEach(entry -> checkTimestamp(process, entry));
     }
   }
 
@@ -269,11 +271,11 @@ abstract class Laws {
   ///
   /// A membership entry may reuse the timestamp of the previous entry, so that it ages no request.
   /// That happens when it creates a timeline, or protects requests before the time jumps forward.
-  private void bearsTheTime(ServerProcess process, LogEntry entry) {
+  private void checkTimestamp(ServerProcess process, LogEntry entry) {
     long time = CommandCodec.timeOf(entry.command()).orElse(world.trueMs());
     long ahead = time - world.trueMs();
-    long waitedMs = (world.agenda().now() - process.savedUs()) / Agenda.MS;
-    Violation.unless(
+    long waitedMs = (world.scheduler().now() - process.savedUs()) / Scheduler.MS;
+    ViolationException.unless(
         ahead <= AHEAD_MS_MAX
             && (ahead >= -BEHIND_MS_MAX - waitedMs
                 || world.hasJustLeapt()
@@ -285,7 +287,7 @@ abstract class Laws {
   }
 
   /// Called when a primary appends a membership.
-  protected abstract void states(ServerProcess process, Membership stated);
+  protected abstract void onMembershipAppended(ServerProcess process, Membership membership);
 
   /// Called when the commit index has advanced.
   ///
@@ -297,18 +299,19 @@ abstract class Laws {
   /// Records the loss of a disk, including its term and votes.
   final void lost(Server server) {
     disksLost++;
-    world.trace().line(world.agenda().now(), "%s restarts with an empty disk", server.id());
+    world.trace().line(world.scheduler().now(), "%s restarts with an empty disk", server.id());
   }
 
   /// Checks that a committed entry is durable on a majority. While a change of voters is pending,
   /// it must also be durable on a majority of the previous voters.
   protected final void heldByQuorum(ServerProcess process, long commitBefore, LogEntry entry) {
-    List<Membership> views = process.disk().log().viewsBeyond(commitBefore, world.configured());
-    for (Membership view : views) {
+    List<Membership> memberships =
+        process.disk().log().membershipsNeededAfter(commitBefore, world.configured());
+    for (Membership view : memberships) {
       List<ServerId> voters = view.voters();
       long holders =
-          voters.stream().filter(id -> world.server(id).heldForSure(entry.position())).count();
-      Violation.unless(
+          voters.stream().filter(id -> world.server(id).heldDurably(entry.position())).count();
+      ViolationException.unless(
           2 * holders > voters.size(),
           "server %s commits %s, which only %d of %s have on disk",
           process.id(),
@@ -341,9 +344,9 @@ abstract class Laws {
           install.run();
           world
               .trace()
-              .line(world.agenda().now(), "%s installs %s", server.id(), snapshot.position());
+              .line(world.scheduler().now(), "%s installs %s", server.id(), snapshot.position());
         });
-    Violation.unless(
+    ViolationException.unless(
         server.disk().hardState().term() >= termBefore,
         "server %s was in term %d, with the snapshot of %s it is in %d",
         server.id(),
@@ -357,7 +360,7 @@ abstract class Laws {
   /// at `readIndex`.
   final void copied(Server server, Disk.Snapshot snapshot, long readIndex, String digest) {
     Optional<LogPosition> position = snapshot.log().positionAt(readIndex);
-    Violation.unless(
+    ViolationException.unless(
         position.isEmpty() || digest.equals(digests.get(position.get())),
         "server %s has a snapshot of %s with rows of another history, read at %d",
         server.id(),
@@ -375,12 +378,12 @@ abstract class Laws {
   // ---- the chat
 
   /// Checks an entry when a process first reports it as applied.
-  final void applied(ServerProcess process, AppliedEntry told) {
-    LogEntry entry = process.entry(told.index());
-    ApplyResult applied = told.applied();
-    if (told.command() instanceof Command.Found found) {
+  final void applied(ServerProcess process, AppliedEntry appliedEntry) {
+    LogEntry entry = process.entry(appliedEntry.index());
+    ApplyResult applied = appliedEntry.applied();
+    if (appliedEntry.command() instanceof Command.Found found) {
       cluster = cluster.or(() -> Optional.of(found.clusterId()));
-      Violation.unless(
+      ViolationException.unless(
           cluster.equals(Optional.of(found.clusterId())),
           "server %s is in a second cluster, which clients can reach",
           process.id());
@@ -388,20 +391,20 @@ abstract class Laws {
     if (!isFirst(process, entry, applied)) {
       return;
     }
-    if (told.command() instanceof Command.Found found) {
+    if (appliedEntry.command() instanceof Command.Found found) {
       commandVersion = found.commandVersion();
     }
-    if (told.command() instanceof Command.Members members
+    if (appliedEntry.command() instanceof Command.Members members
         && members.commandVersion() > commandVersion) {
       commandVersion = members.commandVersion();
       effective.add(MIGRATION);
     }
-    if (told.command() instanceof Command.Write write) {
+    if (appliedEntry.command() instanceof Command.Write write) {
       if (!(applied.outcome() instanceof Outcome.Rejected)) {
         effective.add(write.getClass().getSimpleName());
       }
       Request request = requests.get(write.request().requestId());
-      Violation.unless(
+      ViolationException.unless(
           !givenUp.contains(request.name()),
           "%s was definitely rejected, but is applied at %s",
           request.name(),
@@ -409,7 +412,9 @@ abstract class Laws {
       firstApplied(request, entry, applied);
     }
     if (world.trace().on()) {
-      world.trace().line(world.agenda().now(), "%s applies %s: %s", process.id(), entry, applied);
+      world
+          .trace()
+          .line(world.scheduler().now(), "%s applies %s: %s", process.id(), entry, applied);
     }
   }
 
@@ -417,7 +422,7 @@ abstract class Laws {
   final void digest(ServerId server, LogPosition position, byte[] digest) {
     String text = HexFormat.of().formatHex(digest);
     String known = digests.putIfAbsent(position, text);
-    Violation.unless(
+    ViolationException.unless(
         known == null || known.equals(text),
         "server %s has applied up to %s and its digest differs from an earlier one",
         server,
@@ -439,20 +444,20 @@ abstract class Laws {
 
   // ---- the clients
 
-  final void asked(Request request) {
+  final void requested(Request request) {
     requests.put(request.name(), request);
-    world.trace().line(world.agenda().now(), "client requests %s", request.name());
+    world.trace().line(world.scheduler().now(), "client requests %s", request.name());
   }
 
   final void acknowledged(Request request, Outcome outcome) {
-    world.trace().line(world.agenda().now(), "client has %s: %s", request.name(), outcome);
-    Violation.unless(
+    world.trace().line(world.scheduler().now(), "client has %s: %s", request.name(), outcome);
+    ViolationException.unless(
         wasApplied(request, outcome),
         "%s is acknowledged as %s, but was not applied with that outcome",
         request.name(),
         outcome);
     acknowledged++;
-    told(request, outcome);
+    onOutcome(request, outcome);
   }
 
   protected abstract boolean wasApplied(Request request, Outcome outcome);
@@ -461,13 +466,13 @@ abstract class Laws {
   protected abstract boolean wasApplied(Request request);
 
   /// Called when a client has received this outcome.
-  protected abstract void told(Request request, Outcome outcome);
+  protected abstract void onOutcome(Request request, Outcome outcome);
 
   /// Records that a client has abandoned a request, after every attempt was definitely rejected.
   /// The request must never be applied.
   final void givenUp(Request request) {
-    world.trace().line(world.agenda().now(), "client gives up %s", request.name());
-    Violation.unless(
+    world.trace().line(world.scheduler().now(), "client gives up %s", request.name());
+    ViolationException.unless(
         !wasApplied(request), "%s was definitely rejected, but is applied", request.name());
     givenUp.add(request.name());
   }

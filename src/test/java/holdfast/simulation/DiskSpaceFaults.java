@@ -4,9 +4,9 @@ import java.util.random.RandomGenerator;
 
 /// Injects disk space faults on random servers. A disk either becomes full for up to two seconds,
 /// or gradually runs out of space for snapshots.
-final class FullDisks {
-  private static final long EVERY_US_MAX = 3 * Agenda.SECOND;
-  private static final long LASTS_US_MAX = 2 * Agenda.SECOND;
+final class DiskSpaceFaults {
+  private static final long EVERY_US_MAX = 3 * Scheduler.SECOND;
+  private static final long LASTS_US_MAX = 2 * Scheduler.SECOND;
 
   /// One in this many runs has full disks.
   private static final int RUNS = 3;
@@ -15,14 +15,14 @@ final class FullDisks {
   /// leave free.
   private static final long SHRINK_BYTES_MAX = 100_000;
 
-  private static final long SHRINK_US = Agenda.SECOND;
+  private static final long SHRINK_US = Scheduler.SECOND;
   private static final long ROOM_BYTES_MAX = 400_000;
 
   private final World world;
   private final RandomGenerator random;
   private boolean over;
 
-  FullDisks(World world, RandomGenerator random) {
+  DiskSpaceFaults(World world, RandomGenerator random) {
     this.world = world;
     this.random = random;
     this.over = random.nextInt(RUNS) > 0;
@@ -30,7 +30,7 @@ final class FullDisks {
 
   void begin() {
     if (!over) {
-      world.agenda().after(random.nextLong(EVERY_US_MAX), this::fill);
+      world.scheduler().after(random.nextLong(EVERY_US_MAX), this::fill);
     }
   }
 
@@ -40,22 +40,22 @@ final class FullDisks {
     }
     Server server = world.servers().get(random.nextInt(world.servers().size()));
     if (random.nextBoolean()) {
-      world.trace().line(world.agenda().now(), "the disk of %s fills up", server.id());
+      world.trace().line(world.scheduler().now(), "the disk of %s fills up", server.id());
       shrink(server, SnapshotTransfers.RESERVE_BYTES + random.nextLong(ROOM_BYTES_MAX));
       begin();
       return;
     }
-    world.trace().line(world.agenda().now(), "the disk of %s is full", server.id());
+    world.trace().line(world.scheduler().now(), "the disk of %s is full", server.id());
     server.setDiskFull(true);
-    world.agenda().after(random.nextLong(LASTS_US_MAX), () -> server.setDiskFull(false));
+    world.scheduler().after(random.nextLong(LASTS_US_MAX), () -> server.setDiskFull(false));
     begin();
   }
 
   private void shrink(Server server, long roomBytes) {
-    server.setRoomBytes(over || roomBytes < 0 ? Long.MAX_VALUE : roomBytes);
-    if (server.roomBytes() < Long.MAX_VALUE) {
+    server.setSpaceBytes(over || roomBytes < 0 ? Long.MAX_VALUE : roomBytes);
+    if (server.spaceBytes() < Long.MAX_VALUE) {
       world
-          .agenda()
+          .scheduler()
           .after(SHRINK_US, () -> shrink(server, roomBytes - random.nextLong(SHRINK_BYTES_MAX)));
     }
   }
@@ -65,7 +65,7 @@ final class FullDisks {
     over = true;
     for (Server server : world.servers()) {
       server.setDiskFull(false);
-      server.setRoomBytes(Long.MAX_VALUE);
+      server.setSpaceBytes(Long.MAX_VALUE);
     }
   }
 }

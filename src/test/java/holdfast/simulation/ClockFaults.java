@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 /// in either direction. If it skews none, it may instead advance all clocks together by days.
 /// Clocks are skewed only if the membership is fixed, because otherwise a majority of the remaining
 /// voters could have wrong clocks.
-final class Clocks {
-  private static final long EVERY_US_MAX = 2 * Agenda.SECOND;
+final class ClockFaults {
+  private static final long EVERY_US_MAX = 2 * Scheduler.SECOND;
   private static final long LEAP_MS_MAX = Duration.ofDays(5).toMillis();
   private static final long HOUR_MS = Duration.ofHours(1).toMillis();
   private static final long YEAR_MS = Duration.ofDays(365).toMillis();
@@ -21,7 +21,7 @@ final class Clocks {
   private final List<Server> wrong;
   private final boolean leaping;
 
-  Clocks(World world, RandomGenerator random) {
+  ClockFaults(World world, RandomGenerator random) {
     this.world = world;
     this.random = random;
     List<Server> servers = new ArrayList<>(world.servers());
@@ -35,15 +35,15 @@ final class Clocks {
 
   void begin() {
     if (!wrong.isEmpty()) {
-      world.agenda().after(random.nextLong(EVERY_US_MAX), this::move);
+      world.scheduler().after(random.nextLong(EVERY_US_MAX), this::move);
     } else if (leaping) {
-      world.agenda().after(random.nextLong(EVERY_US_MAX), this::leap);
+      world.scheduler().after(random.nextLong(EVERY_US_MAX), this::leap);
     }
   }
 
   private void leap() {
     long ms = random.nextLong(LEAP_MS_MAX);
-    world.trace().line(world.agenda().now(), "all clocks leap by %d ms", ms);
+    world.trace().line(world.scheduler().now(), "all clocks leap by %d ms", ms);
     world.leap(ms);
     begin();
   }
@@ -51,14 +51,14 @@ final class Clocks {
   /// Skews one clock, but only after bootstrap: without a log entry, servers cannot tell which of
   /// two clocks is right.
   private void move() {
-    if (world.laws().membership().isBootstrapped()) {
+    if (world.invariants().membership().isBootstrapped()) {
       Server server = wrong.get(random.nextInt(wrong.size()));
       long off = random.nextLong(HOUR_MS, random.nextBoolean() ? YEAR_MS : 2 * HOUR_MS);
       server.setClockAheadMs(random.nextBoolean() ? off : -off);
       world
           .trace()
           .line(
-              world.agenda().now(),
+              world.scheduler().now(),
               "%s has a clock that is %d ms ahead",
               server.id(),
               server.clockAheadMs());

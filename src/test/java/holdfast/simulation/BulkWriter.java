@@ -16,7 +16,7 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 
 /// Sends messages of a fixed size through one server, with a fixed number of them in flight.
-final class LongTexts {
+final class BulkWriter {
   private static final int CLIENT = 1_000;
 
   private final World world;
@@ -25,29 +25,29 @@ final class LongTexts {
   private final long account;
   private final WriteSession session = new WriteSession();
   private int made;
-  private int answered;
-  private int refused;
+  private int acknowledged;
+  private int rejected;
   private boolean stopped;
 
-  LongTexts(World world, ServerProcess process, int characters) {
+  BulkWriter(World world, ServerProcess process, int characters) {
     this.world = world;
     this.process = process;
     this.characters = characters;
-    this.account = world.directory().anyAccount(new SplittableRandom(CLIENT)).orElseThrow();
+    this.account = world.knownIds().anyAccount(new SplittableRandom(CLIENT)).orElseThrow();
   }
 
-  void begin(int underWay) {
-    for (int i = 0; i < underWay; i++) {
+  void begin(int inFlight) {
+    for (int i = 0; i < inFlight; i++) {
       process.arrive(this::next);
     }
   }
 
-  int answered() {
-    return answered;
+  int acknowledged() {
+    return acknowledged;
   }
 
-  int refused() {
-    return refused;
+  int rejected() {
+    return rejected;
   }
 
   /// Stops sending.
@@ -77,9 +77,9 @@ final class LongTexts {
             time ->
                 TestCommands.send(
                     time, key, ConversationId.direct(account, account), text, Optional.empty()));
-    world.laws().asked(request);
+    world.invariants().requested(request);
     process
-        .office()
+        .driver()
         .pendingWrites()
         .submit(
             session,
@@ -101,9 +101,9 @@ final class LongTexts {
 
     @Override
     public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
-      world.agenda().after(1, () -> world.laws().acknowledged(request, outcome));
-      answered++;
-      process.arrive(LongTexts.this::next);
+      world.scheduler().after(1, () -> world.invariants().acknowledged(request, outcome));
+      acknowledged++;
+      process.arrive(BulkWriter.this::next);
     }
 
     @Override
@@ -112,9 +112,9 @@ final class LongTexts {
     }
 
     @Override
-    public void failed(RequestRejectedException refusal) {
-      refused++;
-      process.arrive(LongTexts.this::next);
+    public void failed(RequestRejectedException rejection) {
+      rejected++;
+      process.arrive(BulkWriter.this::next);
     }
   }
 }

@@ -21,19 +21,19 @@ import java.util.stream.IntStream;
 /// crash and are partitioned. One other server is missing, or has its own or a restored cluster and
 /// is slow to start. Clients must never be able to reach a second cluster (see
 /// `Invariants.applied`), and in the end there must be exactly one.
-final class FoundingSimulation {
+final class BootstrapSimulation {
   /// Long enough for a client to try all waiting servers before it finds one that serves it.
-  private static final long PROGRESS_US = 120 * Agenda.SECOND;
+  private static final long PROGRESS_US = 120 * Scheduler.SECOND;
 
   /// The maximum startup time of a server that has data.
-  private static final long START_US_MAX = 20 * Agenda.SECOND;
+  private static final long START_US_MAX = 20 * Scheduler.SECOND;
 
-  private static final long TROUBLE_US_MAX = 15 * Agenda.SECOND;
-  private static final long TROUBLE_EVERY_US_MAX = Agenda.SECOND;
+  private static final long TROUBLE_US_MAX = 15 * Scheduler.SECOND;
+  private static final long TROUBLE_EVERY_US_MAX = Scheduler.SECOND;
   private static final int SERVERS_MAX = 5;
 
   /// The situation that the servers without data start in.
-  private enum Beginning {
+  private enum Scenario {
     /// No server has data.
     NEW,
     /// The first server has its own cluster, of which the others are not members. If no client has
@@ -43,26 +43,26 @@ final class FoundingSimulation {
     RESTORED
   }
 
-  private final Beginning beginning;
+  private final Scenario scenario;
   private final World world;
   private final RandomGenerator random;
   private final List<Server> empty = new ArrayList<>();
 
-  private FoundingSimulation(long seed, Trace trace) {
+  private BootstrapSimulation(long seed, Trace trace) {
     SplittableRandom root = new SplittableRandom(seed);
     random = root.split();
-    beginning = Beginning.values()[random.nextInt(Beginning.values().length)];
+    scenario = Scenario.values()[random.nextInt(Scenario.values().length)];
     int servers = 2 + random.nextInt(SERVERS_MAX - 1);
     Plan plan =
         Plan.drawn(root.split(), false)
-            .ofServers(beginning == Beginning.BESIDE_ANOTHER ? 1 : servers, servers);
-    trace.line(0, "%s of %d: %s", beginning, servers, plan);
+            .ofServers(scenario == Scenario.BESIDE_ANOTHER ? 1 : servers, servers);
+    trace.line(0, "%s of %d: %s", scenario, servers, plan);
     world = new World(root.split(), plan, trace);
   }
 
   /// Runs `seed`, and throws an exception on the first violation.
   static void run(long seed, Trace trace) {
-    FoundingSimulation simulation = new FoundingSimulation(seed, trace);
+    BootstrapSimulation simulation = new BootstrapSimulation(seed, trace);
     try {
       simulation.run();
     } finally {
@@ -72,7 +72,7 @@ final class FoundingSimulation {
 
   private void run() {
     world.machines().forEach(Server::upgrade);
-    switch (beginning) {
+    switch (scenario) {
       case NEW -> fromNothing();
       case BESIDE_ANOTHER -> besideAnother();
       case RESTORED -> restored();
@@ -86,26 +86,26 @@ final class FoundingSimulation {
     Server missing = started.removeLast();
     empty.addAll(started);
     startAll(started);
-    trouble(true);
-    Violation.unless(
+    injectFaults(true);
+    ViolationException.unless(
         clusters().isEmpty(), "a cluster was bootstrapped without server %s", missing.id());
     if (started.size() >= world.configured().quorum() && random.nextBoolean()) {
-      order();
+      requestBootstrap();
       await("the operator's request bootstraps a cluster", () -> !clusters().isEmpty());
     }
     world.start(missing);
-    demandOneCluster(world.servers());
+    requireOneCluster(world.servers());
   }
 
   /// Repeatedly asks a random waiting server to bootstrap, until there is a cluster.
-  private void order() {
+  private void requestBootstrap() {
     if (clusters().isEmpty()) {
       CompletableFuture<ChangeResult> result = new CompletableFuture<>();
       Server asked = empty.get(random.nextInt(empty.size()));
       asked
           .process()
-          .ifPresent(process -> process.arrive(() -> process.office().foundCluster(result)));
-      world.agenda().after(random.nextLong(5 * Agenda.SECOND), this::order);
+          .ifPresent(process -> process.arrive(() -> process.driver().foundCluster(result)));
+      world.scheduler().after(random.nextLong(5 * Scheduler.SECOND), this::requestBootstrap);
     }
   }
 
@@ -131,23 +131,23 @@ final class FoundingSimulation {
     }
     int early = random.nextInt(empty.size() + 1);
     empty.subList(0, early).forEach(world::join);
-    world.agenda().runUntil(world.agenda().now() + random.nextLong(2 * Agenda.SECOND));
+    world.scheduler().runUntil(world.scheduler().now() + random.nextLong(2 * Scheduler.SECOND));
     world.crash(full);
     full.configure(file);
     boolean isUnused = ClusterFounding.isUnused(full.id(), full.disk(), file);
-    Violation.unless(isUnused != isUsed, "used %s, unused %s", isUsed, isUnused);
+    ViolationException.unless(isUnused != isUsed, "used %s, unused %s", isUsed, isUnused);
     if (isUnused) {
       full.loseDisk();
-      world.beginAnew(file);
+      world.resetCluster(file);
     }
     empty.subList(early, empty.size()).forEach(world::join);
     startSlowly(full);
-    trouble(isUnused);
+    injectFaults(isUnused);
     if (isUnused) {
-      demandOneCluster(world.servers());
+      requireOneCluster(world.servers());
       return;
     }
-    Violation.unless(
+    ViolationException.unless(
         clusters().equals(List.of(full.id())),
         "servers that are not members are in %s",
         clusters());
@@ -164,10 +164,10 @@ final class FoundingSimulation {
         () ->
             all.stream()
                 .allMatch(s ->
-                    s.disk().last().index() == world.laws().committedLength()
+                    s.disk().last().index() == world.invariants().committedLength()
                         && s.disk().appliedIndex() == s.disk().last().index()));
     // Wait until the database transactions are committed.
-    world.agenda().runUntil(world.agenda().now() + Agenda.SECOND);
+    world.scheduler().runUntil(world.scheduler().now() + Scheduler.SECOND);
     all.forEach(world::stop);
     Server full = all.getFirst();
     full.restoreDisk();
@@ -179,16 +179,16 @@ final class FoundingSimulation {
     }
     startAll(empty);
     startSlowly(full);
-    trouble(false);
-    demandOneCluster(all);
+    injectFaults(false);
+    requireOneCluster(all);
   }
 
   private void startAll(List<Server> servers) {
-    servers.forEach(
-        server -> world.agenda().after(random.nextLong(Agenda.SECOND), () -> startAgain(server)));
+    servers.forEach(server ->
+        world.scheduler().after(random.nextLong(Scheduler.SECOND), () -> startIfStopped(server)));
   }
 
-  private void startAgain(Server server) {
+  private void startIfStopped(Server server) {
     if (server.process().isEmpty()) {
       world.start(server);
     }
@@ -200,20 +200,20 @@ final class FoundingSimulation {
     if (random.nextBoolean() && server.disk().clusterId().isPresent()) {
       world.opens(server);
     }
-    world.agenda().after(random.nextLong(START_US_MAX), () -> world.start(server));
+    world.scheduler().after(random.nextLong(START_US_MAX), () -> world.start(server));
   }
 
   /// Crashes servers without data and cuts random links, for a random time.
   ///
   /// @param heal if false, also waits until a slow server has started
-  private void trouble(boolean heal) {
-    long end = world.agenda().now() + random.nextLong(TROUBLE_US_MAX);
-    while (world.agenda().now() < end) {
-      world.agenda().runUntil(world.agenda().now() + random.nextLong(TROUBLE_EVERY_US_MAX));
+  private void injectFaults(boolean heal) {
+    long end = world.scheduler().now() + random.nextLong(TROUBLE_US_MAX);
+    while (world.scheduler().now() < end) {
+      world.scheduler().runUntil(world.scheduler().now() + random.nextLong(TROUBLE_EVERY_US_MAX));
       Server victim = empty.get(random.nextInt(empty.size()));
       if (random.nextBoolean() && victim.process().isPresent()) {
         world.crash(victim);
-        world.agenda().after(random.nextLong(Agenda.SECOND), () -> startAgain(victim));
+        world.scheduler().after(random.nextLong(Scheduler.SECOND), () -> startIfStopped(victim));
       } else {
         Server other = world.servers().get(random.nextInt(world.servers().size()));
         if (other != victim) {
@@ -221,8 +221,8 @@ final class FoundingSimulation {
         }
       }
     }
-    world.agenda().runUntil(end + (heal ? 0 : START_US_MAX));
-    world.agenda().runUntil(world.agenda().now() + 2 * Agenda.SECOND);
+    world.scheduler().runUntil(end + (heal ? 0 : START_US_MAX));
+    world.scheduler().runUntil(world.scheduler().now() + 2 * Scheduler.SECOND);
   }
 
   private void cut(Server one, Server other) {
@@ -233,9 +233,9 @@ final class FoundingSimulation {
     world.unlink(one, other);
     world.unlink(other, one);
     world
-        .agenda()
+        .scheduler()
         .after(
-            random.nextLong(2 * Agenda.SECOND),
+            random.nextLong(2 * Scheduler.SECOND),
             () -> {
               world.network().heal(a, b);
               world.network().heal(b, a);
@@ -258,10 +258,10 @@ final class FoundingSimulation {
     Client client = world.newClient();
     await("a new client signs up", client::registered);
     client.stop();
-    await("the client's requests complete", client::satisfied);
+    await("the client's requests complete", client::isIdle);
   }
 
-  private void demandOneCluster(List<Server> members) {
+  private void requireOneCluster(List<Server> members) {
     signUp();
     await(
         "all servers are in one cluster: "
@@ -276,14 +276,14 @@ final class FoundingSimulation {
                         .size()
                     == 1
                 && members.getFirst().disk().clusterId().isPresent()
-                && world.laws().membership().members().stream()
+                && world.invariants().membership().members().stream()
                     .map(Member::key)
                     .allMatch(Optional::isPresent));
   }
 
   private void await(String what, BooleanSupplier done) {
-    boolean happened = world.agenda().runUntil(done, world.agenda().now() + PROGRESS_US);
-    Violation.unless(
-        happened, "%s, not within %d s: %s", beginning, PROGRESS_US / Agenda.SECOND, what);
+    boolean happened = world.scheduler().runUntil(done, world.scheduler().now() + PROGRESS_US);
+    ViolationException.unless(
+        happened, "%s, not within %d s: %s", scenario, PROGRESS_US / Scheduler.SECOND, what);
   }
 }

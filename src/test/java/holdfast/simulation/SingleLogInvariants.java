@@ -20,7 +20,7 @@ import java.util.Set;
 
 /// The invariants of a cluster without survivor mode: there is one log, and committed entries are
 /// never lost.
-final class OneHistory extends Laws {
+final class SingleLogInvariants extends Invariants {
   /// The committed log from index 1. `committedIn` has the term of the server that first committed
   /// each entry.
   private final List<LogEntry> committed = new ArrayList<>();
@@ -28,7 +28,7 @@ final class OneHistory extends Laws {
   private final List<Long> committedIn = new ArrayList<>();
 
   /// The result of each entry on the first server that applied it.
-  private final List<ApplyResult> finals = new ArrayList<>();
+  private final List<ApplyResult> results = new ArrayList<>();
 
   /// The outcomes of each request. There is at most one, followed only by rejections of retries
   /// whose first outcome was forgotten.
@@ -38,7 +38,7 @@ final class OneHistory extends Laws {
   private long readFloor;
   private long changes;
 
-  OneHistory(World world) {
+  SingleLogInvariants(World world) {
     super(world);
   }
 
@@ -50,9 +50,9 @@ final class OneHistory extends Laws {
   @Override
   Membership membership() {
     for (LogEntry entry : committed.reversed()) {
-      Optional<Membership> stated = world.membershipOf(entry);
-      if (stated.isPresent()) {
-        return stated.get();
+      Optional<Membership> appended = world.membershipOf(entry);
+      if (appended.isPresent()) {
+        return appended.get();
       }
     }
     return world.configured();
@@ -73,47 +73,48 @@ final class OneHistory extends Laws {
       boolean has =
           process.replica().compactedPosition().index() >= last.index()
               || process.replica().termAt(last.index()).equals(Optional.of(last.term()));
-      Violation.unless(has, "server %s is primary of term %d without %s", process.id(), term, last);
+      ViolationException.unless(
+          has, "server %s is primary of term %d without %s", process.id(), term, last);
     }
   }
 
   /// Checks that only one change is pending, that it affects one voter, that new members are
   /// learners, and that no id is reused.
   @Override
-  protected void states(ServerProcess process, Membership stated) {
+  protected void onMembershipAppended(ServerProcess process, Membership appended) {
     Membership before = world.configured();
-    for (long index = stated.index() - 1; index > 0 && before.index() == 0; index--) {
-      Optional<Membership> found = statedAt(process, index);
-      Violation.unless(
+    for (long index = appended.index() - 1; index > 0 && before.index() == 0; index--) {
+      Optional<Membership> found = membershipAt(process, index);
+      ViolationException.unless(
           found.isEmpty() || isCommitted(process, index),
           "primary %s appends a membership at %d before the one at %d is committed",
           process.id(),
-          stated.index(),
+          appended.index(),
           index);
       before = found.orElse(before);
     }
     Set<ServerId> voters = new HashSet<>(before.voters());
-    Set<ServerId> votersNow = new HashSet<>(stated.voters());
+    Set<ServerId> votersNow = new HashSet<>(appended.voters());
     Set<ServerId> both = new HashSet<>(voters);
     both.retainAll(votersNow);
-    Violation.unless(
+    ViolationException.unless(
         voters.size() + votersNow.size() - 2 * both.size() <= 1,
         "the voters change from %s to %s at once",
         voters,
         votersNow);
-    for (Member member : stated.members()) {
-      Violation.unless(
+    for (Member member : appended.members()) {
+      ViolationException.unless(
           before.member(member.id()).isPresent()
               || before.index() == 0
               || (!member.voter() && !before.isRetired(member.id())),
           "%s joins as a voter, or with a retired id",
           member);
     }
-    Violation.unless(
-        stated.retired().containsAll(before.retired()), "%s drops a retired id", stated);
+    ViolationException.unless(
+        appended.retired().containsAll(before.retired()), "%s drops a retired id", appended);
   }
 
-  private Optional<Membership> statedAt(ServerProcess process, long index) {
+  private Optional<Membership> membershipAt(ServerProcess process, long index) {
     // Prefer the server's own log, because a deposed primary's log may differ from the committed
     // one. Compacted entries are always committed.
     return world.membershipOf(
@@ -129,12 +130,12 @@ final class OneHistory extends Laws {
   }
 
   @Override
-  protected void kept(List<LogEntry> added) {}
+  protected void onDurable(List<LogEntry> added) {}
 
   @Override
   void commits(ServerProcess process, long before, long now, boolean counting) {
     long known = committed.size();
-    Violation.unless(
+    ViolationException.unless(
         now >= before && now <= process.replica().last().index(),
         "server %s goes from commit index %d to %d, its log ends at %s",
         process.id(),
@@ -144,7 +145,7 @@ final class OneHistory extends Laws {
     for (long index = before + 1; index <= now; index++) {
       LogEntry entry = process.entry(index);
       if (index <= committed.size()) {
-        Violation.unless(
+        ViolationException.unless(
             committed.get((int) index - 1).equals(entry),
             "server %s commits %s where %s was committed",
             process.id(),
@@ -157,7 +158,7 @@ final class OneHistory extends Laws {
     }
     if (now > before && counting) {
       // A primary commits older entries only through an entry of its own term (thesis §3.6.2).
-      Violation.unless(
+      ViolationException.unless(
           committed.get((int) now - 1).term() == process.replica().term(),
           "primary %s of term %d commits up to %s by counting",
           process.id(),
@@ -183,7 +184,8 @@ final class OneHistory extends Laws {
               membership.member(move.subject()).orElseThrow().host().equals(move.host());
           case MemberChange.Transfer _ -> true;
         };
-    Violation.unless(made, "%s was reported as done, but the membership is %s", change, membership);
+    ViolationException.unless(
+        made, "%s was reported as done, but the membership is %s", change, membership);
   }
 
   @Override
@@ -198,9 +200,9 @@ final class OneHistory extends Laws {
     Disk disk = server.disk();
     LogPosition position = snapshot.position();
     int index = (int) position.index();
-    Violation.unless(
+    ViolationException.unless(
         index == 0
-            || (index <= finals.size()
+            || (index <= results.size()
                 && committed.get(index - 1).position().equals(position)
                 && wasApplied(snapshot)),
         "server %s installs a snapshot of %s, which is not what was applied",
@@ -208,7 +210,7 @@ final class OneHistory extends Laws {
         position);
     long heldBefore = committedHeldBy(disk);
     install.run();
-    Violation.unless(
+    ViolationException.unless(
         committedHeldBy(disk) >= heldBefore,
         "server %s held %d committed entries, with the snapshot of %s %d",
         server.id(),
@@ -220,7 +222,7 @@ final class OneHistory extends Laws {
   /// Returns the index up to which the disk durably holds the committed log.
   private long committedHeldBy(Disk disk) {
     long held = disk.log().compacted().index();
-    while (held < committed.size() && disk.holdsForSure(committed.get((int) held).position())) {
+    while (held < committed.size() && disk.holdsDurably(committed.get((int) held).position())) {
       held++;
     }
     return held;
@@ -231,17 +233,17 @@ final class OneHistory extends Laws {
   @Override
   protected boolean isFirst(ServerProcess process, LogEntry entry, ApplyResult applied) {
     int index = (int) entry.index();
-    Violation.unless(
+    ViolationException.unless(
         index <= committed.size() && committed.get(index - 1).equals(entry),
         "server %s applies %s, which is not committed",
         process.id(),
         entry);
-    if (index > finals.size()) {
-      finals.add(applied);
+    if (index > results.size()) {
+      results.add(applied);
       return true;
     }
-    ApplyResult before = finals.get(index - 1);
-    Violation.unless(
+    ApplyResult before = results.get(index - 1);
+    ViolationException.unless(
         before.equals(applied),
         "server %s applies %s as %s, another did as %s",
         process.id(),
@@ -256,9 +258,9 @@ final class OneHistory extends Laws {
   protected void firstApplied(Request request, LogEntry entry, ApplyResult applied) {
     List<Outcome> before = outcomes.computeIfAbsent(request.name(), _ -> new ArrayList<>());
     boolean forgotten =
-        applied.outcome() instanceof Outcome.Rejected refused
-            && refused.code() == RejectionCode.FORGOTTEN;
-    Violation.unless(
+        applied.outcome() instanceof Outcome.Rejected rejected
+            && rejected.code() == RejectionCode.FORGOTTEN;
+    ViolationException.unless(
         applied.duplicate()
             ? !before.isEmpty() && applied.outcome().equals(before.getLast())
             : before.isEmpty() || forgotten,
@@ -271,7 +273,7 @@ final class OneHistory extends Laws {
     }
     if (!applied.duplicate() && !forgotten) {
       int last = lastNumbers.getOrDefault(request.client(), 0);
-      Violation.unless(
+      ViolationException.unless(
           request.number() > last, "%s is applied after number %d", request.name(), last);
       lastNumbers.put(request.client(), Math.max(last, request.number()));
     }
@@ -290,7 +292,7 @@ final class OneHistory extends Laws {
   }
 
   @Override
-  protected void told(Request request, Outcome outcome) {
+  protected void onOutcome(Request request, Outcome outcome) {
     readFloor = Math.max(readFloor, outcome.id());
   }
 
@@ -302,7 +304,7 @@ final class OneHistory extends Laws {
 
   @Override
   protected void served(ServerProcess process, long floor, long index) {
-    Violation.unless(
+    ViolationException.unless(
         index >= floor,
         "server %s serves a linearizable read at %d, %d was acknowledged before it began",
         process.id(),
@@ -318,26 +320,26 @@ final class OneHistory extends Laws {
     ServerProcess first = world.servers().getFirst().process().orElseThrow();
     for (Server server : world.servers()) {
       ServerProcess process = server.process().orElseThrow();
-      Violation.unless(
-          server.disk().appliedIndex() == finals.size()
+      ViolationException.unless(
+          server.disk().appliedIndex() == results.size()
               && Arrays.equals(server.disk().runningDigest(), first.disk().runningDigest()),
           "server %s has applied %d of %d",
           server.id(),
           server.disk().appliedIndex(),
-          finals.size());
-      Violation.unless(
+          results.size());
+      ViolationException.unless(
           server.disk().contents().equals(first.disk().contents()),
           "the tables of server %s differ from those of %s",
           server.id(),
           first.id());
       for (Request request : requests()) {
-        Violation.unless(
+        ViolationException.unless(
             process
-                .office()
+                .driver()
                 .pendingWrites()
                 .repeats()
                 .remembered(request.key())
-                .equals(first.office().pendingWrites().repeats().remembered(request.key())),
+                .equals(first.driver().pendingWrites().repeats().remembered(request.key())),
             "server %s has a different record of request %s than server %s",
             server.id(),
             request.name(),

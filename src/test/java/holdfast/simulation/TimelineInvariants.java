@@ -25,7 +25,7 @@ import java.util.TreeMap;
 
 /// The invariants of a cluster in survivor mode (docs/DESIGN.md). Each timeline has one log. Every
 /// write committed in any timeline must end up in the final timeline, or be listed as unreplayable.
-final class TimelineLaws extends Laws {
+final class TimelineInvariants extends Invariants {
   /// An entry's index, and the timeline in which it was written.
   private record Place(Timeline timeline, long index) {
     static Place of(LogEntry entry) {
@@ -37,11 +37,11 @@ final class TimelineLaws extends Laws {
   ///
   /// @param before the position of the preceding entry
   /// @param write the name of the entry's write, if it has one
-  private record Final(ApplyResult applied, LogPosition before, Optional<String> write) {}
+  private record FirstResult(ApplyResult applied, LogPosition before, Optional<String> write) {}
 
   /// @param ancestry the timelines of the creator's entries, and the timeline that it left
   /// @param has the writes in the creator's log
-  private record Founding(Timeline timeline, Set<Timeline> ancestry, Set<String> has) {}
+  private record NewTimeline(Timeline timeline, Set<Timeline> ancestry, Set<String> has) {}
 
   private final Map<Place, LogEntry> committed = new HashMap<>();
 
@@ -51,29 +51,29 @@ final class TimelineLaws extends Laws {
   /// The last entry that the primary of each term has committed.
   private final TreeMap<Long, LogPosition> committedBy = new TreeMap<>();
 
-  private final Map<LogPosition, Final> finals = new HashMap<>();
+  private final Map<LogPosition, FirstResult> results = new HashMap<>();
   private final Map<String, Set<Outcome>> outcomes = new HashMap<>();
 
   /// The timelines in which each write was committed.
   private final Map<String, Set<Timeline>> writes = new LinkedHashMap<>();
 
-  private final List<Founding> foundings = new ArrayList<>();
+  private final List<NewTimeline> timelinesCreated = new ArrayList<>();
 
   /// New timelines that are not durable yet. A crash may undo them, and no other server has seen
   /// them.
-  private final Map<Timeline, Founding> begun = new HashMap<>();
+  private final Map<Timeline, NewTimeline> begun = new HashMap<>();
 
   private long moves;
   private long rescued;
   private long longest;
 
-  TimelineLaws(World world) {
+  TimelineInvariants(World world) {
     super(world);
   }
 
   /// Returns the number of timelines created.
-  long foundings() {
-    return foundings.size();
+  long timelinesCreated() {
+    return timelinesCreated.size();
   }
 
   /// Returns how often a server moved to a higher timeline.
@@ -105,13 +105,13 @@ final class TimelineLaws extends Laws {
   protected void elected(ServerProcess process, long term) {
     Timeline timeline = Timeline.of(term);
     if (timeline.creator() != 0 && timeline.firstTerm() == term) {
-      founded(process, timeline);
+      onTimelineCreated(process, timeline);
       return;
     }
     Map.Entry<Long, LogPosition> before = committedBy.lowerEntry(term);
     if (before != null && Timeline.of(before.getKey()).equals(timeline)) {
       LogPosition last = before.getValue();
-      Violation.unless(
+      ViolationException.unless(
           process.replica().compactedPosition().index() >= last.index()
               || process.replica().termAt(last.index()).orElse(-1L) == last.term(),
           "server %s is primary of term %d without %s",
@@ -123,48 +123,48 @@ final class TimelineLaws extends Laws {
 
   /// Checks that the creator of a timeline has every write that was committed in its ancestor
   /// timelines.
-  private void founded(ServerProcess process, Timeline timeline) {
+  private void onTimelineCreated(ServerProcess process, Timeline timeline) {
     Set<Timeline> ancestry = new HashSet<>();
     Set<String> has = new HashSet<>();
     ancestry.add(Timeline.of(process.disk().hardState().term()));
     for (LogPosition at : history(process.disk())) {
       ancestry.add(Timeline.of(at.term()));
-      finals.get(at).write().ifPresent(has::add);
+      results.get(at).write().ifPresent(has::add);
     }
     for (LogEntry entry : process.disk().log().entries()) {
       ancestry.add(Timeline.of(entry.term()));
       write(entry).ifPresent(has::add);
     }
-    Founding founding = new Founding(timeline, ancestry, has);
-    begun.put(timeline, founding);
-    world.trace().line(world.agenda().now(), "%s creates timeline %s", process.id(), timeline);
-    mustHaveAll(founding);
+    NewTimeline created = new NewTimeline(timeline, ancestry, has);
+    begun.put(timeline, created);
+    world.trace().line(world.scheduler().now(), "%s creates timeline %s", process.id(), timeline);
+    mustHaveAll(created);
   }
 
   @Override
-  protected void kept(List<LogEntry> added) {
+  protected void onDurable(List<LogEntry> added) {
     for (LogEntry entry : added) {
       Timeline timeline = Timeline.of(entry.term());
       if (entry.term() == timeline.firstTerm() && begun.containsKey(timeline)) {
-        Founding founding = begun.remove(timeline);
-        foundings.add(founding);
-        mustHaveAll(founding);
+        NewTimeline created = begun.remove(timeline);
+        timelinesCreated.add(created);
+        mustHaveAll(created);
       }
     }
   }
 
-  private void mustHaveAll(Founding founding) {
+  private void mustHaveAll(NewTimeline created) {
     writes.forEach((name, timelines) ->
-        timelines.forEach(committedIn -> mustHave(founding, name, committedIn)));
+        timelines.forEach(committedIn -> mustHave(created, name, committedIn)));
   }
 
-  private void mustHave(Founding founding, String name, Timeline committedIn) {
-    Violation.unless(
+  private void mustHave(NewTimeline created, String name, Timeline committedIn) {
+    ViolationException.unless(
         world.plan().forced()
-            || !founding.ancestry().contains(committedIn)
-            || founding.has().contains(name),
+            || !created.ancestry().contains(committedIn)
+            || created.has().contains(name),
         "timeline %s was created without %s, committed in %s",
-        founding.timeline(),
+        created.timeline(),
         name,
         committedIn);
   }
@@ -172,40 +172,41 @@ final class TimelineLaws extends Laws {
   /// Checks that only one change is pending and that it affects one voter, unless it creates a
   /// timeline.
   @Override
-  protected void states(ServerProcess process, Membership stated) {
+  protected void onMembershipAppended(ServerProcess process, Membership appended) {
     Membership before = process.disk().log().membership(world.configured());
-    if (!Timeline.of(stated.term()).equals(Timeline.of(before.term())) && before.isBootstrapped()) {
-      Violation.unless(
-          stated.voters().equals(List.of(process.id())),
+    if (!Timeline.of(appended.term()).equals(Timeline.of(before.term()))
+        && before.isBootstrapped()) {
+      ViolationException.unless(
+          appended.voters().equals(List.of(process.id())),
           "server %s creates a timeline with the voters %s",
           process.id(),
-          stated.voters());
+          appended.voters());
       return;
     }
-    Violation.unless(
+    ViolationException.unless(
         !before.isBootstrapped() || isCommitted(before),
         "primary %s appends a membership at %d before the one at %d is committed",
         process.id(),
-        stated.index(),
+        appended.index(),
         before.index());
     Set<ServerId> onlyBefore = new HashSet<>(before.voters());
-    Set<ServerId> onlyNow = new HashSet<>(stated.voters());
-    stated.voters().forEach(onlyBefore::remove);
+    Set<ServerId> onlyNow = new HashSet<>(appended.voters());
+    appended.voters().forEach(onlyBefore::remove);
     before.voters().forEach(onlyNow::remove);
-    Violation.unless(
+    ViolationException.unless(
         onlyBefore.size() + onlyNow.size() <= 1,
         "the voters change from %s to %s at once",
         before.voters(),
-        stated.voters());
+        appended.voters());
   }
 
-  private boolean isCommitted(Membership stated) {
-    return committedPositions.contains(new LogPosition(stated.term(), stated.index()));
+  private boolean isCommitted(Membership appended) {
+    return committedPositions.contains(new LogPosition(appended.term(), appended.index()));
   }
 
   @Override
   void commits(ServerProcess process, long before, long now, boolean counting) {
-    Violation.unless(
+    ViolationException.unless(
         now >= before && now <= process.replica().last().index(),
         "server %s goes from commit index %d to %d, its log ends at %s",
         process.id(),
@@ -217,7 +218,7 @@ final class TimelineLaws extends Laws {
     }
     LogEntry last = process.entry(now);
     if (counting) {
-      Violation.unless(
+      ViolationException.unless(
           last.term() == process.replica().term(),
           "primary %s of term %d commits up to %s by counting",
           process.id(),
@@ -231,7 +232,7 @@ final class TimelineLaws extends Laws {
       LogEntry entry = process.entry(index);
       LogEntry known = committed.putIfAbsent(Place.of(entry), entry);
       committedPositions.add(entry.position());
-      Violation.unless(
+      ViolationException.unless(
           known == null || known.equals(entry) || world.plan().forced(),
           "server %s commits %s where %s was committed in the same timeline",
           process.id(),
@@ -248,13 +249,13 @@ final class TimelineLaws extends Laws {
   private void committed(String name, Timeline timeline) {
     boolean first = writes.computeIfAbsent(name, _ -> new HashSet<>()).add(timeline);
     if (first) {
-      foundings.forEach(founding -> mustHave(founding, name, timeline));
+      timelinesCreated.forEach(created -> mustHave(created, name, timeline));
     }
   }
 
   @Override
   void changed(MemberChange change) {
-    Violation.unless(false, "unexpected membership change %s", change);
+    ViolationException.unless(false, "unexpected membership change %s", change);
   }
 
   @Override
@@ -266,7 +267,7 @@ final class TimelineLaws extends Laws {
   @Override
   protected void installs(Server server, Disk.Snapshot snapshot, Runnable install) {
     LogPosition position = snapshot.position();
-    Violation.unless(
+    ViolationException.unless(
         wasApplied(snapshot),
         "server %s installs a snapshot of %s, which is not what was applied",
         server.id(),
@@ -284,15 +285,16 @@ final class TimelineLaws extends Laws {
 
   @Override
   protected boolean isFirst(ServerProcess process, LogEntry entry, ApplyResult applied) {
-    Violation.unless(
+    ViolationException.unless(
         committed.containsKey(Place.of(entry)),
         "server %s applies %s, which is not committed",
         process.id(),
         entry);
     long index = entry.index() - 1;
     LogPosition previous = new LogPosition(process.replica().termAt(index).orElseThrow(), index);
-    Final before = finals.putIfAbsent(entry.position(), new Final(applied, previous, write(entry)));
-    Violation.unless(
+    FirstResult before =
+        results.putIfAbsent(entry.position(), new FirstResult(applied, previous, write(entry)));
+    ViolationException.unless(
         before == null || before.applied().equals(applied),
         "server %s applies %s as %s, another did as %s",
         process.id(),
@@ -300,7 +302,7 @@ final class TimelineLaws extends Laws {
         applied,
         before);
     if (before == null) {
-      remembersWhileWritesWait(entry);
+      checkRequestsAreRetained(entry);
     }
     return before == null;
   }
@@ -308,7 +310,7 @@ final class TimelineLaws extends Laws {
   /// Checks that requests expire only when no server has rescued writes left, because duplicates
   /// among those are detected through the remembered requests. Runs that may reach a retention
   /// limit are exempt.
-  private void remembersWhileWritesWait(LogEntry entry) {
+  private void checkRequestsAreRetained(LogEntry entry) {
     boolean expires =
         world.membershipOf(entry).isPresent()
             && world.plan().keepsWholeLog()
@@ -317,7 +319,7 @@ final class TimelineLaws extends Laws {
     for (Server server : expires ? world.servers() : List.<Server>of()) {
       boolean isHere =
           Timeline.of(server.disk().hardState().term()).equals(Timeline.of(entry.term()));
-      Violation.unless(
+      ViolationException.unless(
           !isHere || server.disk().rescue().waiting() == 0,
           "requests expire from %s on, but server %s still has %d writes to log again",
           entry,
@@ -344,7 +346,7 @@ final class TimelineLaws extends Laws {
   }
 
   @Override
-  protected void told(Request request, Outcome outcome) {}
+  protected void onOutcome(Request request, Outcome outcome) {}
 
   /// Returns 0: reads are not linearizable across timelines, because two timelines may serve at the
   /// same time.
@@ -366,7 +368,7 @@ final class TimelineLaws extends Laws {
       for (UnreplayableWrite row : server.disk().rescue().unreplayable(0, Integer.MAX_VALUE)) {
         unreplayable.add(row.command().request().requestId());
       }
-      Violation.unless(
+      ViolationException.unless(
           server.disk().last().equals(first.disk().last())
               && Arrays.equals(server.disk().runningDigest(), first.disk().runningDigest())
               && server.disk().contents().equals(first.disk().contents()),
@@ -379,13 +381,14 @@ final class TimelineLaws extends Laws {
       // A rejected write is not rescued, because its client has seen the rejection. On files,
       // moving to another timeline also applies entries that no server had applied, and may find
       // that a room's name is taken.
-      boolean refused =
+      boolean rejected =
           outcomes.containsKey(name)
               ? outcomes.get(name).stream().allMatch(Outcome.Rejected.class::isInstance)
               : world.plan().files() && request(name).at().apply(0) instanceof Command.CreateRoom;
       int times = effects.getOrDefault(name, 0);
-      Violation.unless(
-          times == 1 || (times == 0 && (refused || unreplayable.contains(name) || isCut(name))),
+      ViolationException.unless(
+          times == 1
+              || (times == 0 && (rejected || unreplayable.contains(name) || isCompacted(name))),
           "%s was committed in %s, took effect %d times in the end, and is %s",
           name,
           writes.get(name),
@@ -396,7 +399,7 @@ final class TimelineLaws extends Laws {
 
   /// Returns whether the write may have been lost to compaction. Of compacted writes, only messages
   /// are rescued.
-  private boolean isCut(String name) {
+  private boolean isCompacted(String name) {
     return !world.plan().keepsWholeLog()
         && outcomes.getOrDefault(name, Set.of()).stream().noneMatch(Outcome.Sent.class::isInstance);
   }
@@ -405,7 +408,7 @@ final class TimelineLaws extends Laws {
   private Map<String, Integer> effectsOf(Disk disk) {
     Map<String, Integer> effects = new HashMap<>();
     for (LogPosition at : history(disk)) {
-      Final entry = finals.get(at);
+      FirstResult entry = results.get(at);
       if (!entry.applied().duplicate()
           && !(entry.applied().outcome() instanceof Outcome.Rejected)) {
         entry.write().ifPresent(name -> effects.merge(name, 1, Integer::sum));
@@ -422,7 +425,7 @@ final class TimelineLaws extends Laws {
   /// Returns the positions of all entries applied on the disk, newest first.
   private List<LogPosition> history(Disk disk) {
     List<LogPosition> history = new ArrayList<>();
-    for (LogPosition at = positionOf(disk); at.index() > 0; at = finals.get(at).before()) {
+    for (LogPosition at = positionOf(disk); at.index() > 0; at = results.get(at).before()) {
       history.add(at);
     }
     return history;

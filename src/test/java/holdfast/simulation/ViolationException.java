@@ -4,10 +4,10 @@ import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
 
 /// Thrown if the simulation detects a violated invariant.
-final class Violation extends IllegalStateException {
+final class ViolationException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
-  private Violation(String message) {
+  private ViolationException(String message) {
     super(message);
   }
 
@@ -15,7 +15,7 @@ final class Violation extends IllegalStateException {
   @FormatMethod
   static void unless(boolean holds, @FormatString String message, Object... arguments) {
     if (!holds) {
-      throw new Violation(String.format(message, arguments));
+      throw new ViolationException(String.format(message, arguments));
     }
   }
 }

@@ -11,21 +11,21 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Tests the bootstrap entry of a cluster.
-final class FoundingTest {
+final class BootstrapTest {
   @Test
   void aPrimaryWithAnEmptyLogAsksForTheBootstrapEntryAndRejectsProposalsBeforeIt() {
     TestServer server = TestServer.fresh(3);
     server.winElection();
-    assertTrue(server.foundingWanted());
+    assertTrue(server.bootstrapNeeded());
     assertEquals(LogPosition.NONE, server.replica().last(), "no no-op entry either");
     server.propose(1, "a");
     assertEquals(
         List.of(new ReplicaResponse.Rejected(1, ReplicaResponse.Reason.BUSY)),
-        server.takeAnswers());
+        server.takeResponses());
     server.tick(1);
-    assertTrue(server.foundingWanted(), "in every step");
+    assertTrue(server.bootstrapNeeded(), "in every step");
     server.step(new Event.BootstrapProposed(bytes("members 1 2 3")));
-    assertFalse(server.foundingWanted());
+    assertFalse(server.bootstrapNeeded());
     assertEquals(at(1, 1), server.replica().last());
     assertTrue(server.replica().membership().isBootstrapped());
   }
@@ -45,9 +45,9 @@ final class FoundingTest {
     TestServer server = TestServer.fresh(3);
     server.winElection();
     server.step(new Event.BootstrapProposed(bytes("members 1 -2 -3")));
-    assertTrue(server.foundingWanted());
+    assertTrue(server.bootstrapNeeded());
     server.step(new Event.BootstrapProposed(bytes("no members")));
-    assertTrue(server.foundingWanted());
+    assertTrue(server.bootstrapNeeded());
   }
 
   @Test
@@ -59,6 +59,6 @@ final class FoundingTest {
     server.acknowledge(2);
     assertTrue(server.replica().committedInOwnTerm());
     server.acknowledgeLastRound(2);
-    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 1)), server.takeAnswers());
+    assertEquals(List.of(new ReplicaResponse.ReadReady(7, 1)), server.takeResponses());
   }
 }

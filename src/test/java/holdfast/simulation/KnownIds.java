@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /// The ids of the accounts, rooms and messages whose creation was acknowledged to a client. They
 /// are all committed, so all clients can share them.
-final class Directory {
+final class KnownIds {
   /// An acknowledged message.
   record Known(ConversationId conversation, long id) {}
 
