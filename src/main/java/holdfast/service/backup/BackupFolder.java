@@ -27,11 +27,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The folder of the backups made by the clock. Their names tell when they were begun, so that the
-/// newest one is found after a restart, and by other servers that share the folder.
+/// The directory of the daily backups. A backup's name contains its start time, so the newest one
+/// can be found after a restart, and by other servers that share the directory.
 ///
-/// A backup's name ends with `.incomplete.backup` until `files/` has every file that it names. So
-/// that state survives a crash, and operators and other servers see it.
+/// The name ends with `.incomplete.backup` until `files/` contains every file that the backup
+/// refers to. That state therefore survives a crash, and is visible to operators and other servers.
 final class BackupFolder {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -55,12 +55,12 @@ final class BackupFolder {
     this.keep = config.keep();
   }
 
-  /// Names a backup that begins at `time`. It has no files yet.
+  /// Returns a new, incomplete backup that starts at `time`. Creates no file.
   Backup begin(Instant time) {
     return new Backup(file(time, INCOMPLETE_SUFFIX), time, false);
   }
 
-  /// The file of `backup` once it is complete.
+  /// Returns the path that `backup` will have once it is complete.
   Path completeName(Backup backup) {
     return file(backup.begun(), SUFFIX);
   }
@@ -69,12 +69,12 @@ final class BackupFolder {
     return folder.resolve(prefix + TIME.format(time) + suffix);
   }
 
-  /// The file to which `server` copies the database before it is verified.
+  /// Returns the temporary file to which `server` copies the database before it is verified.
   Path draft(String server) {
     return folder.resolve(prefix + "server-" + server + ".part");
   }
 
-  /// Refuses a folder that is another one for this process than for the operator.
+  /// Throws if systemd hides the directory from this process, or replaces it with a private one.
   void checkVisible() throws IOException {
     Optional<String> refusal = SystemdMounts.ofThisProcess().refusal(folder);
     if (refusal.isPresent()) {
@@ -82,7 +82,8 @@ final class BackupFolder {
     }
   }
 
-  /// Creates the folder if only itself is missing: more would hide that a disk is not mounted.
+  /// Creates the directory, but not its parents: a missing parent may mean that a disk is not
+  /// mounted.
   void create() throws IOException {
     checkVisible();
     if (!Files.isDirectory(folder)) {
@@ -90,7 +91,7 @@ final class BackupFolder {
         OwnerOnly.createDirectory(folder);
       } catch (AccessDeniedException e) {
         throw new IOException(
-            "%s is missing, and %s may not create it: `sudo install -d -o %2$s %1$s`"
+            "%s does not exist, and user %s may not create it: run `sudo install -d -o %2$s %1$s`"
                 .formatted(folder, System.getProperty("user.name")),
             e);
       }
@@ -106,8 +107,9 @@ final class BackupFolder {
     return folder;
   }
 
-  /// Adds the files that an incomplete backup names to `files/`, which all backups of the folder
-  /// share, and renames the backup if it has them all. Returns how many it still lacks.
+  /// Copies the files that an incomplete backup refers to into `files/`, which all backups in the
+  /// directory share. Renames the backup if it is then complete. Returns the number of files still
+  /// missing.
   int complete(Backup backup, FileDirectory uploads, long reserveBytes) throws IOException {
     List<StoredFile> named = BackupFiles.namedBy(backup.file());
     int missing =
@@ -119,13 +121,13 @@ final class BackupFolder {
     return missing;
   }
 
-  /// Deletes all but the newest backups, and then the files that no backup names. Incomplete
-  /// backups that were made again do not count, so that they do not displace those of earlier days.
-  /// The newest complete backup always stays.
+  /// Deletes all but the newest `keep` backups, and then the files that no backup refers to. Also
+  /// deletes incomplete backups that a later attempt has superseded, so that they do not displace
+  /// the backups of earlier days.
   ///
-  /// So does the newest complete backup of every other cluster that has accounts. After the loss of
-  /// the data disk, a new installation would otherwise replace the last good backup with empty
-  /// ones.
+  /// Always keeps the newest complete backup of this cluster, and of every other cluster that has
+  /// accounts. Otherwise, a new installation after the loss of the data disk would replace the last
+  /// good backup with empty ones.
   ///
   /// @param due when the newest backup was due
   void prune(Instant due, String clusterId) throws IOException {
@@ -149,8 +151,8 @@ final class BackupFolder {
     BackupFiles.prune(FileDirectory.in(folder), usersOfFiles());
   }
 
-  /// The backups that may use `files/`: also those of other clusters, and those made by hand. One
-  /// that belongs to another user is left out if it has a folder of its own.
+  /// Returns all backups that may use `files/`, including manual ones and those of other clusters.
+  /// Skips an unreadable backup only if it has its own directory for files.
   private List<Path> usersOfFiles() throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       return files
@@ -177,7 +179,7 @@ final class BackupFolder {
         .toList();
   }
 
-  /// Returns the daily backups that have this cluster's name.
+  /// Returns the daily backups that have this cluster's name, newest first.
   List<Backup> newestFirst() throws IOException {
     if (!Files.isDirectory(folder)) {
       return List.of();
@@ -201,7 +203,7 @@ final class BackupFolder {
       LocalDateTime begun = LocalDateTime.parse(name.substring(prefix.length(), end), TIME);
       return Optional.of(new Backup(file, begun.toInstant(ZoneOffset.UTC), isComplete));
     } catch (DateTimeException e) {
-      // Ignores a file that the schedule did not create.
+      // Ignore a file that the schedule did not create.
       return Optional.empty();
     }
   }

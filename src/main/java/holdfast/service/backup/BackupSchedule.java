@@ -11,38 +11,41 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Decides when a backup is due and which server makes it. Every server decides for itself, from
-/// the table that STATUS shows: the first in turn begins when the backup is due, the next one
-/// `TURN_MS` later if there is still none, and so on. The primary's turn comes last, but before
-/// that of a server whose rows may be wrong. All times are ms since the epoch.
+/// Decides when a backup is due and which server makes it. All times are in ms since the epoch.
 ///
-/// @param hour the hour of the day, UTC
+/// Each server decides independently, from the table that STATUS shows. The first server in line
+/// starts when the backup is due. If there is still no backup `TURN_MS` later, the second one
+/// starts, and so on. Servers that are up to date come first, then the primary and lagging servers,
+/// and last those whose rows may be corrupt.
+///
+/// @param hour the hour of the day at which a backup is due, in UTC
 /// @param upSince when this server started
 record BackupSchedule(ServerId self, int hour, long upSince) {
-  /// How long a server has for a backup before the next one tries.
+  /// Time allowed for a server to complete a backup before the next server tries.
   static final long TURN_MS = TimeUnit.HOURS.toMillis(2);
 
-  /// The age at which the last backup is too old.
+  /// STATUS warns if the last backup is older than this.
   static final long AGE_MAX_MS = TimeUnit.HOURS.toMillis(26);
 
-  /// How long a server that starts has for a first backup before it warns.
+  /// Grace period after startup in which STATUS does not warn about an overdue backup.
   static final long FIRST_MAX_MS = TimeUnit.HOURS.toMillis(1);
 
-  /// A server further behind is asked after the others.
+  /// A server that lags by more than this takes its turn after those that are up to date.
   private static final long LAG_MAX_MS = TimeUnit.SECONDS.toMillis(10);
 
   private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
 
-  /// When the last backup was due.
+  /// Returns the most recent time at which a backup was due.
   long due(long now) {
     long shift = TimeUnit.HOURS.toMillis(hour);
     return (now - shift) / DAY_MS * DAY_MS + shift;
   }
 
-  /// Whether this server should begin a backup now.
+  /// Returns true if this server should start a backup now.
   ///
-  /// @param last when the newest complete backup in its own folder was begun; 0: there is none
-  /// @param suspects see `SnapshotManager.suspects`
+  /// @param last the start time of the newest complete backup in this server's directory, or 0 if
+  ///     there is none
+  /// @param suspects the servers whose rows may be corrupt; see `SnapshotManager.suspects`
   boolean isOurTurn(
       long now,
       long last,
@@ -50,7 +53,7 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
       List<ServerStatus> servers,
       List<ServerId> suspects) {
     List<ServerStatus> up = servers.stream().filter(ServerStatus::up).toList();
-    // What is not known yet may be a backup.
+    // Wait until every server has reported, because one of them may already have a backup.
     boolean isKnown = primary.isPresent() && up.stream().allMatch(row -> row.vitals().isPresent());
     long due = due(now);
     if (!isKnown || newest(last, servers) >= due) {
@@ -69,13 +72,14 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
     return turn >= 0 && now - Math.max(due, upSince) >= turn * TURN_MS;
   }
 
-  /// Whether a backup that lacks files may still get them. After a turn it is made again, since its
-  /// files may have been deleted with their messages.
+  /// Returns true if an incomplete backup should keep waiting for its missing files. After
+  /// `TURN_MS`, a new backup is made instead, because those files may have been deleted with their
+  /// messages.
   boolean waitsForFiles(long now, long begun) {
     return begun >= due(now) && now - begun < TURN_MS;
   }
 
-  /// When the newest backup that is known was begun; 0: there is none.
+  /// Returns the start time of the newest known backup on any server, or 0 if there is none.
   static long newest(long last, List<ServerStatus> servers) {
     return Math.max(
         last,
@@ -86,7 +90,7 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
             .orElse(0));
   }
 
-  /// Says that there is no backup, or only an old one.
+  /// Returns a warning if there is no backup, or only an old one.
   Optional<Condition> warning(long now, long last, List<ServerStatus> servers) {
     long newest = newest(last, servers);
     if (now - newest <= AGE_MAX_MS || now - upSince <= FIRST_MAX_MS) {

@@ -31,15 +31,17 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes backups by the clock, on a thread of its own, when `BackupSchedule` says so. A backup that
-/// fails costs the server nothing; it is tried again. One that lacks files does not count: it gets
-/// them as this server fetches them, and otherwise the next server in turn makes another.
+/// Makes the daily backups, on a thread of its own, when `BackupSchedule` says that it is this
+/// server's turn. A failed backup does not affect the server, and is retried. A backup with missing
+/// files does not count as complete. It receives the files as this server fetches them; if that
+/// takes too long, the next server in line makes another backup.
 public final class ScheduledBackups {
   private static final Logger log = LoggerFactory.getLogger(ScheduledBackups.class);
 
   private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
 
-  /// How often the folder is read again, and an incomplete backup gets the files that have arrived.
+  /// Interval at which the directory is rescanned, and newly arrived files are added to an
+  /// incomplete backup.
   private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
 
   private static final Duration RETRY_AFTER = Duration.ofMinutes(10);
@@ -52,27 +54,28 @@ public final class ScheduledBackups {
   private final BackupSchedule schedule;
   private final InstantSource clock;
 
-  /// Held while the store is read.
+  /// Held while a backup reads the store.
   private final Semaphore reading = new Semaphore(1);
 
-  /// When the newest complete backup in the folder was begun, ms since the epoch; 0: there is none.
+  /// The start time of the newest complete backup in the directory, in ms since the epoch, or 0 if
+  /// there is none.
   private volatile long last;
 
-  /// The newest backup in the folder, if it is incomplete.
+  /// The newest backup in the directory, if it is incomplete.
   private Optional<Backup> incomplete = Optional.empty();
 
   /// Empty until the backup thread has learned which cluster this server belongs to.
   private Optional<String> clusterId = Optional.empty();
 
-  // Warnings: about the folder and the last attempt, about `incomplete`, and about the last
-  // pruning.
+  // The current warnings: about the directory or the last attempt, about `incomplete`, and about
+  // the last pruning.
   private final AtomicReference<Optional<Condition>> failure = noWarning();
   private final AtomicReference<Optional<Condition>> lackOfFiles = noWarning();
   private final AtomicReference<Optional<Condition>> notPruned = noWarning();
 
   private Optional<Workers.Worker> worker = Optional.empty();
 
-  /// @param config empty: this server makes no backups by the clock
+  /// @param config empty if this server makes no daily backups
   public ScheduledBackups(
       ServerId self, Optional<BackupConfig> config, String clusterName, InstantSource clock) {
     this.self = self;
@@ -83,15 +86,16 @@ public final class ScheduledBackups {
     folder.ifPresent(this::look);
   }
 
-  /// When the newest complete backup in this server's folder was begun, ms since the epoch; 0:
-  /// there is none; empty: it makes none. For any thread.
+  /// Returns the start time of the newest complete backup in this server's directory, in ms since
+  /// the epoch, or 0 if there is none. Returns empty if this server makes no daily backups.
+  /// Thread-safe.
   public Optional<Long> last() {
     return folder.map(_ -> last);
   }
 
-  /// Begins to watch the clock.
+  /// Starts the backup thread, if backups are configured.
   ///
-  /// @param suspects see `SnapshotManager.suspects`
+  /// @param suspects supplies the servers whose rows may be corrupt; see `SnapshotManager.suspects`
   public void start(
       ClusterViews views,
       SnapshotStore snapshots,
@@ -103,19 +107,20 @@ public final class ScheduledBackups {
                 "backup", new Watch(found, views, snapshots, dataDirectory, suspects)));
   }
 
-  /// Ends the thread, and waits until it has closed the store. It may still verify a large copy.
+  /// Stops the backup thread, and waits until it no longer reads the store. The thread may still be
+  /// verifying a large copy when this returns.
   public void close(Duration atMost) {
     worker.ifPresent(running -> running.close(JOIN_TIMEOUT));
     try {
       if (!reading.tryAcquire(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
-        log.warn("the backup under way has not ended after {} ms", atMost.toMillis());
+        log.warn("the running backup did not stop within {} ms", atMost.toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// Warnings for STATUS. For any thread.
+  /// Returns the warnings for STATUS. Thread-safe.
   public List<Condition> warnings(ClusterView view) {
     if (folder.isEmpty()) {
       return List.of();
@@ -155,7 +160,7 @@ public final class ScheduledBackups {
     return new AtomicReference<>(Optional.empty());
   }
 
-  /// Sets a warning, and logs it unless it was set already.
+  /// Sets a warning, and logs it unless it was already set.
   private static void warn(AtomicReference<Optional<Condition>> warning, Condition condition) {
     if (!warning.getAndSet(Optional.of(condition)).equals(Optional.of(condition))) {
       log.warn(condition.text());
@@ -195,7 +200,8 @@ public final class ScheduledBackups {
       if (!isOurTurn()) {
         return CHECK_EVERY.toNanos();
       }
-      // It was another server's turn before the primary changed, and that one may have made it.
+      // Rescan first: a server that shares the directory may have made the backup before the order
+      // of turns changed.
       look(files);
       if (!isOurTurn()) {
         return CHECK_EVERY.toNanos();
@@ -249,8 +255,8 @@ public final class ScheduledBackups {
       prune(backup);
     }
 
-    /// Adds this server's files to an incomplete backup. Warns about the rest, unless any server
-    /// has a newer backup that is complete.
+    /// Adds this server's files to an incomplete backup. Warns if files are still missing, unless
+    /// some server has a newer complete backup.
     private void completeNewest() {
       long newestComplete = BackupSchedule.newest(last, views.current().servers());
       Optional<Condition> lack =
@@ -260,7 +266,8 @@ public final class ScheduledBackups {
           condition -> warn(lackOfFiles, condition), () -> lackOfFiles.set(Optional.empty()));
     }
 
-    /// Returns why the backup is still incomplete, or empty.
+    /// Tries to complete a backup. Returns the reason why it is still incomplete, or empty on
+    /// success.
     private Optional<Condition> complete(Backup backup) {
       try {
         int missing =
@@ -273,7 +280,7 @@ public final class ScheduledBackups {
         look(files);
         return Optional.empty();
       } catch (IOException e) {
-        // A server that shares the folder may have completed it at the same time.
+        // A server that shares the directory may have completed the backup concurrently.
         look(files);
         return incomplete.map(
             still -> new Condition.BackupFilesFailed(self, still.file(), FileOwner.describe(e)));
@@ -306,7 +313,7 @@ public final class ScheduledBackups {
     public void close() {}
   }
 
-  /// The store while it is read. Closed after the last part.
+  /// Reads the store part by part. Closes itself after the last part.
   private final class Reading {
     private final SnapshotStore snapshots;
     private Optional<SnapshotStore.Source> source = Optional.empty();

@@ -8,19 +8,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Recognizes the folders that a systemd unit replaces for this process: `PrivateTmp` mounts
-/// temporary ones on `/tmp` and `/var/tmp`, and `ProtectHome` an inaccessible one on `/home`.
+/// Detects the directories that a systemd unit replaces for this process: `PrivateTmp` mounts
+/// temporary directories on `/tmp` and `/var/tmp`, and `ProtectHome` mounts an inaccessible one on
+/// `/home`.
 ///
 /// @param mountInfo the lines of `/proc/self/mountinfo`; see proc_pid_mountinfo(5)
 record SystemdMounts(List<String> mountInfo) {
-  /// The field with the mounted folder's path in its own file system.
+  /// Index of the field with the mounted directory's path in its own file system.
   private static final int ROOT_FIELD = 3;
 
   private static final int MOUNT_POINT_FIELD = 4;
 
-  private static final String ADVICE = "set backup.dir to a folder such as /var/backups/holdfast";
+  private static final String ADVICE = "set backup.dir to a directory such as /var/backups/holdfast";
 
-  /// Reads the mounts of this process. Without Linux there are none.
+  /// Reads the mounts of this process. The list is empty on systems other than Linux.
   static SystemdMounts ofThisProcess() throws IOException {
     Path file = Path.of("/proc/self/mountinfo");
     return new SystemdMounts(
@@ -29,7 +30,7 @@ record SystemdMounts(List<String> mountInfo) {
             : List.of());
   }
 
-  /// Returns why backups cannot be kept in `folder`, or empty.
+  /// Returns the reason why backups cannot be kept in `directory`, or empty if they can.
   Optional<String> refusal(Path folder) throws IOException {
     String root = mountedRoot(Disks.nearestExisting(folder).toRealPath());
     if (root.contains("/systemd-private-")) {
@@ -43,8 +44,8 @@ record SystemdMounts(List<String> mountInfo) {
     return Optional.empty();
   }
 
-  /// The root of the innermost mount that contains `path`. Of several on one point, the last
-  /// counts.
+  /// Returns the root of the innermost mount that contains `path`. If several mounts share a mount
+  /// point, the last one wins.
   private String mountedRoot(Path path) {
     String innermost = "";
     String root = "";

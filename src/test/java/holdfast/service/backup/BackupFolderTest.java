@@ -11,12 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which daily backups are kept.
+/// Tests which daily backups are kept.
 final class BackupFolderTest {
   @TempDir Path folder;
 
   @Test
-  void repeatedIncompleteBackupsDoNotDisplaceThoseOfEarlierDays() throws IOException {
+  void supersededIncompleteBackupsDoNotDisplaceThoseOfEarlierDays() throws IOException {
     Path newest = Files.createFile(folder.resolve("chat-20261222-070000.incomplete.backup"));
     Files.createFile(folder.resolve("chat-20261222-050000.incomplete.backup"));
     Files.createFile(folder.resolve("chat-20261222-030000.incomplete.backup"));

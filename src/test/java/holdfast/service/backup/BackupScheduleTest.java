@@ -54,7 +54,7 @@ final class BackupScheduleTest {
   }
 
   @Test
-  void theFirstBackupServerMakesItAtTheHour() {
+  void firstNonPrimaryServerStartsAtTheConfiguredHour() {
     List<ServerStatus> servers = allWith(YESTERDAY);
     assertFalse(
         of(2).isOurTurn(at("2026-12-22T02:59:59Z"), YESTERDAY, PRIMARY, servers, List.of()));
@@ -64,7 +64,7 @@ final class BackupScheduleTest {
   }
 
   @Test
-  void othersFollowAsLongAsThereIsNone() {
+  void otherServersTakeTheirTurnsWhileThereIsNoBackup() {
     List<ServerStatus> servers = allWith(YESTERDAY);
     assertTrue(of(3).isOurTurn(at("2026-12-22T05:00:00Z"), 0, PRIMARY, servers, List.of()));
     assertFalse(of(1).isOurTurn(at("2026-12-22T06:59:59Z"), 0, PRIMARY, servers, List.of()));
@@ -74,7 +74,7 @@ final class BackupScheduleTest {
   }
 
   @Test
-  void anIncompleteBackupIsMadeAgainAfterATurnOrWhenTheNextIsDue() {
+  void incompleteBackupIsRedoneAfterATurnOrWhenTheNextIsDue() {
     long begun = at("2026-12-22T03:00:00Z");
     assertTrue(of(2).waitsForFiles(at("2026-12-22T04:59:59Z"), begun));
     assertFalse(of(2).waitsForFiles(at("2026-12-22T05:00:00Z"), begun));
@@ -91,7 +91,7 @@ final class BackupScheduleTest {
   }
 
   @Test
-  void thePrimaryMakesItIfItIsAlone() {
+  void primaryMakesTheBackupIfItIsAlone() {
     List<ServerStatus> servers =
         List.of(row(1, true, Optional.of(0L)), row(2, false, Optional.of(YESTERDAY)));
     assertTrue(of(1).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers, List.of()));
@@ -100,7 +100,7 @@ final class BackupScheduleTest {
   }
 
   @Test
-  void statusSaysWhenTheLastOneIsOld() {
+  void statusWarnsWhenTheLastBackupIsOld() {
     List<ServerStatus> servers = allWith(YESTERDAY);
     assertEquals(Optional.empty(), of(1).warning(at("2026-12-22T05:00:00Z"), 0, servers));
     assertMentions(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The mounts of the packaged unit, moved below a temporary folder.
+/// Uses the mounts of the packaged systemd unit, relocated under a temporary directory.
 final class SystemdMountsTest {
   @TempDir Path root;
 
@@ -40,19 +40,19 @@ final class SystemdMountsTest {
   }
 
   @Test
-  void aPrivateTemporaryFolderIsRefusedAlsoBehindALink() throws IOException {
+  void privateTemporaryDirectoryIsRejectedEvenBehindASymlink() throws IOException {
     assertTrue(refusal("var/tmp/backups").orElseThrow().contains("PrivateTmp"));
     Files.createSymbolicLink(root.resolve("link"), root.resolve("var/tmp"));
     assertTrue(refusal("link/backups").orElseThrow().contains("PrivateTmp"));
   }
 
   @Test
-  void aHiddenFolderIsRefused() throws IOException {
+  void hiddenDirectoryIsRejected() throws IOException {
     assertTrue(refusal("home/anna/backups").orElseThrow().contains("ProtectHome"));
   }
 
   @Test
-  void otherFoldersAndThoseThatTheUnitBindsAreAccepted() throws IOException {
+  void otherDirectoriesAndBindMountsAreAccepted() throws IOException {
     Files.createDirectory(root.resolve("homework"));
     assertEquals(Optional.empty(), refusal("homework"));
     assertEquals(Optional.empty(), refusal("var/tmp/bound/backups"));
