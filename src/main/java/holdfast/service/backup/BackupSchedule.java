@@ -28,7 +28,7 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
   static final long AGE_MAX_MS = TimeUnit.HOURS.toMillis(26);
 
   /// Grace period after startup in which STATUS does not warn about an overdue backup.
-  static final long FIRST_MAX_MS = TimeUnit.HOURS.toMillis(1);
+  static final long STARTUP_GRACE_MS = TimeUnit.HOURS.toMillis(1);
 
   /// A server that lags by more than this takes its turn after those that are up to date.
   private static final long LAG_MAX_MS = TimeUnit.SECONDS.toMillis(10);
@@ -44,7 +44,7 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
   /// Returns true if this server should start a backup now.
   ///
   /// @param last the start time of the newest complete backup in this server's directory, or 0 if
-  ///     there is none
+  ///   there is none
   /// @param suspects the servers whose rows may be corrupt; see `SnapshotManager.suspects`
   boolean isOurTurn(
       long now,
@@ -75,8 +75,8 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
   /// Returns true if an incomplete backup should keep waiting for its missing files. After
   /// `TURN_MS`, a new backup is made instead, because those files may have been deleted with their
   /// messages.
-  boolean waitsForFiles(long now, long begun) {
-    return begun >= due(now) && now - begun < TURN_MS;
+  boolean waitsForFiles(long now, long startTime) {
+    return startTime >= due(now) && now - startTime < TURN_MS;
   }
 
   /// Returns the start time of the newest known backup on any server, or 0 if there is none.
@@ -93,7 +93,7 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
   /// Returns a warning if there is no backup, or only an old one.
   Optional<Condition> warning(long now, long last, List<ServerStatus> servers) {
     long newest = newest(last, servers);
-    if (now - newest <= AGE_MAX_MS || now - upSince <= FIRST_MAX_MS) {
+    if (now - newest <= AGE_MAX_MS || now - upSince <= STARTUP_GRACE_MS) {
       return Optional.empty();
     }
     Optional<Duration> age =

@@ -8,7 +8,7 @@ import holdfast.node.status.ClusterViews;
 import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
-import holdfast.service.backup.BackupFolder.Backup;
+import holdfast.service.backup.BackupDirectory.Backup;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.snapshot.BackupFile;
 import holdfast.storage.snapshot.SnapshotStore;
@@ -38,11 +38,11 @@ import org.slf4j.LoggerFactory;
 public final class ScheduledBackups {
   private static final Logger log = LoggerFactory.getLogger(ScheduledBackups.class);
 
-  private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /// Interval at which the directory is rescanned, and newly arrived files are added to an
   /// incomplete backup.
-  private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
+  private static final Duration SCAN_INTERVAL = Duration.ofMinutes(1);
 
   private static final Duration RETRY_AFTER = Duration.ofMinutes(10);
 
@@ -50,7 +50,7 @@ public final class ScheduledBackups {
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(2);
 
   private final ServerId self;
-  private final Optional<BackupFolder> folder;
+  private final Optional<BackupDirectory> directory;
   private final BackupSchedule schedule;
   private final InstantSource clock;
 
@@ -70,7 +70,7 @@ public final class ScheduledBackups {
   // The current warnings: about the directory or the last attempt, about `incomplete`, and about
   // the last pruning.
   private final AtomicReference<Optional<Condition>> failure = noWarning();
-  private final AtomicReference<Optional<Condition>> lackOfFiles = noWarning();
+  private final AtomicReference<Optional<Condition>> missingFiles = noWarning();
   private final AtomicReference<Optional<Condition>> notPruned = noWarning();
 
   private Optional<Workers.Worker> worker = Optional.empty();
@@ -79,18 +79,18 @@ public final class ScheduledBackups {
   public ScheduledBackups(
       ServerId self, Optional<BackupConfig> config, String clusterName, InstantSource clock) {
     this.self = self;
-    this.folder = config.map(given -> new BackupFolder(given, clusterName));
+    this.directory = config.map(given -> new BackupDirectory(given, clusterName));
     this.schedule =
         new BackupSchedule(self, config.map(BackupConfig::hour).orElse(0), clock.millis());
     this.clock = clock;
-    folder.ifPresent(this::look);
+    directory.ifPresent(this::scan);
   }
 
   /// Returns the start time of the newest complete backup in this server's directory, in ms since
   /// the epoch, or 0 if there is none. Returns empty if this server makes no daily backups.
   /// Thread-safe.
   public Optional<Long> last() {
-    return folder.map(_ -> last);
+    return directory.map(_ -> last);
   }
 
   /// Starts the backup thread, if backups are configured.
@@ -102,18 +102,18 @@ public final class ScheduledBackups {
       Path dataDirectory,
       Supplier<List<ServerId>> suspects) {
     worker =
-        folder.map(found ->
+        directory.map(backups ->
             WorkerThread.start(
-                "backup", new Watch(found, views, snapshots, dataDirectory, suspects)));
+                "backup", new BackupTask(backups, views, snapshots, dataDirectory, suspects)));
   }
 
   /// Stops the backup thread, and waits until it no longer reads the store. The thread may still be
   /// verifying a large copy when this returns.
-  public void close(Duration atMost) {
+  public void close(Duration timeout) {
     worker.ifPresent(running -> running.close(JOIN_TIMEOUT));
     try {
-      if (!reading.tryAcquire(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
-        log.warn("the running backup did not stop within {} ms", atMost.toMillis());
+      if (!reading.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        log.warn("the running backup did not stop within {} ms", timeout.toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -122,28 +122,28 @@ public final class ScheduledBackups {
 
   /// Returns the warnings for STATUS. Thread-safe.
   public List<Condition> warnings(ClusterView view) {
-    if (folder.isEmpty()) {
+    if (directory.isEmpty()) {
       return List.of();
     }
     return Stream.of(
             failure.get(),
-            lackOfFiles.get(),
+            missingFiles.get(),
             notPruned.get(),
             schedule.warning(clock.millis(), last, view.servers()))
         .flatMap(Optional::stream)
         .toList();
   }
 
-  private void look(BackupFolder found) {
+  private void scan(BackupDirectory backups) {
     try {
-      found.checkVisible();
+      backups.checkVisible();
       List<Backup> all =
-          clusterId.isPresent() ? found.newestFirst(clusterId.get()) : found.newestFirst();
+          clusterId.isPresent() ? backups.newestFirst(clusterId.get()) : backups.newestFirst();
       incomplete = all.stream().findFirst().filter(newest -> !newest.isComplete());
       last =
           all.stream()
               .filter(Backup::isComplete)
-              .mapToLong(backup -> backup.begun().toEpochMilli())
+              .mapToLong(backup -> backup.startTime().toEpochMilli())
               .max()
               .orElse(0);
     } catch (IOException e) {
@@ -167,23 +167,23 @@ public final class ScheduledBackups {
     }
   }
 
-  private final class Watch implements Workers.Work {
-    private final BackupFolder files;
+  private final class BackupTask implements Workers.Work {
+    private final BackupDirectory backups;
     private final ClusterViews views;
     private final SnapshotStore snapshots;
     private final Path dataDirectory;
     private final Supplier<List<ServerId>> suspects;
-    private long lookDueNanos = System.nanoTime();
+    private long scanDueNanos = System.nanoTime();
 
-    Watch(
-        BackupFolder files,
+    BackupTask(
+        BackupDirectory backups,
         ClusterViews views,
         SnapshotStore snapshots,
         Path dataDirectory,
         Supplier<List<ServerId>> suspects) {
       this.suspects = suspects;
       this.dataDirectory = dataDirectory;
-      this.files = files;
+      this.backups = backups;
       this.views = views;
       this.snapshots = snapshots;
     }
@@ -191,30 +191,30 @@ public final class ScheduledBackups {
     @Override
     public long step() throws InterruptedException {
       Optional<String> currentClusterId = views.current().clusterId();
-      if (System.nanoTime() - lookDueNanos >= 0 || !currentClusterId.equals(clusterId)) {
+      if (System.nanoTime() - scanDueNanos >= 0 || !currentClusterId.equals(clusterId)) {
         clusterId = currentClusterId;
-        look(files);
+        scan(backups);
         completeNewest();
-        lookDueNanos = System.nanoTime() + LOOK_EVERY.toNanos();
+        scanDueNanos = System.nanoTime() + SCAN_INTERVAL.toNanos();
       }
       if (!isOurTurn()) {
-        return CHECK_EVERY.toNanos();
+        return CHECK_INTERVAL.toNanos();
       }
       // Rescan first: a server that shares the directory may have made the backup before the order
       // of turns changed.
-      look(files);
+      scan(backups);
       if (!isOurTurn()) {
-        return CHECK_EVERY.toNanos();
+        return CHECK_INTERVAL.toNanos();
       }
       try {
-        files.create();
-        BackupSpace space = files.space(dataDirectory);
+        backups.create();
+        BackupSpace space = backups.space(dataDirectory);
         if (!space.isSufficient()) {
           skip(space);
           return RETRY_AFTER.toNanos();
         }
         make();
-        return CHECK_EVERY.toNanos();
+        return CHECK_INTERVAL.toNanos();
       } catch (IOException | StoreException e) {
         onFailure(e);
         return RETRY_AFTER.toNanos();
@@ -226,7 +226,7 @@ public final class ScheduledBackups {
       warn(
           failure,
           new Condition.BackupSkipped(
-              self, files.path(), space.requiredBytes(), space.freeBytes()));
+              self, backups.path(), space.requiredBytes(), space.freeBytes()));
     }
 
     private boolean isOurTurn() {
@@ -235,21 +235,21 @@ public final class ScheduledBackups {
       long now = clock.millis();
       return clusterId.isPresent()
           && incomplete
-              .filter(backup -> schedule.waitsForFiles(now, backup.begun().toEpochMilli()))
+              .filter(backup -> schedule.waitsForFiles(now, backup.startTime().toEpochMilli()))
               .isEmpty()
           && schedule.isOurTurn(now, last, primary, view.servers(), suspects.get());
     }
 
     private void make() throws InterruptedException, IOException, StoreException {
-      long begunNanos = System.nanoTime();
-      Backup backup = files.begin(clock.instant());
+      long startNanos = System.nanoTime();
+      Backup backup = backups.begin(clock.instant());
       StateFile made = copy(backup.file());
       failure.set(Optional.empty());
       log.info(
           "daily backup: copied and verified {} accounts and {} messages in {}",
           made.accounts(),
           made.messages(),
-          Durations.format(System.nanoTime() - begunNanos));
+          Durations.format(System.nanoTime() - startNanos));
       incomplete = Optional.of(backup);
       completeNewest();
       prune(backup);
@@ -259,11 +259,11 @@ public final class ScheduledBackups {
     /// some server has a newer complete backup.
     private void completeNewest() {
       long newestComplete = BackupSchedule.newest(last, views.current().servers());
-      Optional<Condition> lack =
+      Optional<Condition> problem =
           incomplete.flatMap(backup ->
-              complete(backup).filter(_ -> backup.begun().toEpochMilli() > newestComplete));
-      lack.ifPresentOrElse(
-          condition -> warn(lackOfFiles, condition), () -> lackOfFiles.set(Optional.empty()));
+              complete(backup).filter(_ -> backup.startTime().toEpochMilli() > newestComplete));
+      problem.ifPresentOrElse(
+          condition -> warn(missingFiles, condition), () -> missingFiles.set(Optional.empty()));
     }
 
     /// Tries to complete a backup. Returns the reason why it is still incomplete, or empty on
@@ -271,17 +271,19 @@ public final class ScheduledBackups {
     private Optional<Condition> complete(Backup backup) {
       try {
         int missing =
-            files.complete(
-                backup, FileDirectory.in(dataDirectory), files.space(dataDirectory).reserveBytes());
+            backups.complete(
+                backup,
+                FileDirectory.in(dataDirectory),
+                backups.space(dataDirectory).reserveBytes());
         if (missing > 0) {
           return Optional.of(new Condition.BackupLacksFiles(self, backup.file(), missing));
         }
-        log.info("daily backup: {} is complete", files.completeName(backup));
-        look(files);
+        log.info("daily backup: {} is complete", backups.completePath(backup));
+        scan(backups);
         return Optional.empty();
       } catch (IOException e) {
         // A server that shares the directory may have completed the backup concurrently.
-        look(files);
+        scan(backups);
         return incomplete.map(
             still -> new Condition.BackupFilesFailed(self, still.file(), FileOwner.describe(e)));
       }
@@ -289,8 +291,8 @@ public final class ScheduledBackups {
 
     private void prune(Backup made) {
       try {
-        files.prune(
-            Instant.ofEpochMilli(schedule.due(made.begun().toEpochMilli())),
+        backups.prune(
+            Instant.ofEpochMilli(schedule.due(made.startTime().toEpochMilli())),
             clusterId.orElseThrow());
         notPruned.set(Optional.empty());
       } catch (IOException e) {
@@ -300,10 +302,10 @@ public final class ScheduledBackups {
 
     private StateFile copy(Path file) throws InterruptedException, IOException, StoreException {
       reading.acquire();
-      Reading store = new Reading(snapshots);
+      StoreReader store = new StoreReader(snapshots);
       try {
         return BackupFile.<InterruptedException>write(
-            files.draft(self.toString()), file, store::part, (_, _) -> {});
+            backups.temporaryFile(self.toString()), file, store::part, (_, _) -> {});
       } finally {
         store.close();
       }
@@ -314,12 +316,12 @@ public final class ScheduledBackups {
   }
 
   /// Reads the store part by part. Closes itself after the last part.
-  private final class Reading {
+  private final class StoreReader {
     private final SnapshotStore snapshots;
     private Optional<SnapshotStore.Source> source = Optional.empty();
     private boolean isClosed;
 
-    Reading(SnapshotStore snapshots) {
+    StoreReader(SnapshotStore snapshots) {
       this.snapshots = snapshots;
     }
 

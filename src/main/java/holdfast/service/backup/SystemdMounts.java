@@ -19,7 +19,8 @@ record SystemdMounts(List<String> mountInfo) {
 
   private static final int MOUNT_POINT_FIELD = 4;
 
-  private static final String ADVICE = "set backup.dir to a directory such as /var/backups/holdfast";
+  private static final String ADVICE =
+      "set backup.dir to a directory such as /var/backups/holdfast";
 
   /// Reads the mounts of this process. The list is empty on systems other than Linux.
   static SystemdMounts ofThisProcess() throws IOException {
@@ -31,15 +32,16 @@ record SystemdMounts(List<String> mountInfo) {
   }
 
   /// Returns the reason why backups cannot be kept in `directory`, or empty if they can.
-  Optional<String> refusal(Path folder) throws IOException {
-    String root = mountedRoot(Disks.nearestExisting(folder).toRealPath());
+  Optional<String> problem(Path directory) throws IOException {
+    String root = mountedRoot(Disks.nearestExisting(directory).toRealPath());
     if (root.contains("/systemd-private-")) {
       return Optional.of(
-          "systemd deletes %s when the service stops (PrivateTmp): %s".formatted(folder, ADVICE));
+          "systemd deletes %s when the service stops (PrivateTmp): %s"
+              .formatted(directory, ADVICE));
     }
     if (root.contains("/systemd/inaccessible/")) {
       return Optional.of(
-          "systemd hides %s from the service (ProtectHome): %s".formatted(folder, ADVICE));
+          "systemd hides %s from the service (ProtectHome): %s".formatted(directory, ADVICE));
     }
     return Optional.empty();
   }

@@ -221,7 +221,7 @@ public final class LoginHandler {
     // Using a token does not extend its lifetime.
     String token =
         request.token().isPresent()
-            ? tokens.reSign(tokenKey(), request.token().get())
+            ? tokens.signAgain(tokenKey(), request.token().get())
             : token(account.id(), account.generation(), renewed(responder, account), false);
     LoginTokens.Claims claims = tokens.verify(tokenKey(), token).orElseThrow();
     Login login =

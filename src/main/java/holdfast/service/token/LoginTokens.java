@@ -74,7 +74,7 @@ public final class LoginTokens {
   }
 
   /// Signs an authentic token again, with all valid secrets.
-  public String reSign(byte[] key, String token) {
+  public String signAgain(byte[] key, String token) {
     byte[] bytes = Base64.getUrlDecoder().decode(token.substring(PREFIX.length()));
     List<byte[]> macs = macs(key, Arrays.copyOf(bytes, FIELDS_BYTES));
     return macs.stream().allMatch(mac -> has(bytes, FIELDS_BYTES, mac))

@@ -75,10 +75,10 @@ final class BackupScheduleTest {
 
   @Test
   void incompleteBackupIsRedoneAfterATurnOrWhenTheNextIsDue() {
-    long begun = at("2026-12-22T03:00:00Z");
-    assertTrue(of(2).waitsForFiles(at("2026-12-22T04:59:59Z"), begun));
-    assertFalse(of(2).waitsForFiles(at("2026-12-22T05:00:00Z"), begun));
-    assertFalse(of(2).waitsForFiles(begun, at("2026-12-22T02:30:00Z")));
+    long started = at("2026-12-22T03:00:00Z");
+    assertTrue(of(2).waitsForFiles(at("2026-12-22T04:59:59Z"), started));
+    assertFalse(of(2).waitsForFiles(at("2026-12-22T05:00:00Z"), started));
+    assertFalse(of(2).waitsForFiles(started, at("2026-12-22T02:30:00Z")));
   }
 
   @Test

@@ -35,26 +35,26 @@ final class SystemdMountsTest {
         .formatted(mounted, Files.createDirectories(root.resolve(point)).toRealPath());
   }
 
-  private Optional<String> refusal(String folder) throws IOException {
-    return mounts.refusal(root.resolve(folder));
+  private Optional<String> problem(String directory) throws IOException {
+    return mounts.problem(root.resolve(directory));
   }
 
   @Test
   void privateTemporaryDirectoryIsRejectedEvenBehindASymlink() throws IOException {
-    assertTrue(refusal("var/tmp/backups").orElseThrow().contains("PrivateTmp"));
+    assertTrue(problem("var/tmp/backups").orElseThrow().contains("PrivateTmp"));
     Files.createSymbolicLink(root.resolve("link"), root.resolve("var/tmp"));
-    assertTrue(refusal("link/backups").orElseThrow().contains("PrivateTmp"));
+    assertTrue(problem("link/backups").orElseThrow().contains("PrivateTmp"));
   }
 
   @Test
   void hiddenDirectoryIsRejected() throws IOException {
-    assertTrue(refusal("home/anna/backups").orElseThrow().contains("ProtectHome"));
+    assertTrue(problem("home/anna/backups").orElseThrow().contains("ProtectHome"));
   }
 
   @Test
   void otherDirectoriesAndBindMountsAreAccepted() throws IOException {
     Files.createDirectory(root.resolve("homework"));
-    assertEquals(Optional.empty(), refusal("homework"));
-    assertEquals(Optional.empty(), refusal("var/tmp/bound/backups"));
+    assertEquals(Optional.empty(), problem("homework"));
+    assertEquals(Optional.empty(), problem("var/tmp/bound/backups"));
   }
 }

@@ -32,14 +32,14 @@ import java.util.stream.Stream;
 ///
 /// The name ends with `.incomplete.backup` until `files/` contains every file that the backup
 /// refers to. That state therefore survives a crash, and is visible to operators and other servers.
-final class BackupFolder {
+final class BackupDirectory {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private static final String SUFFIX = ".backup";
   private static final String INCOMPLETE_SUFFIX = ".incomplete" + SUFFIX;
 
-  private final Path folder;
+  private final Path directory;
   private final String prefix;
   private final int keep;
 
@@ -47,10 +47,10 @@ final class BackupFolder {
   private final Map<Backup, Optional<Origin>> origins = new HashMap<>();
 
   /// A daily backup.
-  record Backup(Path file, Instant begun, boolean isComplete) {}
+  record Backup(Path file, Instant startTime, boolean isComplete) {}
 
-  BackupFolder(BackupConfig config, String clusterName) {
-    this.folder = config.folder();
+  BackupDirectory(BackupConfig config, String clusterName) {
+    this.directory = config.folder();
     this.prefix = clusterName + "-";
     this.keep = config.keep();
   }
@@ -61,24 +61,24 @@ final class BackupFolder {
   }
 
   /// Returns the path that `backup` will have once it is complete.
-  Path completeName(Backup backup) {
-    return file(backup.begun(), SUFFIX);
+  Path completePath(Backup backup) {
+    return file(backup.startTime(), SUFFIX);
   }
 
   private Path file(Instant time, String suffix) {
-    return folder.resolve(prefix + TIME.format(time) + suffix);
+    return directory.resolve(prefix + TIME.format(time) + suffix);
   }
 
   /// Returns the temporary file to which `server` copies the database before it is verified.
-  Path draft(String server) {
-    return folder.resolve(prefix + "server-" + server + ".part");
+  Path temporaryFile(String server) {
+    return directory.resolve(prefix + "server-" + server + ".part");
   }
 
   /// Throws if systemd hides the directory from this process, or replaces it with a private one.
   void checkVisible() throws IOException {
-    Optional<String> refusal = SystemdMounts.ofThisProcess().refusal(folder);
-    if (refusal.isPresent()) {
-      throw new IOException(refusal.get());
+    Optional<String> problem = SystemdMounts.ofThisProcess().problem(directory);
+    if (problem.isPresent()) {
+      throw new IOException(problem.get());
     }
   }
 
@@ -86,13 +86,13 @@ final class BackupFolder {
   /// mounted.
   void create() throws IOException {
     checkVisible();
-    if (!Files.isDirectory(folder)) {
+    if (!Files.isDirectory(directory)) {
       try {
-        OwnerOnly.createDirectory(folder);
+        OwnerOnly.createDirectory(directory);
       } catch (AccessDeniedException e) {
         throw new IOException(
             "%s does not exist, and user %s may not create it: run `sudo install -d -o %2$s %1$s`"
-                .formatted(folder, System.getProperty("user.name")),
+                .formatted(directory, System.getProperty("user.name")),
             e);
       }
     }
@@ -100,11 +100,11 @@ final class BackupFolder {
 
   /// Measures the space for a backup of the server in `dataDirectory`.
   BackupSpace space(Path dataDirectory) throws IOException {
-    return BackupSpace.measure(dataDirectory, folder);
+    return BackupSpace.measure(dataDirectory, directory);
   }
 
   Path path() {
-    return folder;
+    return directory;
   }
 
   /// Copies the files that an incomplete backup refers to into `files/`, which all backups in the
@@ -113,10 +113,11 @@ final class BackupFolder {
   int complete(Backup backup, FileDirectory uploads, long reserveBytes) throws IOException {
     List<StoredFile> named = BackupFiles.namedBy(backup.file());
     int missing =
-        BackupFiles.collect(named, List.of(uploads), FileDirectory.in(folder), reserveBytes).size();
+        BackupFiles.collect(named, List.of(uploads), FileDirectory.in(directory), reserveBytes)
+            .size();
     if (missing == 0) {
-      Files.move(backup.file(), completeName(backup), StandardCopyOption.ATOMIC_MOVE);
-      DataDirectory.sync(folder);
+      Files.move(backup.file(), completePath(backup), StandardCopyOption.ATOMIC_MOVE);
+      DataDirectory.sync(directory);
     }
     return missing;
   }
@@ -139,22 +140,22 @@ final class BackupFolder {
       if (backup.isComplete() && origin.isPresent() && clustersSeen.add(origin.get().clusterId())) {
         continue;
       }
-      boolean isRepeated = kept > 0 && !backup.isComplete() && !backup.begun().isBefore(due);
+      boolean isSuperseded = kept > 0 && !backup.isComplete() && !backup.startTime().isBefore(due);
       boolean isNewestComplete = backup.isComplete() && !hasComplete;
-      if (!isNewestComplete && (isRepeated || kept >= keep)) {
+      if (!isNewestComplete && (isSuperseded || kept >= keep)) {
         Files.deleteIfExists(backup.file());
       } else {
         kept++;
         hasComplete |= backup.isComplete();
       }
     }
-    BackupFiles.prune(FileDirectory.in(folder), usersOfFiles());
+    BackupFiles.prune(FileDirectory.in(directory), usersOfFiles());
   }
 
   /// Returns all backups that may use `files/`, including manual ones and those of other clusters.
   /// Skips an unreadable backup only if it has its own directory for files.
   private List<Path> usersOfFiles() throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(file -> file.toString().endsWith(SUFFIX))
           .filter(file -> Files.isReadable(file) || !hasOwnFiles(file))
@@ -181,13 +182,14 @@ final class BackupFolder {
 
   /// Returns the daily backups that have this cluster's name, newest first.
   List<Backup> newestFirst() throws IOException {
-    if (!Files.isDirectory(folder)) {
+    if (!Files.isDirectory(directory)) {
       return List.of();
     }
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(directory)) {
       return files
           .flatMap(file -> parse(file).stream())
-          .sorted(Comparator.comparing(Backup::begun).thenComparing(Backup::isComplete).reversed())
+          .sorted(
+              Comparator.comparing(Backup::startTime).thenComparing(Backup::isComplete).reversed())
           .toList();
     }
   }
@@ -200,8 +202,8 @@ final class BackupFolder {
       return Optional.empty();
     }
     try {
-      LocalDateTime begun = LocalDateTime.parse(name.substring(prefix.length(), end), TIME);
-      return Optional.of(new Backup(file, begun.toInstant(ZoneOffset.UTC), isComplete));
+      LocalDateTime startTime = LocalDateTime.parse(name.substring(prefix.length(), end), TIME);
+      return Optional.of(new Backup(file, startTime.toInstant(ZoneOffset.UTC), isComplete));
     } catch (DateTimeException e) {
       // Ignore a file that the schedule did not create.
       return Optional.empty();
