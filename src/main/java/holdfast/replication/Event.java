@@ -15,11 +15,7 @@ public sealed interface Event {
   ///   least 1. It was paused or busy during the others.
   /// @param mayCampaign whether this server may start an election now. It votes as usual in either
   ///   case.
-  record Tick(int elapsed, int listened, boolean mayCampaign) implements Event {
-    public Tick(int elapsed) {
-      this(elapsed, 1, true);
-    }
-  }
+  record Tick(int elapsed, int listened, boolean mayCampaign) implements Event {}
 
   /// A message from `from`. The link is authenticated, and the sender's member key matches the
   /// membership.

@@ -119,10 +119,6 @@ public sealed interface PeerMessage {
       implements PeerMessage {
     public static final long NO_ROUND = 0;
 
-    public HeartbeatAck(long term, long round, long lastIndex, long appliedIndex) {
-      this(term, round, lastIndex, appliedIndex, false, false);
-    }
-
     @Override
     public String toString() {
       return "HEARTBEAT_ACK term=%d round=%d last=%d applied=%d"

@@ -17,6 +17,7 @@ import holdfast.wire.peer.DirectoryContent;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.HandshakeFrame.Versions;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.TestIdentities;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -113,7 +114,7 @@ final class RollingUpgradeTest {
     // Waits until the server has joined the cluster.
     servers.as(servers.person("alice"), number).close();
     // A server shows its identity to a stranger that it refuses.
-    PeerIdentity stranger = new PeerIdentity(Optional.empty(), "key", "boot");
+    PeerIdentity stranger = TestIdentities.of(Optional.empty(), "key", "boot");
     PeerIdentity identity = dial(servers, stranger, 9, number).by().orElseThrow();
     servers.server(number).close();
     return identity;

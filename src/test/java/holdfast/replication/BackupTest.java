@@ -10,7 +10,6 @@ import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage.Commit;
 import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.PeerMessage.Heartbeat;
-import holdfast.replication.PeerMessage.HeartbeatAck;
 import holdfast.replication.PeerMessage.Replicate;
 import holdfast.replication.PeerMessage.ReplicateAck;
 import holdfast.replication.PeerMessage.ReplicateConflict;
@@ -92,9 +91,9 @@ final class BackupTest {
     server.receive(2, new Replicate(1, at(1, 1), List.of(entry(2, 1, "a")), 1));
     server.receive(2, new Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
     server.syncAll();
-    assertEquals(new HeartbeatAck(1, 1, 1, 1), server.sentTo(2).getLast());
+    assertEquals(TestEvents.heartbeatAck(1, 1, 1, 1), server.sentTo(2).getLast());
     assertEquals(
-        new HeartbeatAck(1, 2, 2, 1),
+        TestEvents.heartbeatAck(1, 2, 2, 1),
         responseTo(server, new Heartbeat(1, 1, 2, ElectionTiming.UNKNOWN)));
   }
 
@@ -274,7 +273,7 @@ final class BackupTest {
     int left = server.replica().ticksToTimer();
     server.step(new Event.Tick(left - 1, left - 1, true));
     assertEquals(Role.BACKUP, server.replica().role());
-    server.step(new Event.Tick(1));
+    server.step(TestEvents.tick(1));
     assertEquals(Role.CANDIDATE, server.replica().role());
   }
 
@@ -282,7 +281,7 @@ final class BackupTest {
   void aBackupCountsAPauseAsOneTick() {
     TestServer server = backup(1);
     server.receive(2, new Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
-    server.step(new Event.Tick(100_000));
+    server.step(TestEvents.tick(100_000));
     assertEquals(Role.BACKUP, server.replica().role());
     assertEquals(Optional.of(id(2)), server.replica().primary());
   }

@@ -60,7 +60,7 @@ final class BootstrapFromStateTest {
 
   private Replica elected() {
     Replica replica = replica(1, STATE);
-    Steps.until(() -> replica.role() == Role.CANDIDATE, () -> step(replica, new Event.Tick(1)));
+    Steps.until(() -> replica.role() == Role.CANDIDATE, () -> step(replica, TestEvents.tick(1)));
     vote(replica, true, FIRST_TERM + 1);
     vote(replica, false, FIRST_TERM + 1);
     assertEquals(Role.PRIMARY, replica.role());
@@ -89,7 +89,7 @@ final class BootstrapFromStateTest {
   void anEmptyServerVotesForOneWithTheStateAndNeedsASnapshot() {
     Replica empty = replica(2, LogPosition.NONE);
     for (int i = 0; i < TestServer.SETTINGS.electionTicksMin(); i++) {
-      step(empty, new Event.Tick(1));
+      step(empty, TestEvents.tick(1));
     }
     step(
         empty,
@@ -130,7 +130,7 @@ final class BootstrapFromStateTest {
   void aServerWithTheStateRejectsEmptyCandidates() {
     Replica replica = replica(1, STATE);
     for (int i = 0; i < TestServer.SETTINGS.electionTicksMin(); i++) {
-      step(replica, new Event.Tick(1));
+      step(replica, TestEvents.tick(1));
     }
     step(
         replica,

@@ -288,7 +288,7 @@ final class MembersTest {
     assertTrue(server.replica().jointMembership().pending());
     server.acknowledge(2);
     assertEquals(1, server.replica().commitIndex(), "two of the old four");
-    server.receive(2, new PeerMessage.HeartbeatAck(3, 1, 3, 2));
+    server.receive(2, TestEvents.heartbeatAck(3, 1, 3, 2));
     assertFalse(server.replica().jointMembership().pending());
     server.tick(1);
     assertEquals(3, server.replica().commitIndex());

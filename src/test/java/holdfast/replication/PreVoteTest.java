@@ -221,7 +221,7 @@ final class PreVoteTest {
   void aPrimaryThatStepsDownForAHigherTermCampaignsAgainSoon() {
     TestServer server = TestServer.bootstrapped(3, 1);
     server.winElection();
-    server.receive(3, new HeartbeatAck(5, HeartbeatAck.NO_ROUND, 1, 1));
+    server.receive(3, TestEvents.heartbeatAck(5, HeartbeatAck.NO_ROUND, 1, 1));
     assertEquals(Role.BACKUP, server.replica().role());
     assertEquals(new HardState(5, Optional.empty()), server.savedHardState());
     server.takeSent();
@@ -232,7 +232,7 @@ final class PreVoteTest {
   @Test
   void aPrimaryWithoutAQuorumCampaignsAgainSoon() {
     TestServer server = TestServer.committedPrimary(3);
-    server.step(new Event.Tick(500));
+    server.step(TestEvents.tick(500));
     assertEquals(Role.BACKUP, server.replica().role());
     server.tick(DIED);
     assertEquals(List.of(preVote(3, at(2, 2))), server.sentTo(2));
@@ -246,7 +246,7 @@ final class PreVoteTest {
   void aPrimaryThatWasReplacedDuringAPauseFollowsItsSuccessor() {
     TestServer server = TestServer.committedPrimary(3);
     server.step(
-        new Event.Tick(500),
+        TestEvents.tick(500),
         new Event.Received(id(3), new Heartbeat(3, 1, 1, ElectionTiming.UNKNOWN)));
     server.tick(DIED + 1);
     assertEquals(List.of(), server.sentTo(2, RequestVote.class));
@@ -257,7 +257,7 @@ final class PreVoteTest {
   void aBackupWithALivePrimaryIgnoresHigherTerms() {
     TestServer server = backup(3);
     server.receive(3, preDenied(8, VoteDenial.STALE_TERM));
-    server.receive(3, new HeartbeatAck(8, HeartbeatAck.NO_ROUND, 1, 1));
+    server.receive(3, TestEvents.heartbeatAck(8, HeartbeatAck.NO_ROUND, 1, 1));
     assertEquals(1, server.replica().term());
     assertEquals(Optional.of(id(2)), server.replica().primary());
   }
@@ -404,7 +404,7 @@ final class PreVoteTest {
     TestServer server = backup(3);
     server.step(new Event.PeerDied(id(2)));
     server.receive(2, vote(1, at(1, 1)));
-    server.receive(2, new HeartbeatAck(1, 1, 1, 1));
+    server.receive(2, TestEvents.heartbeatAck(1, 1, 1, 1));
     server.receive(2, new Heartbeat(0, 0, 1, ElectionTiming.UNKNOWN));
     assertEquals(Optional.empty(), server.replica().primary());
     assertEquals(Optional.empty(), responseTo(server, 3, preVote(2, at(1, 1))));

@@ -276,9 +276,9 @@ final class PrimaryTest {
     server.takeSent();
     server.step(
         new Event.ReadRequested(7),
-        new Event.Received(id(2), new HeartbeatAck(2, round, 2, 2)),
+        new Event.Received(id(2), TestEvents.heartbeatAck(2, round, 2, 2)),
         new Event.Proposed(List.of(new Event.Proposal(8, bytes("a")))),
-        new Event.Tick(500));
+        TestEvents.tick(500));
     assertEquals(Role.BACKUP, server.replica().role());
     assertEquals(
         List.of(
@@ -315,7 +315,7 @@ final class PrimaryTest {
         List.of(
             new ReplicateAck(9, 1),
             new ReplicateConflict(9, 0, LogPosition.NONE),
-            new HeartbeatAck(9, HeartbeatAck.NO_ROUND, 1, 1));
+            TestEvents.heartbeatAck(9, HeartbeatAck.NO_ROUND, 1, 1));
     for (PeerMessage response : responses) {
       TestServer server = TestServer.committedPrimary(3);
       server.receive(3, response);
@@ -327,7 +327,7 @@ final class PrimaryTest {
   @Test
   void responsesFromUnknownServersAreIgnored() {
     TestServer server = TestServer.primary(3);
-    server.receive(9, new HeartbeatAck(9, HeartbeatAck.NO_ROUND, 1, 1));
+    server.receive(9, TestEvents.heartbeatAck(9, HeartbeatAck.NO_ROUND, 1, 1));
     server.receive(9, new ReplicateAck(2, 2));
     assertEquals(Role.PRIMARY, server.replica().role());
     assertEquals(1, server.replica().commitIndex());

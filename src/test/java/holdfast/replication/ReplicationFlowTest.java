@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.replication.PeerMessage.Heartbeat;
-import holdfast.replication.PeerMessage.HeartbeatAck;
 import holdfast.replication.PeerMessage.Replicate;
 import holdfast.replication.PeerMessage.ReplicateAck;
 import holdfast.replication.PeerMessage.ReplicateConflict;
@@ -61,7 +60,7 @@ final class ReplicationFlowTest {
   private static void heartbeatRound(TestServer server, int peer, long lastIndex) {
     server.tick(SETTINGS.heartbeatTicks());
     long round = server.sentTo(peer, Heartbeat.class).getLast().round();
-    server.receive(peer, new HeartbeatAck(2, round, lastIndex, 0));
+    server.receive(peer, TestEvents.heartbeatAck(2, round, lastIndex, 0));
   }
 
   // ---- probe
@@ -132,7 +131,7 @@ final class ReplicationFlowTest {
     server.winElection();
     server.tick(SETTINGS.heartbeatTicks() - 1);
     assertEquals(List.of(), server.sentTo(3, Replicate.class));
-    server.receive(3, new HeartbeatAck(2, 1, 0, 0));
+    server.receive(3, TestEvents.heartbeatAck(2, 1, 0, 0));
     assertEquals(List.of(), server.sentTo(3, Replicate.class), "round 1 was sent before the probe");
     heartbeatRound(server, 3, 0);
     assertEquals(at(2, 1), server.sentTo(3, Replicate.class).getFirst().prev());
@@ -264,7 +263,7 @@ final class ReplicationFlowTest {
     long round = server.sentTo(2, Heartbeat.class).getLast().round();
     server.propose(1, "a");
     server.takeSent();
-    server.receive(2, new HeartbeatAck(2, round, 2, 0));
+    server.receive(2, TestEvents.heartbeatAck(2, round, 2, 0));
     assertEquals(List.of(), server.sentTo(2));
   }
 
@@ -276,9 +275,9 @@ final class ReplicationFlowTest {
     server.propose(1, "a");
     server.tick(SETTINGS.heartbeatTicks());
     server.takeSent();
-    server.receive(2, new HeartbeatAck(2, before, 2, 0));
+    server.receive(2, TestEvents.heartbeatAck(2, before, 2, 0));
     assertEquals(List.of(), server.sentTo(2));
-    server.receive(2, new HeartbeatAck(2, before + 1, 2, 0));
+    server.receive(2, TestEvents.heartbeatAck(2, before + 1, 2, 0));
     assertEquals(List.of(List.of(3L)), batches(server, 2));
   }
 

@@ -146,7 +146,7 @@ final class ScriptedCluster {
   private void tick(List<TestServer> which, int count, int elapsed) {
     for (int i = 0; i < count; i++) {
       for (TestServer server : which) {
-        server.step(new Event.Tick(elapsed));
+        server.step(TestEvents.tick(elapsed));
       }
     }
   }

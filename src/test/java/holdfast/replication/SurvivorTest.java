@@ -14,7 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.PeerMessage.Heartbeat;
-import holdfast.replication.PeerMessage.HeartbeatAck;
 import holdfast.replication.PeerMessage.RequestVote;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
@@ -82,7 +81,8 @@ final class SurvivorTest {
       for (int peer : peers) {
         server.acknowledge(peer);
         server.receive(
-            peer, new HeartbeatAck(server.replica().term(), server.lastRound(peer), last, last));
+            peer,
+            TestEvents.heartbeatAck(server.replica().term(), server.lastRound(peer), last, last));
       }
     }
   }
@@ -197,7 +197,7 @@ final class SurvivorTest {
     beats(server, 1);
     server.acknowledge(2);
     server.acknowledge(3);
-    server.receive(2, new HeartbeatAck(server.replica().term(), server.lastRound(2), 3, 2));
+    server.receive(2, TestEvents.heartbeatAck(server.replica().term(), server.lastRound(2), 3, 2));
     assertEquals(0, server.replica().failuresTolerated(), "2 does not know yet");
     beats(server, 1, 2);
     assertEquals(1, server.replica().failuresTolerated());
@@ -291,7 +291,7 @@ final class SurvivorTest {
   @Test
   void aPauseDoesNotCountAsSilence() {
     TestServer server = oneOfTwo();
-    server.step(new Event.Tick(10 * TAKEOVER));
+    server.step(TestEvents.tick(10 * TAKEOVER));
     assertEquals(Optional.empty(), server.replica().soloMembership());
   }
 

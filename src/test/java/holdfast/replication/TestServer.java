@@ -245,7 +245,7 @@ final class TestServer {
 
   void tick(int count) {
     for (int i = 0; i < count; i++) {
-      step(new Event.Tick(1));
+      step(TestEvents.tick(1));
     }
   }
 
@@ -291,7 +291,7 @@ final class TestServer {
   }
 
   void acknowledgeRound(int peer, long round) {
-    receive(peer, new PeerMessage.HeartbeatAck(replica.term(), round, 1, 1));
+    receive(peer, TestEvents.heartbeatAck(replica.term(), round, 1, 1));
   }
 
   void acknowledgeLastRound(int peer) {

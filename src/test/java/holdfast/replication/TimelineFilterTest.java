@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.PeerMessage.Heartbeat;
-import holdfast.replication.PeerMessage.HeartbeatAck;
 import holdfast.replication.PeerMessage.Replicate;
 import holdfast.replication.PeerMessage.RequestVote;
 import holdfast.replication.PeerMessage.TakeMeIn;
@@ -53,7 +52,7 @@ final class TimelineFilterTest {
             new PeerMessage.VoteResponse(HIGHER, false, Optional.of(VoteDenial.STALE_TERM)),
             new PeerMessage.ReplicateConflict(HIGHER, 0, LogPosition.NONE),
             new PeerMessage.ReplicateAck(HIGHER, 9),
-            new HeartbeatAck(HIGHER, 0, 9, 9))
+            TestEvents.heartbeatAck(HIGHER, 0, 9, 9))
         .forEach(message -> server.receive(3, message));
     assertEquals(term, server.replica().term());
     assertEquals(Role.PRIMARY, server.replica().role());
@@ -146,7 +145,7 @@ final class TimelineFilterTest {
     server.tick(SETTINGS.heartbeatTicks());
     long round = server.lastRound(2);
     server.receive(2, new TakeMeIn(1));
-    server.receive(2, new HeartbeatAck(server.replica().term(), round, 3, 3));
+    server.receive(2, TestEvents.heartbeatAck(server.replica().term(), round, 3, 3));
     assertEquals(List.of(), server.replica().membersNeedingSnapshot());
     assertFalse(server.replica().isOnLowerTimeline(id(2)));
     assertEquals(1, server.sentTo(2, Replicate.class).size());

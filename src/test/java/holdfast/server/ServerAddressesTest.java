@@ -14,6 +14,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.TestIdentities;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ final class ServerAddressesTest {
     ServerAddresses addresses = new ServerAddresses(config);
     addresses.of(TWO_IN_LOG);
     PeerIdentity.Address named = new PeerIdentity.Address("10.0.0.9", 8092, 8082);
-    PeerIdentity identity = new PeerIdentity(Optional.empty(), "k2", "boot");
+    PeerIdentity identity = TestIdentities.of(Optional.empty(), "k2", "boot");
     addresses.onArrived(2, identity.at(Optional.of(named)));
     assertEquals(
         Optional.of(new PeerLinks.PeerAddress(2, "10.0.0.9", 8082)), addresses.elsewhere(2, true));

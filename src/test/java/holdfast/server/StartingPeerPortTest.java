@@ -17,6 +17,7 @@ import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.TestIdentities;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -97,7 +98,7 @@ final class StartingPeerPortTest {
             new PeerLinks(
                 new ServerKeys(secret, config.clusterName(), KeySalt.ofServer(), Optional::empty)
                     .linkSettings(new ServerId(2), Optional.empty()),
-                () -> new PeerIdentity(Optional.empty(), "key-2", "boot-2"),
+                () -> TestIdentities.of(Optional.empty(), "key-2", "boot-2"),
                 empty)) {
       links.start("127.0.0.1", 0);
       links.peers(

@@ -8,6 +8,7 @@ import holdfast.replication.Replica;
 import holdfast.replication.ReplicaResponse;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.Role;
+import holdfast.replication.TestEvents;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
@@ -148,7 +149,7 @@ public final class TestCore {
 
   public void tick(int count) {
     for (int i = 0; i < count; i++) {
-      step(new Event.Tick(1));
+      step(TestEvents.tick(1));
     }
   }
 
@@ -181,7 +182,7 @@ public final class TestCore {
     for (ServerId peer : peers) {
       hear(
           peer,
-          new PeerMessage.HeartbeatAck(
+          TestEvents.heartbeatAck(
               replica.term(), lastRounds.get(peer), replica.matchIndex(peer), 1));
     }
   }

@@ -9,6 +9,7 @@ import holdfast.transport.tls.ServerCertificates;
 import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.TestIdentities;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -67,7 +68,7 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
               heard.completeExceptionally(e);
             }
           });
-      PeerIdentity identity = new PeerIdentity(Optional.empty(), "key", "boot");
+      PeerIdentity identity = TestIdentities.of(Optional.empty(), "key", "boot");
       Handshake handshake =
           new Handshake(
               PeerSocket.dialled(channel, encryption("secret"), within),
@@ -85,7 +86,7 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
   @Test
   void aManInTheMiddleCannotPassTheProofsOn() throws Exception {
     PeerEncryption his = encryption("secret");
-    PeerIdentity identity = new PeerIdentity(Optional.empty(), "key", "boot");
+    PeerIdentity identity = TestIdentities.of(Optional.empty(), "key", "boot");
     Duration within = Duration.ofSeconds(20);
     try (ServerSocket real = Sockets.server();
         ServerSocket middle = Sockets.server()) {

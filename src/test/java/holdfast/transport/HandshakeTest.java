@@ -13,6 +13,7 @@ import holdfast.transport.tls.SecuredSocket;
 import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.TestIdentities;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,8 +28,8 @@ import org.junit.jupiter.api.Test;
 
 class HandshakeTest {
   private static final PeerIdentity ONE =
-      new PeerIdentity(Optional.of("cluster-id"), "key-1", "boot-1");
-  private static final PeerIdentity TWO = new PeerIdentity(Optional.empty(), "key-2", "boot-2");
+      TestIdentities.of(Optional.of("cluster-id"), "key-1", "boot-1");
+  private static final PeerIdentity TWO = TestIdentities.of(Optional.empty(), "key-2", "boot-2");
 
   private static PeerLinks.Settings settings(int id, String secret, String cluster) {
     return settings(id, TestKeys.of(secret), cluster);

@@ -9,6 +9,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.PeerEncryption;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.TestIdentities;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /// A server that asks server 1 to take it in.
 class PeerJoinTest {
-  private static final PeerIdentity NEWCOMER = new PeerIdentity(Optional.empty(), "key-6", "");
+  private static final PeerIdentity NEWCOMER = TestIdentities.of(Optional.empty(), "key-6", "");
   private static final PeerJoin.Own OWN = new PeerJoin.Own("10.0.0.6", 8096, 8086);
 
   private final RecordingHandler handler = new RecordingHandler();
@@ -43,7 +44,7 @@ class PeerJoinTest {
 
   @BeforeEach
   void listen() throws IOException {
-    PeerIdentity identity = new PeerIdentity(Optional.of("cluster-id"), "key-1", "boot-1");
+    PeerIdentity identity = TestIdentities.of(Optional.of("cluster-id"), "key-1", "boot-1");
     links = new PeerLinks(settings(1, "secret"), () -> identity, handler);
     links.start(Sockets.HOST, 0);
   }

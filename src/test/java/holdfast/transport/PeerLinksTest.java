@@ -15,6 +15,7 @@ import holdfast.wire.peer.DirectoryContent;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.TestIdentities;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -84,7 +85,7 @@ class PeerLinksTest {
   private Server server(PeerLinks.Settings settings, String boot, int port) throws IOException {
     RecordingHandler handler = new RecordingHandler();
     PeerIdentity identity =
-        new PeerIdentity(Optional.of("cluster-id"), "key-" + settings.self(), boot);
+        TestIdentities.of(Optional.of("cluster-id"), "key-" + settings.self(), boot);
     PeerLinks links = new PeerLinks(settings, () -> identity, handler);
     open.add(links);
     links.start(Sockets.HOST, port);
@@ -178,7 +179,7 @@ class PeerLinksTest {
     PeerLinks two =
         new PeerLinks(
             settings(2, "secret", "home"),
-            () -> new PeerIdentity(Optional.empty(), "key-2", boot[0]),
+            () -> TestIdentities.of(Optional.empty(), "key-2", boot[0]),
             handler);
     open.add(two);
     two.start(Sockets.HOST, 0);
@@ -241,7 +242,7 @@ class PeerLinksTest {
     Server one = server(1);
     // Proves itself, then never reads.
     PeerLinks.Settings settings = settings(2, "secret", "home");
-    PeerIdentity identity = new PeerIdentity(Optional.empty(), "key-2", "boot-2");
+    PeerIdentity identity = TestIdentities.of(Optional.empty(), "key-2", "boot-2");
     try (ServerSocket deaf = Sockets.server()) {
       deaf.setReceiveBufferSize(4_096);
       one.links().peers(List.of(new PeerLinks.PeerAddress(2, Sockets.HOST, deaf.getLocalPort())));
@@ -266,7 +267,7 @@ class PeerLinksTest {
   void aLinkThatLeadsNowhereIsDialledAnew() throws Exception {
     silenceMax = Duration.ofSeconds(20);
     Server one = server(1);
-    PeerIdentity identity = new PeerIdentity(Optional.empty(), "key-2", "boot-2");
+    PeerIdentity identity = TestIdentities.of(Optional.empty(), "key-2", "boot-2");
     try (ServerSocket silent = Sockets.server()) {
       one.links().peers(List.of(new PeerLinks.PeerAddress(2, Sockets.HOST, silent.getLocalPort())));
       // Accepts and keeps the link open, but no sign of life ever comes back on it.
@@ -402,7 +403,7 @@ class PeerLinksTest {
   @Test
   void aQuietLinkCarriesSignsOfLifeBack() throws Exception {
     Server two = server(2);
-    PeerIdentity identity = new PeerIdentity(Optional.empty(), "key-1", "boot-1");
+    PeerIdentity identity = TestIdentities.of(Optional.empty(), "key-1", "boot-1");
     try (Socket socket = Sockets.connect(two.links().port())) {
       new Handshake(
               PeerSocket.plain(socket, Duration.ofSeconds(20)),

@@ -53,12 +53,6 @@ public record PeerIdentity(
     this(clusterId, memberKey, bootId, commandVersions, FRAME_VERSION, Optional.empty(), content);
   }
 
-  /// Creates the identity of a server that has no cluster yet, or whose cluster uses command
-  /// version 1.
-  public PeerIdentity(Optional<String> clusterId, String memberKey, String bootId) {
-    this(clusterId, memberKey, bootId, ALL_COMMANDS, DirectoryContent.EMPTY);
-  }
-
   /// Returns a copy that announces `own` as its address, or no address if `own` is empty.
   public PeerIdentity at(Optional<Address> own) {
     return new PeerIdentity(

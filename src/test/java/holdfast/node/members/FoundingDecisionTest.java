@@ -12,6 +12,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.DirectoryContent;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.TestIdentities;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /// When servers without data found a cluster, and what they say while they wait.
 final class FoundingDecisionTest {
   private static final ServerId SELF = new ServerId(2);
-  private static final PeerIdentity EMPTY = new PeerIdentity(Optional.empty(), "key", "boot");
+  private static final PeerIdentity EMPTY = TestIdentities.of(Optional.empty(), "key", "boot");
   private static final PeerIdentity FULL =
       new PeerIdentity(
           Optional.of("ab12cd34ef56"),

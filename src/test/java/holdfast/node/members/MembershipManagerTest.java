@@ -20,8 +20,8 @@ import holdfast.server.TestCore;
 import holdfast.transport.PeerLinks.Refusal;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
-import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.Peers;
+import holdfast.wire.peer.TestIdentities;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +100,7 @@ final class MembershipManagerTest {
   @Test
   void aRefusalIsOverOnceThePeerAcceptsALink() {
     members.onRefusedBy(THREE, refusal);
-    members.onShown(THREE, new PeerIdentity(Optional.of("c"), "key3", "boot"));
+    members.onShown(THREE, TestIdentities.of(Optional.of("c"), "key3", "boot"));
     members.onRefusedBy(TWO, refusal);
     members.onTime(now, false);
     assertEquals(List.of(), ended, "one of two refuses, not both");
@@ -176,7 +176,7 @@ final class MembershipManagerTest {
   void aLastSurvivorThatWasRemovedEndsWhenNobodyWhoAnswersAcceptsIt() {
     refusal = new Refusal(Refusal.REMOVED, "removed");
     MembershipManager manager = lastSurvivor();
-    manager.onShown(THREE, new PeerIdentity(Optional.of("c"), "key3", "boot"));
+    manager.onShown(THREE, TestIdentities.of(Optional.of("c"), "key3", "boot"));
     pass(manager, 2 * LEAVE, TWO);
     assertEquals(List.of(), ended, "server 3 accepts it");
     manager.onLinkDown(THREE);

@@ -13,6 +13,7 @@ import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.ReplicaSettings;
+import holdfast.replication.TestEvents;
 import holdfast.replication.log.ServerId;
 import holdfast.server.TestCore;
 import holdfast.transport.PeerLinks;
@@ -141,7 +142,7 @@ final class ClusterStatusTableTest {
     core.winElection();
     table.onAck(
         TWO,
-        new PeerMessage.HeartbeatAck(core.replica.term(), 1, 0, 0),
+        TestEvents.heartbeatAck(core.replica.term(), 1, 0, 0),
         new PeerFrame.Report(
             5,
             0,

@@ -15,6 +15,7 @@ import holdfast.chat.model.StoredFile;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.PeerMessage.VoteDenial;
+import holdfast.replication.TestEvents;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Member;
@@ -138,10 +139,10 @@ public class PeerCodecTest {
         new PeerFrame.Heartbeat(
             HEARTBEAT, Optional.of(new PeerFrame.ClusterReport(List.of(), 1, 1_795_219_200_000L))),
         new PeerFrame.HeartbeatAck(
-            new PeerMessage.HeartbeatAck(7, 100, 43, 42),
+            TestEvents.heartbeatAck(7, 100, 43, 42),
             report(Optional.of(TestPayloads.stats(7, 8, 9, Optional.empty())), Optional.empty())),
         new PeerFrame.HeartbeatAck(
-            new PeerMessage.HeartbeatAck(7, 100, 43, 42),
+            TestEvents.heartbeatAck(7, 100, 43, 42),
             report(Optional.empty(), Optional.of(new PeerFrame.Rescue(12, 3)))),
         new PeerFrame.Forwarded(7, 3, 9, 44, 7, 5),
         new PeerFrame.Warnings(7, List.of("disk full at server 2", "its clock is off")),
@@ -195,7 +196,7 @@ public class PeerCodecTest {
         new PeerFrame.FileReport(77, 2),
         new PeerFrame.ScrubResult(7, 77, List.of(), 3),
         new PeerFrame.HeartbeatAck(
-            new PeerMessage.HeartbeatAck(7, 100, 43, 42),
+            TestEvents.heartbeatAck(7, 100, 43, 42),
             new PeerFrame.Report(
                 0,
                 0,
