@@ -18,39 +18,39 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/// A client's request, the same for every protocol. Its constructor checks what can be checked
-/// without the cluster: lengths, the syntax of names (folded to lower case), bounds. Whether what
-/// it names exists is for others to say.
+/// A client's request, independent of the wire protocol. The constructors validate everything that
+/// needs no cluster state: lengths, ranges, and the syntax of names, which they fold to lower case.
+/// They do not check that a named account, room or message exists.
 ///
-/// A record says everything about a request once: its name in the protocol follows from the
-/// record's (`RequestTypes`), its JSON and digest from the components. docs/DESIGN.md says how to
-/// add one.
+/// The record is the only definition of a request. Its name determines the request's type in the
+/// protocol ([RequestTypes]), and its components determine the JSON fields and the digest.
+/// docs/DESIGN.md explains how to add a request.
 ///
-/// Every constructor throws InvalidRequestException, which names the field that breaks its rule.
+/// Every constructor throws an [InvalidRequestException] that names the invalid field.
 @JsonIgnoreProperties(value = "header", allowSetters = true)
 public sealed interface ClientRequest {
-  /// The longest text of a message, in characters.
+  /// The maximum length of a message's text, in characters.
   int TEXT_CHARACTERS_MAX = 8_192;
 
-  /// Messages that one DELETE or MARK_SEEN names.
+  /// The maximum number of messages in one DELETE or MARK_SEEN.
   int SEQS_MAX = 64;
 
-  /// Accounts that one PROFILES names.
+  /// The maximum number of accounts in one PROFILES.
   int PROFILES_MAX = 200;
 
-  /// Accounts that one CREATE_GROUP names.
+  /// The maximum number of accounts in one CREATE_GROUP.
   int GROUP_MAX = 20;
 
-  /// Files of one message.
+  /// The maximum number of files in one message.
   int FILES_MAX = 10;
 
-  /// Files that one LINKS names.
+  /// The maximum number of files in one LINKS.
   int LINKS_MAX = 50;
 
-  /// Bytes of a file in one frame. As base64 they fit into a line.
+  /// The maximum number of file bytes in one frame. Their base64 encoding must fit into one line.
   int PIECE_BYTES_MAX = 128 << 10;
 
-  /// Bounds of `Hello.silenceMaxMs`. A slow line is silent for seconds.
+  /// The lower bound of `Hello.silenceMaxMs`. A slow link can stall for several seconds.
   long SILENCE_MS_MIN = 10_000;
 
   long SILENCE_MS_MAX = 86_400_000;
@@ -58,25 +58,26 @@ public sealed interface ClientRequest {
   @JacksonInject(useInput = OptBoolean.FALSE)
   RequestHeader header();
 
-  /// Needs no login.
+  /// A request that an unauthenticated client may send.
   sealed interface Open extends ClientRequest {}
 
-  /// Changes replicated state.
+  /// A request that changes the replicated state.
   sealed interface Write extends ClientRequest {}
 
-  /// A write that checks a password or a code, or ends a login.
+  /// A write that verifies a password or an invite code, or that depends on the current login
+  /// session.
   sealed interface AccountWrite extends Write {}
 
-  /// A write whose command follows from the request and the ids of what it names.
+  /// A write that becomes a command simply by resolving its names to ids.
   sealed interface PlainWrite extends Write {}
 
-  /// A write about messages, or how far they are read.
+  /// A write that changes messages or read positions.
   sealed interface MessageWrite extends PlainWrite {}
 
   /// A write about a room.
   sealed interface RoomWrite extends PlainWrite {}
 
-  /// Answered from this server's copy.
+  /// A read, which the server serves from its own copy of the data.
   sealed interface Read extends ClientRequest {}
 
   /// A read about accounts.
@@ -88,14 +89,18 @@ public sealed interface ClientRequest {
   /// A read about rooms.
   sealed interface RoomRead extends Read {}
 
-  /// A request of single sign-on.
+  /// A request that belongs to single sign-on.
   sealed interface SingleSignOn extends ClientRequest {}
 
-  /// A request by an operator. All but ADMIN are FORBIDDEN before the proof, except that
-  /// administrators may make those that are [UserAdmin.Delegated].
+  /// An operator's request. All except ADMIN are rejected with FORBIDDEN until the client has
+  /// proved that it knows the operator key. Administrators may also send those that are
+  /// [UserAdmin.Delegated].
   sealed interface Operator extends Open permits Admin, ServerAdmin, UserAdmin, ImportAdmin {}
 
-  /// `silenceMaxMs`: the client sends something more often than that, and is gone if it does not.
+  /// Introduces the client to the server.
+  ///
+  /// @param silenceMaxMs the idle timeout: the server may disconnect the client if it sends nothing
+  ///   for this long
   record Hello(RequestHeader header, Optional<String> client, Optional<Long> silenceMaxMs)
       implements Open {
     public Hello {
@@ -112,17 +117,19 @@ public sealed interface ClientRequest {
 
   record Status(RequestHeader header) implements Open {}
 
-  /// The last changes of the primary.
+  /// Lists the recent changes of the primary.
   record Elections(RequestHeader header) implements Open {}
 
-  /// Whether a name is taken; before signing up, so without login.
+  /// Asks whether a username is taken. It is used before signing up, so it needs no login.
   record Exists(RequestHeader header, String username) implements Open {
     public Exists {
       username = Rules.account("username", username);
     }
   }
 
-  /// `general`: a person's account, which is in `#general` from the beginning.
+  /// Creates an account.
+  ///
+  /// @param general whether the new account joins `#general`, as accounts of human users do
   record Register(
       RequestHeader header,
       String username,
@@ -136,28 +143,30 @@ public sealed interface ClientRequest {
       inviteCode = inviteCode.map(Rules::inviteCode);
     }
 
-    /// An account that is in no room.
+    /// Creates a request for an account that joins no room.
     public Register(
         RequestHeader header, String username, String password, Optional<String> inviteCode) {
       this(header, username, password, inviteCode, false);
     }
   }
 
-  /// Who invites to which room with an invite code; before signing up, so without login.
+  /// Asks for the room and the issuer of an invite code. It is used before signing up, so it needs
+  /// no login.
   record Invitation(RequestHeader header, @Secret String inviteCode) implements Open {
     public Invitation {
       inviteCode = Rules.inviteCode(inviteCode);
     }
   }
 
-  /// Enters the room of an invite code.
+  /// Joins the room of an invite code.
   record UseInviteCode(RequestHeader header, @Secret String inviteCode) implements AccountWrite {
     public UseInviteCode {
       inviteCode = Rules.inviteCode(inviteCode);
     }
   }
 
-  /// Either username and password, or a token, or a ticket; or a username alone, as a `guest`.
+  /// Signs in with a username and a password, with a token, or with a ticket. A `guest` gives only
+  /// a username.
   record Login(
       RequestHeader header,
       Optional<String> username,
@@ -175,7 +184,7 @@ public sealed interface ClientRequest {
       cursor.ifPresent(EventCursor::check);
     }
 
-    /// The login of somebody who is no guest.
+    /// Creates a login that is not a guest's.
     public Login(
         RequestHeader header,
         Optional<String> username,
@@ -186,7 +195,7 @@ public sealed interface ClientRequest {
       this(header, username, password, token, ticket, cursor, false);
     }
 
-    /// Enters as a guest.
+    /// Returns a request to sign in as a guest.
     public static Login asGuest(RequestHeader header, String username) {
       return new Login(
           header,
@@ -203,7 +212,7 @@ public sealed interface ClientRequest {
           header, Optional.of(username), Optional.of(password), Optional.empty(), Optional.empty());
     }
 
-    /// A login without a ticket.
+    /// Creates a login without a ticket.
     public Login(
         RequestHeader header,
         Optional<String> username,
@@ -214,10 +223,11 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Begins a single sign-on. The client keeps `state` and `verifier`, both random, until the
-  /// provider sends the browser back to `redirectUri`.
+  /// Starts a single sign-on. The client chooses `state` and `verifier` at random, and keeps them
+  /// until the provider redirects the browser to `redirectUri`.
   ///
-  /// @param reauthenticate the provider must ask for credentials, even if it has a session
+  /// @param reauthenticate whether the provider must ask for credentials even if the user already
+  ///   has a session there
   record SsoUrl(
       RequestHeader header,
       @Secret String state,
@@ -233,9 +243,9 @@ public sealed interface ClientRequest {
 
   /// Exchanges the provider's authorization code for a login token.
   ///
-  /// @param username for a new account, in place of the name that the provider has
-  /// @param link the connection's account switches from its password to single sign-on
-  /// @param password the account's, which `link` requires
+  /// @param username the name for a new account, which overrides the name from the provider
+  /// @param link whether to switch the signed-in account from its password to single sign-on
+  /// @param password the account's current password, which `link` requires
   record SsoToken(
       RequestHeader header,
       @Secret String code,
@@ -256,22 +266,22 @@ public sealed interface ClientRequest {
   /// Generates a password for clients that cannot use single sign-on.
   record AppPassword(RequestHeader header) implements SingleSignOn {}
 
-  /// With neither `all` nor `end` it concerns this connection only and is no write. `end` voids the
-  /// token of this login, `all` those of all.
+  /// Signs out. `end` revokes the token of this login session, and `all` revokes all tokens of the
+  /// account. With neither, the request affects only this connection and is not logged.
   record Logout(
       RequestHeader header,
       @JsonProperty(defaultValue = "false") boolean all,
       @JsonInclude(NON_DEFAULT) boolean end)
       implements AccountWrite {}
 
-  /// `session`: its id as SESSIONS has it.
+  /// Ends a login session. `session` is an id from the response to SESSIONS.
   record EndSession(RequestHeader header, long session) implements PlainWrite {
     public EndSession {
       Rules.count("session", session);
     }
   }
 
-  /// With `username` it needs no login.
+  /// Changes a password. The request needs no login if it includes `username`.
   record SetPassword(
       RequestHeader header,
       @Secret Optional<String> username,
@@ -285,7 +295,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// With single sign-on, a recent sign-in replaces `password`.
+  /// Deletes the caller's account. An account with single sign-on needs a recent sign-in instead of
+  /// `password`.
   record DeleteAccount(RequestHeader header, @Secret Optional<String> password)
       implements AccountWrite {
     public DeleteAccount {
@@ -297,7 +308,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Without a value the preference is removed.
+  /// Sets a preference, or removes it if `value` is absent.
   record SetPreference(RequestHeader header, String name, Optional<String> value)
       implements PlainWrite {
     public SetPreference {
@@ -306,7 +317,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Sets the real name, the face (a JPEG in base64), or both. An empty text removes it.
+  /// Sets the real name, the avatar (`face`, a JPEG in base64), or both. An empty string removes
+  /// the value.
   record SetProfile(RequestHeader header, Optional<String> name, Optional<String> face)
       implements PlainWrite {
     public SetProfile {
@@ -318,7 +330,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Sets the push subscription of this login session. Without fields it is removed.
+  /// Sets the push subscription of this login session, or removes it if all fields are absent.
   record SetPush(
       RequestHeader header,
       Optional<String> endpoint,
@@ -342,7 +354,11 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// `to`: `@account` or `#room`. `broadcast`: the reply also appears in the room's timeline.
+  /// Sends a message.
+  ///
+  /// @param to `@account` or `#room`
+  /// @param notice whether bots must not reply to the message
+  /// @param broadcast whether the reply also appears in the room's timeline
   record Send(
       RequestHeader header,
       String to,
@@ -364,7 +380,7 @@ public sealed interface ClientRequest {
       }
     }
 
-    /// A message that is no broadcast.
+    /// Creates a message that is not a broadcast.
     public Send(
         RequestHeader header,
         String to,
@@ -375,19 +391,19 @@ public sealed interface ClientRequest {
       this(header, to, text, replyTo, notice, files, false);
     }
 
-    /// A message without files.
+    /// Creates a message without files.
     public Send(
         RequestHeader header, String to, String text, Optional<Long> replyTo, boolean notice) {
       this(header, to, text, replyTo, notice, List.of());
     }
 
-    /// A message that programs may answer.
+    /// Creates a message that has no files and is not a notice.
     public Send(RequestHeader header, String to, String text, Optional<Long> replyTo) {
       this(header, to, text, replyTo, false, List.of());
     }
   }
 
-  /// An uploaded file in a SEND. `preview`: the id of a small version of a picture.
+  /// An uploaded file that a SEND attaches. `preview` is the file id of an image's thumbnail.
   record SentFile(
       String file,
       String name,
@@ -401,8 +417,9 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// A piece of a file, from the offset `at`, as base64. Without `data` it asks how far the upload
-  /// is. Not a write: others see nothing before a SEND names the file.
+  /// Uploads the piece of a file that starts at the offset `at`, in base64. Without `data`, it only
+  /// asks for the progress of the upload. This is not a write: other users see nothing until a SEND
+  /// attaches the file.
   record Upload(
       RequestHeader header,
       String file,
@@ -415,13 +432,13 @@ public sealed interface ClientRequest {
       Rules.piece(size, at, data);
     }
 
-    /// The decoded `data`.
+    /// Returns the decoded `data`.
     public byte[] piece() {
       return Base64.getDecoder().decode(data.orElse(""));
     }
   }
 
-  /// Asks for the paths at which the caller gets files.
+  /// Asks for the download paths of files.
   record Links(RequestHeader header, List<String> files) implements ClientRequest {
     public Links {
       files = Rules.fileIds(files);
@@ -437,7 +454,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// `seqs`: at least one, at most 64. `forMe`: on the caller's own side alone.
+  /// Deletes between 1 and [#SEQS_MAX] messages. With `forMe`, they are only hidden from the
+  /// caller.
   record Delete(
       RequestHeader header,
       String conversation,
@@ -452,7 +470,7 @@ public sealed interface ClientRequest {
       Rules.reason(reason);
     }
 
-    /// A deletion without a reason.
+    /// Creates a deletion without a reason.
     public Delete(RequestHeader header, String conversation, List<Long> seqs, boolean forMe) {
       this(header, conversation, seqs, forMe, Optional.empty());
     }
@@ -472,14 +490,14 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Somebody is typing: told to the others, and neither written nor read.
+  /// Notifies the other participants that the caller is typing. Nothing is stored.
   record Typing(RequestHeader header, String conversation) implements ClientRequest {
     public Typing {
       conversation = Rules.conversation("conversation", conversation);
     }
   }
 
-  /// Adds a message to the account's private list, or removes it.
+  /// Adds a message to the account's saved messages, or removes it from them.
   record Save(
       RequestHeader header,
       String conversation,
@@ -509,7 +527,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Stops notifications of replies in the thread that has the message `seq`, or resumes them.
+  /// Mutes or unmutes the thread that contains the message `seq`.
   record MuteThread(
       RequestHeader header,
       String conversation,
@@ -571,7 +589,7 @@ public sealed interface ClientRequest {
       Rules.reason(reason);
     }
 
-    /// A departure without a reason.
+    /// Creates a request to leave without giving a reason.
     public LeaveRoom(RequestHeader header, String room) {
       this(header, room, Optional.empty());
     }
@@ -607,7 +625,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// `role`: owner, moderator or member.
+  /// Sets a member's role to owner, moderator or member.
   record SetRole(RequestHeader header, String room, String username, String role)
       implements RoomWrite {
     public SetRole {
@@ -624,7 +642,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Decides whether one needs an invitation to join.
+  /// Sets whether joining the room requires an invitation.
   record SetPrivate(RequestHeader header, String room, @JsonProperty("private") boolean isPrivate)
       implements RoomWrite {
     public SetPrivate {
@@ -632,7 +650,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Pins a message of a room, for all members to find.
+  /// Pins a message in a room.
   record Pin(RequestHeader header, String room, long seq) implements RoomWrite {
     public Pin {
       room = Rules.room("room", room);
@@ -647,7 +665,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Makes an invite code for a room, or changes it; with 0 `uses` it ends, also by its id.
+  /// Creates or updates an invite code for a room. If `uses` is 0, revokes the code, which may then
+  /// be given by its id.
   record SetInviteCode(
       RequestHeader header,
       @Secret String inviteCode,
@@ -662,7 +681,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Makes a webhook for a room. The client chooses the secret at random, as for an invite code.
+  /// Creates a webhook for a room. The client chooses the secret at random.
   record CreateWebhook(RequestHeader header, String room, @Secret String secret, String name)
       implements RoomWrite {
     public CreateWebhook {
@@ -672,7 +691,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// `webhook`: its `id` as WEBHOOKS has it.
+  /// Deletes a webhook. `webhook` is an `id` from the response to WEBHOOKS.
   record EndWebhook(RequestHeader header, String room, String webhook) implements RoomWrite {
     public EndWebhook {
       room = Rules.room("room", room);
@@ -680,8 +699,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Posts a message as a webhook; the secret stands for a login. With `all` it notifies the whole
-  /// room.
+  /// Posts a message through a webhook. The secret authenticates the request. With `all`, the
+  /// message notifies the whole room.
   record PostWebhook(
       RequestHeader header,
       @Secret String secret,
@@ -693,9 +712,9 @@ public sealed interface ClientRequest {
       Rules.message(text);
     }
 
-    /// Checks the form of a secret.
+    /// Checks the syntax of a secret.
     ///
-    /// @throws InvalidRequestException if no webhook can have it
+    /// @throws InvalidRequestException if the syntax is invalid
     public static void checkSecret(String secret) {
       Rules.webhookSecret(secret);
     }
@@ -707,7 +726,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// `name`: only accounts whose real name contains it.
+  /// Lists accounts. If `name` is given, lists only those whose real name contains it.
   record Users(
       RequestHeader header,
       @JsonProperty(defaultValue = "*") String pattern,
@@ -722,13 +741,13 @@ public sealed interface ClientRequest {
       name.ifPresent(ProfileRules::nameQuery);
     }
 
-    /// Accounts with any real name, or none.
+    /// Creates a request that does not filter by real name.
     public Users(RequestHeader header, String pattern, Optional<String> after, int limit) {
       this(header, pattern, after, limit, Optional.empty());
     }
   }
 
-  /// `faces`: with the pictures themselves.
+  /// Asks for the profiles of accounts. With `faces`, the response includes the avatar images.
   record Profiles(
       RequestHeader header, List<String> usernames, @JsonInclude(NON_DEFAULT) boolean faces)
       implements AccountRead {
@@ -741,10 +760,10 @@ public sealed interface ClientRequest {
 
   record Sessions(RequestHeader header) implements AccountRead {}
 
-  /// The key to subscribe with, and the push subscription of this login session.
+  /// Asks for the cluster's public VAPID key, and for the push subscription of this login session.
   record Push(RequestHeader header) implements Read {}
 
-  /// `password` as in `DeleteAccount`.
+  /// Asks for a one-time ticket that signs in another device. `password` is as in [DeleteAccount].
   record Ticket(RequestHeader header, @Secret Optional<String> password) implements Read {
     public Ticket {
       password.ifPresent(given -> Rules.oldPassword("password", given));
@@ -758,7 +777,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// `timeline`: describes each conversation's timeline, and lists its unread messages.
+  /// Lists the caller's conversations. With `timeline`, each entry describes the conversation's
+  /// timeline, and lists the unread messages in it.
   record Conversations(
       RequestHeader header,
       Optional<String> after,
@@ -770,14 +790,14 @@ public sealed interface ClientRequest {
       Rules.page(limit);
     }
 
-    /// Describes the conversations with all their replies.
+    /// Creates a request whose entries also cover the replies in threads.
     public Conversations(RequestHeader header, Optional<String> after, int limit) {
       this(header, after, limit, false);
     }
   }
 
-  /// At most one of `before` and `after`. `timeline`: in a room, leaves out replies that are no
-  /// broadcasts.
+  /// Asks for a page of messages. At most one of `before` and `after` may be given. With
+  /// `timeline`, a room's page omits replies unless they are broadcasts.
   record History(
       RequestHeader header,
       String conversation,
@@ -792,7 +812,7 @@ public sealed interface ClientRequest {
       Rules.page(limit);
     }
 
-    /// A page with all replies.
+    /// Creates a request for a page that includes all replies.
     public History(
         RequestHeader header,
         String conversation,
@@ -803,7 +823,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// The thread that has the message `seq`. Its replies are paged as by `History`.
+  /// Asks for the thread that contains the message `seq`. Its replies are paged as in [History].
   record Replies(
       RequestHeader header,
       String conversation,
@@ -820,9 +840,9 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// The messages that notified the account in its rooms.
+  /// Lists the room messages that notified the caller.
   ///
-  /// @param unread only those that it has not seen
+  /// @param unread whether to list only those that the caller has not seen
   /// @param before the `next` of the previous page
   record Mentions(
       RequestHeader header,
@@ -836,7 +856,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// The accounts that the caller's message `seq` addresses, and that cannot read it.
+  /// Lists the accounts that the caller's message `seq` mentions but that cannot read it.
   record Unreached(RequestHeader header, String conversation, long seq) implements MessageRead {
     public Unreached {
       conversation = Rules.conversation("conversation", conversation);
@@ -844,7 +864,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// `before`: the `next` of the page before.
+  /// Searches messages. `before` is the `next` of the previous page.
   record Search(
       RequestHeader header,
       String query,
@@ -860,7 +880,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// The pinned messages of a room. `before`: the `next` of the page before.
+  /// Lists the pinned messages of a room. `before` is the `next` of the previous page.
   record Pins(RequestHeader header, String room, Optional<String> before) implements MessageRead {
     public Pins {
       room = Rules.room("room", room);
@@ -868,7 +888,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// The messages that the account has saved.
+  /// Lists the messages that the caller has saved.
   record Saved(RequestHeader header, Optional<String> before) implements MessageRead {
     public Saved {
       before.ifPresent(SearchToken::parse);
@@ -914,7 +934,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// `after`: the id of the last one on the page before.
+  /// Lists the invite codes of a room. `after` is the id of the last code on the previous page.
   record InviteCodes(
       RequestHeader header,
       String room,
@@ -936,7 +956,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Without `proof` it asks for a nonce to prove the operator's key over.
+  /// Authenticates an operator by challenge and response. Without `proof`, it asks for a nonce;
+  /// `proof` is computed from that nonce and the operator key.
   record Admin(RequestHeader header, Optional<String> proof) implements Operator {
     public Admin {
       Rules.proof(proof);

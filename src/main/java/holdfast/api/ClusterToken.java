@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Opaque text for clients that stands for numbers in the history of one cluster, like
-/// `c2.3fa9c012.2s.0`. The cluster is named by the first 32 bits of its random id. Every `restore`
-/// founds a cluster with a new id, so a token of another history is recognised, even if both
-/// histories have commands with the same id.
+/// An opaque token that refers to a position in the history of one cluster, such as
+/// `c2.3fa9c012.2s.0`. It identifies the cluster by the first 32 bits of its random id. Every
+/// `restore` creates a cluster with a new id, so a token from another history is detected even if
+/// both histories have a command with the same id.
 ///
-/// @param tag names the cluster
+/// @param tag the prefix of the cluster id
 record ClusterToken(String tag, List<Long> numbers) {
   private static final char FORMAT_VERSION = '2';
   private static final int TAG_DIGITS = 8;
@@ -18,8 +18,10 @@ record ClusterToken(String tag, List<Long> numbers) {
     numbers = List.copyOf(numbers);
   }
 
-  /// @param kind a letter that tells tokens of different uses apart
-  /// @param clusterId 128 bits, hex
+  /// Formats a token.
+  ///
+  /// @param kind a letter that distinguishes the types of token
+  /// @param clusterId 128 bits in hexadecimal
   static String text(char kind, String clusterId, long... numbers) {
     StringBuilder text = new StringBuilder().append(kind).append(FORMAT_VERSION).append('.');
     text.append(tagOf(clusterId));
@@ -33,7 +35,7 @@ record ClusterToken(String tag, List<Long> numbers) {
     return clusterId.substring(0, TAG_DIGITS);
   }
 
-  /// Reads a token with `count` numbers. Empty if no server gave out this text.
+  /// Parses a token with `count` numbers. Returns empty if the text is malformed.
   static Optional<ClusterToken> read(char kind, String text, int count) {
     String[] fields = text.split("\\.", -1);
     if (fields.length != 2 + count
@@ -59,11 +61,11 @@ record ClusterToken(String tag, List<Long> numbers) {
     return tag.equals(tagOf(clusterId));
   }
 
-  /// Numbers of 0 or more in base 36, each in exactly one form.
+  /// The canonical base-36 encoding of non-negative numbers.
   static final class Base36 {
     private static final int BASE = 36;
 
-    /// Digits of the largest long.
+    /// The number of digits of `Long.MAX_VALUE`.
     private static final int DIGITS_MAX = 13;
 
     private Base36() {}
@@ -72,7 +74,7 @@ record ClusterToken(String tag, List<Long> numbers) {
       return Long.toString(value, BASE);
     }
 
-    /// The number up to `max`, or empty if the text is not its one form.
+    /// Parses a number. Returns empty if it exceeds `max` or the text is not canonical.
     static Optional<Long> parse(String text, long max) {
       if (text.isEmpty() || text.length() > DIGITS_MAX) {
         return Optional.empty();

@@ -8,19 +8,19 @@ public enum ErrorCode {
   BAD_REQUEST(false),
   NOT_LOGGED_IN(false),
   BAD_CREDENTIALS(false),
-  /// The password is right, but good only for SET_PASSWORD.
+  /// The password is correct, but may only be used for SET_PASSWORD.
   PASSWORD_EXPIRED(false),
   /// The request needs a more recent sign-in.
   SIGN_IN_AGAIN(false),
-  /// The provider of single sign-on cannot be reached, or is set up wrongly.
+  /// The single sign-on provider is unreachable or misconfigured.
   PROVIDER_FAILED(false),
   USERNAME_TAKEN(false),
-  /// Accounts are made by invitation only, or the invite code given is not valid.
+  /// Signing up requires an invite code, or the given code is invalid.
   INVITE_CODE_NEEDED(false),
   NO_SUCH_USER(false),
   NO_SUCH_ROOM(false),
   NO_SUCH_MESSAGE(false),
-  /// This server does not have a file that a SEND names.
+  /// This server does not have a file that the SEND attaches.
   FILE_MISSING(false),
   ROOM_EXISTS(false),
   NOT_A_MEMBER(false),
@@ -28,13 +28,13 @@ public enum ErrorCode {
   FORBIDDEN(false),
   LIMIT(false),
   INTERNAL(false),
-  /// Nobody remembers any more whether an earlier attempt was done; this one was not.
+  /// This attempt was not applied, and the cluster no longer knows whether an earlier one was.
   FORGOTTEN(false),
   /// The connection comes from another machine and is not encrypted.
   TLS_REQUIRED(false),
   RATE_LIMITED(true),
   BUSY(true),
-  /// Certainly not done this time; an earlier attempt that got TIMEOUT may be.
+  /// This attempt was certainly not applied. An earlier attempt that got TIMEOUT may have been.
   NO_PRIMARY(true),
   BEHIND(true),
   /// The outcome is unknown: only the same request_id makes a retry safe.

@@ -2,17 +2,17 @@ package holdfast.api;
 
 import java.util.Optional;
 
-/// A place in the stream of events, as clients see it: opaque text, the same on every server.
-/// Stands for the cluster, a command's id, and the number of the event among that command's events.
+/// A position in the event stream. Clients see it as an opaque token that is valid on every server.
+/// It encodes the cluster, a command's id, and the index of the event within that command.
 public final class EventCursor {
   private static final char KIND = 'c';
 
   private EventCursor() {}
 
-  /// After the event `part` of the command `id`; id 0 is the beginning of time.
+  /// The position after event number `part` of the command `id`. Id 0 precedes all events.
   ///
-  /// @param id packed timeline and log index, at least 0
-  /// @param part from 0
+  /// @param id the packed timeline and log index, at least 0
+  /// @param part the event's index within the command, from 0
   public record Position(long id, int part) implements Comparable<Position> {
     @Override
     public int compareTo(Position other) {
@@ -25,18 +25,18 @@ public final class EventCursor {
     return ClusterToken.text(KIND, clusterId, id, part);
   }
 
-  /// The position that `text` was made of. Empty if the cursor is of another cluster than
-  /// `clusterId`, or no cursor: the client cannot resume and must reload.
+  /// Returns the position that `text` encodes, or empty if the cursor is malformed or belongs to
+  /// another cluster. In that case the client cannot resume, and must reload.
   public static Optional<Position> positionIn(String clusterId, String text) {
     return read(text).filter(token -> token.belongsTo(clusterId)).map(_ -> position(text));
   }
 
-  /// Whether the event of `cursor` comes after that of `other`, of the same cluster.
+  /// Returns whether `cursor` is after `other`. Both must belong to the same cluster.
   public static boolean isAfter(String cursor, String other) {
     return position(cursor).compareTo(position(other)) > 0;
   }
 
-  /// Whether the event of `cursor` was caused by the write with this `index`.
+  /// Returns whether the write with this `index` caused the event at `cursor`.
   public static boolean isCausedBy(String cursor, String index) {
     Optional<Long> command = read(cursor).map(token -> token.numbers().getFirst());
     return command.isPresent() && command.equals(IndexToken.id(index));
@@ -48,12 +48,12 @@ public final class EventCursor {
         .orElse(new Position(0, 0));
   }
 
-  /// Checks that a server may have given out `text`.
+  /// Checks the syntax of a cursor.
   ///
-  /// @throws InvalidRequestException if not
+  /// @throws InvalidRequestException if it is malformed
   public static void check(String text) {
     if (read(text).isEmpty()) {
-      throw new InvalidRequestException("`cursor` is not one that a server gave out");
+      throw new InvalidRequestException("`cursor` is invalid: use a cursor that a server returned");
     }
   }
 

@@ -15,32 +15,33 @@ import holdfast.util.Since;
 import java.util.List;
 import java.util.Optional;
 
-/// An operator's request that imports the history of another chat. Each can be repeated at any
-/// server and at any time, and needs no request_id.
+/// An operator's request that imports history from another chat system. These requests are
+/// idempotent: they need no request_id, and can be retried on any server at any time.
 ///
-/// The client chooses two kinds of numbers: `source` identifies the export, and `item` one account
-/// or conversation in it.
+/// The client chooses two kinds of id: `source` identifies the export, and `item` identifies one
+/// account or conversation in it.
 public sealed interface ImportAdmin extends ClientRequest.Operator {
-  /// Messages or members in one request. Other people's writes may have to wait for all of them.
+  /// The maximum number of messages or members in one request. Users' writes may have to wait for a
+  /// whole batch.
   int BATCH_MAX = 128;
 
-  /// Reactions to one message.
+  /// The maximum number of reactions to one message.
   int REACTIONS_MAX = 1_000;
 
-  /// Pinned messages of one room.
+  /// The maximum number of pinned messages in one room.
   int PINS_MAX = 20;
 
-  /// Whether a text shows anything, as that of a message must.
+  /// Returns whether the text has a visible character, as every message must.
   static boolean isVisible(String text) {
     return !text.codePoints().allMatch(TextRules::isInvisible);
   }
 
-  /// Whether an image in base64 can be an account's avatar.
+  /// Returns whether a base64-encoded image is a valid avatar.
   static boolean isAvatar(String base64) {
     return ProfileRules.isSmallJpeg(base64);
   }
 
-  /// The name of a person or, with its suffix, of a bot.
+  /// Validates and folds a username, or the name of a bot including its suffix.
   private static String sender(String field, String name) {
     return name.endsWith(Webhook.SUFFIX)
         ? Rules.webhookName(name.substring(0, name.length() - Webhook.SUFFIX.length()))
@@ -55,7 +56,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     return List.copyOf(items);
   }
 
-  /// Lists the items of `source`, and the locked ones of all sources, from the item `after` on.
+  /// Lists the items of `source`, and the locked items of all sources, starting after the item
+  /// `after`.
   record ImportStatus(RequestHeader header, long source, @JsonInclude(NON_DEFAULT) long after)
       implements ImportAdmin {
     public ImportStatus {
@@ -133,7 +135,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// As UPLOAD, for the sender of an imported message, and without the quotas of an account.
+  /// Uploads a file like UPLOAD, on behalf of the sender of an imported message. The account's
+  /// quotas do not apply.
   record ImportFile(
       RequestHeader header,
       String sender,
@@ -149,7 +152,7 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Appends messages to locked conversations. Those that are there already are skipped.
+  /// Appends messages to locked conversations. Messages that already exist are skipped.
   record ImportMessages(RequestHeader header, List<ImportedMessage> messages)
       implements ImportAdmin {
     public ImportMessages {
@@ -157,9 +160,9 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// A message of another chat.
+  /// A message from another chat system.
   ///
-  /// @param time when it was sent there, ms since the epoch, as is `edited`
+  /// @param time when it was originally sent, in ms since the epoch (like `edited`)
   /// @param replyTo the seq of an earlier message
   /// @param broadcast whether this reply was also sent to the room
   record ImportedMessage(
@@ -190,11 +193,12 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       if (!deleted) {
         Rules.message(text);
       } else if (!text.isEmpty() || edited > 0 || !reactions.isEmpty() || !files.isEmpty()) {
-        throw new InvalidRequestException("a `deleted` message has no content");
+        throw new InvalidRequestException("a `deleted` message must not have any content");
       }
     }
 
-    /// Counts this message. The checksum covers everything but the ids and contents of files.
+    /// Returns the tally of this one message. The checksum covers everything but the ids and
+    /// contents of files.
     public OkPayload.Tally tally() {
       StringBuilder all = new StringBuilder();
       all.append(seq).append(' ').append(sender).append(' ').append(time).append(' ');
@@ -222,8 +226,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Adds members to a locked room, with all its messages marked as read. An account that is at a
-  /// limit is skipped.
+  /// Adds members to a locked room, and marks all its messages as read for them. An account is
+  /// skipped if adding it would exceed a limit.
   record ImportMembers(
       RequestHeader header,
       long item,
@@ -239,7 +243,7 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Counts the stored messages of an item after the seq `after`, at most up to `last`.
+  /// Counts an item's stored messages with seqs above `after`, up to at most `last`.
   record ImportTally(
       RequestHeader header, long item, @JsonInclude(NON_DEFAULT) long after, long last)
       implements ImportAdmin {
@@ -250,8 +254,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Unlocks a conversation and pins messages by their seqs. With `abandon`, a room without members
-  /// is closed.
+  /// Unlocks a conversation, and pins the messages with the given seqs. With `abandon`, closes the
+  /// room if it has no members.
   record EndImport(
       RequestHeader header,
       long item,
@@ -265,8 +269,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Makes `code` the one-time password of an imported account that has not been claimed. It must
-  /// be random, since it is stored with a fast hash.
+  /// Sets `code` as the one-time password of an unclaimed imported account. The code must be
+  /// random, because it is stored with a fast hash.
   record IssueClaim(RequestHeader header, String username, @Secret String code)
       implements ImportAdmin {
     private static final int CODE_CHARACTERS_MIN = 22;

@@ -2,7 +2,7 @@ package holdfast.api;
 
 import java.util.Optional;
 
-/// The `index` of a write as clients see it: opaque text that stands for the cluster and the
+/// The `index` of a write as clients see it: an opaque token that encodes the cluster and the
 /// command's id.
 public final class IndexToken {
   private static final char KIND = 'i';
@@ -13,25 +13,26 @@ public final class IndexToken {
     return ClusterToken.text(KIND, clusterId, id);
   }
 
-  /// The id that `text` was made of. Empty if the token is of another cluster than `clusterId`, or
-  /// no token.
+  /// Returns the command id that `text` encodes, or empty if the token is malformed or belongs to
+  /// another cluster.
   public static Optional<Long> idIn(String clusterId, String text) {
     return ClusterToken.read(KIND, text, 1)
         .filter(token -> token.belongsTo(clusterId))
         .map(token -> token.numbers().getFirst());
   }
 
-  /// The id that `text` was made of, whatever the cluster.
+  /// Returns the command id that `text` encodes, without checking the cluster.
   static Optional<Long> id(String text) {
     return ClusterToken.read(KIND, text, 1).map(token -> token.numbers().getFirst());
   }
 
-  /// Checks that a server may have given out `text`.
+  /// Checks the syntax of a token.
   ///
-  /// @throws InvalidRequestException if not
+  /// @throws InvalidRequestException if it is malformed
   public static void check(String field, String text) {
     if (ClusterToken.read(KIND, text, 1).isEmpty()) {
-      throw new InvalidRequestException("`" + field + "` is not an index that a server gave out");
+      throw new InvalidRequestException(
+          "`" + field + "` is invalid: use an index that a server returned");
     }
   }
 }

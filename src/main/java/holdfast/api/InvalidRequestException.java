@@ -1,7 +1,8 @@
 package holdfast.api;
 
-/// A request that breaks the protocol's rules whatever the state of the cluster: BAD_REQUEST. The
-/// message is one sentence that names the field, and never repeats what it held: it may be logged.
+/// Thrown for a request that is invalid regardless of the cluster's state; the client gets
+/// BAD_REQUEST. The message names the field but never includes its value, because messages may be
+/// logged.
 public final class InvalidRequestException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
@@ -9,7 +10,7 @@ public final class InvalidRequestException extends IllegalArgumentException {
     super(message);
   }
 
-  /// None: bad requests are ordinary, and must not cost more than good ones.
+  /// Omits the stack trace. Invalid requests are common, and must not cost more than valid ones.
   @Override
   public synchronized Throwable fillInStackTrace() {
     return this;

@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// The syntax of account and room names: `[a-z0-9][a-z0-9_.-]{0,31}`, a room with `#` before it.
-/// ASCII letters are folded to lower case, and only they: no other character becomes a name by
-/// folding.
+/// The syntax of account and room names: `[a-z0-9][a-z0-9_.-]{0,31}`, with the prefix `#` for a
+/// room. Only ASCII letters are folded to lower case, so folding never turns an invalid name into a
+/// valid one.
 public final class NameSyntax {
-  /// Characters of an account's name, or of a room's after its `#`.
+  /// The maximum length of a name, not counting a room's `#`.
   public static final int LENGTH_MAX = 32;
 
-  /// What the name of a guest who has left ends with.
+  /// Matches the name of a guest who has left, such as `anna~3f`.
   private static final Pattern FORMER_GUEST = Pattern.compile("^[^~]*~[0-9a-z]{1,13}$");
 
   private static final Pattern IRC_SERVICE =
@@ -21,22 +21,23 @@ public final class NameSyntax {
   /// The words after `@` that mention all members of a room.
   private static final Set<String> MENTIONS_OF_ALL = Set.of("all", "here", "channel", "everyone");
 
-  /// Words that stand in place of a username: in the audit log, and in what clients show.
+  /// Words that the audit log and clients show instead of a username.
   private static final Set<String> PLACEHOLDERS = Set.of("operator", "you");
 
   private NameSyntax() {}
 
-  /// Whether `@name` mentions all members of a room, even if an older account has that name.
+  /// Returns whether `@name` mentions all members of a room. It does so even if an older account
+  /// has that name.
   public static boolean mentionsAll(String name) {
     return MENTIONS_OF_ALL.contains(name);
   }
 
-  /// Whether the name has a built-in meaning. No new account may have it.
+  /// Returns whether the name has a built-in meaning, which makes it unavailable to new accounts.
   public static boolean isReserved(String account) {
     return whyReserved(account).isPresent();
   }
 
-  /// Explains the built-in meaning of a name; empty if it has none.
+  /// Returns why a name is reserved, or empty if it is not.
   static Optional<String> whyReserved(String account) {
     if (mentionsAll(account)) {
       return Optional.of("@" + account + " notifies a whole room");
@@ -49,18 +50,18 @@ public final class NameSyntax {
         : Optional.empty();
   }
 
-  /// The account's name, folded; empty if it is none.
+  /// Returns the folded account name, or empty if it is invalid.
   public static Optional<String> account(String text) {
     return bare(text);
   }
 
-  /// The room's name with `#`, folded; empty if it is none.
+  /// Returns the folded room name including `#`, or empty if it is invalid.
   public static Optional<String> room(String text) {
     return prefixed(text, '#');
   }
 
-  /// `@account` or `#room`, folded; empty if it is neither. The account may be that of a guest who
-  /// has left, like `@anna~3f`.
+  /// Returns the folded `@account` or `#room`, or empty if the text is neither. The name of a guest
+  /// who has left, such as `@anna~3f`, is valid here.
   public static Optional<String> conversation(String text) {
     if (!text.startsWith("@")) {
       return room(text);
@@ -97,7 +98,7 @@ public final class NameSyntax {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z');
   }
 
-  /// What was typed to find a name, as names are written: Łuk finds lukasz.
+  /// Folds the case and accents of a search term, so that "Łuk" finds "lukasz".
   public static String foldForSearch(String typed) {
     return SearchWords.folded(typed);
   }

@@ -23,20 +23,22 @@ import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What an OK carries. An absent Optional is written as `null` where the protocol lists the field,
-/// and left out where it says so.
+/// The payload of an OK response. An empty `Optional` is omitted from the JSON, unless it is
+/// annotated with `ALWAYS`, which writes `null`.
 public sealed interface OkPayload {
   record Empty() implements OkPayload {}
 
-  /// The answer to PING.
+  /// The response to PING.
   ///
-  /// @param index the last command that the server has applied; left out before the first
+  /// @param index the last command that the server has applied; absent if there is none
   record Pong(Optional<String> index) implements OkPayload {}
 
   record HelpText(String text) implements OkPayload {}
 
-  /// `guests`, which is left out when false: one may enter without a password. `sso`: the host name
-  /// of the provider of single sign-on, if there is one.
+  /// The response to HELLO.
+  ///
+  /// @param guests whether users may sign in as guests, without a password
+  /// @param sso the host name of the single sign-on provider, if there is one
   record Hello(
       int protocol,
       String cluster,
@@ -52,14 +54,17 @@ public sealed interface OkPayload {
       Optional<String> sso)
       implements OkPayload {}
 
-  /// `why` is left out when there is a primary, `warning` (for an operator) when there is nothing
-  /// to warn of.
+  /// The response to STATUS.
   ///
   /// @param failuresTolerated how many more voters may fail without stopping writes or losing a
   ///   file
-  /// @param failuresAwaitingFiles how many further ones would stop no writes, but could lose a file
-  /// @param avoided the server sends its clients to others, as `warning` says
-  /// @param fault why the server cannot serve clients, whether or not another one can
+  /// @param why why there is no primary; absent if there is one
+  /// @param warning a warning for operators, if there is one
+  /// @param avoided whether this server redirects its clients to other servers; `warning` has the
+  ///   reason
+  /// @param failuresAwaitingFiles how many additional failures would not stop writes, but could
+  ///   lose a file
+  /// @param fault why this server cannot serve clients, whether or not another server can
   record Status(
       List<ServerStatus> servers,
       @JsonInclude(ALWAYS) Optional<String> primary,
@@ -73,7 +78,7 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) int failuresAwaitingFiles,
       Optional<String> fault)
       implements OkPayload {
-    /// Returns this status with the fault `other`, unless it has one.
+    /// Returns a copy whose fault is `other`, unless this status already has a fault.
     public Status withFaultIfAbsent(String other) {
       return new Status(
           servers,
@@ -89,34 +94,37 @@ public sealed interface OkPayload {
           fault.or(() -> Optional.of(other)));
     }
 
-    /// How many more voters may stop for a while, as for a restart. Their files come back with
-    /// them.
+    /// Returns how many more voters may stop temporarily, for example to restart. Files do not
+    /// limit this number, because a restarted server still has them.
     public int stopsTolerated() {
       return failuresTolerated + failuresAwaitingFiles;
     }
 
-    /// The row of a server, if there is one.
+    /// Returns the status of the given server, if it is a member.
     public Optional<ServerStatus> row(ServerId server) {
       String id = server.toString();
       return servers.stream().filter(row -> row.serverId().equals(id)).findFirst();
     }
   }
 
-  /// The terms in which the server asked knew a primary, the oldest first.
+  /// The terms in which the responding server knew a primary, oldest first.
   ///
-  /// @param now that server's clock, ms since the epoch, as is every time in it
+  /// @param now that server's clock in ms since the epoch; all times in `elections` are from the
+  ///   same clock
   record Elections(long now, List<Election> elections) implements OkPayload {
     public Elections {
       elections = List.copyOf(elections);
     }
   }
 
-  /// A term with a primary.
+  /// A term that had a primary.
   ///
-  /// @param time when the server asked learnt of it
-  /// @param votes who elected it; empty: only the primary itself knows
-  /// @param gapMs how long there was no primary before; absent: none was ever known
-  /// @param loss absent: it is still primary
+  /// @param time when the responding server learned of the primary
+  /// @param votes the servers that voted for the primary; empty unless the responding server is
+  ///   that primary
+  /// @param gapMs how long the cluster had been without a primary; absent if no earlier primary is
+  ///   known
+  /// @param loss how the term ended; absent if it has not
   record Election(
       long term,
       String primary,
@@ -136,13 +144,13 @@ public sealed interface OkPayload {
 
   /// The end of a primary's term.
   ///
-  /// @param ended its last sign of life
+  /// @param ended when the primary was last heard from
   record PrimaryLoss(long ended, String why) {}
 
-  /// To every write that has nothing more to tell. `acked` only with ack=all.
+  /// The response to a write that has no other result. `acked` is present only with `ack: all`.
   record Written(String index, OptionalInt acked) implements OkPayload {}
 
-  /// To any write with ack=primary.
+  /// The response to any write with `ack: primary`.
   record Accepted() implements OkPayload {}
 
   record Registered(String username, String index, OptionalInt acked) implements OkPayload {}
@@ -150,7 +158,8 @@ public sealed interface OkPayload {
   record Sent(String conversation, long seq, long time, String index, OptionalInt acked)
       implements OkPayload {}
 
-  /// `announcements`, which is left out when there are none: those since `lastSeen`, oldest first.
+  /// The response to LOGIN. `announcements` has those made since `lastSeen`, oldest first, and is
+  /// absent if there are none.
   record LoggedIn(
       String username,
       String token,
@@ -166,12 +175,13 @@ public sealed interface OkPayload {
 
   record Announcement(String text, long time) {}
 
-  /// How much came since one read last.
+  /// The number of unread messages, and of the conversations that contain them.
   record Unread(long messages, long conversations) {}
 
   record Existence(boolean exists) implements OkPayload {}
 
-  /// `by`: absent for an operator's code, and so may be `room`.
+  /// The room and the issuer of an invite code. An operator's code has no `by`, and may have no
+  /// `room`.
   record Invitation(Optional<String> room, Optional<String> by, Optional<String> title)
       implements OkPayload {}
 
@@ -179,10 +189,10 @@ public sealed interface OkPayload {
 
   record Ticket(String ticket) implements OkPayload {}
 
-  /// A QR code. `rows` run from the top, with `1` for each dark module and `0` for each light one
+  /// A QR code. `rows` run from top to bottom, with `1` for a dark module and `0` for a light one.
   record QrCode(List<String> rows) implements OkPayload {}
 
-  /// Where the browser signs in.
+  /// The provider's URL at which the browser signs in.
   record SsoUrl(String url) implements OkPayload {}
 
   /// A token for LOGIN.
@@ -190,18 +200,19 @@ public sealed interface OkPayload {
 
   record AppPassword(String password) implements OkPayload {}
 
-  /// By name.
+  /// The account's preferences, keyed by name.
   record Preferences(Map<String, String> preferences) implements OkPayload {}
 
-  /// The answer to PUSH.
+  /// The response to PUSH.
   ///
-  /// @param key the cluster's public VAPID key, base64url
-  /// @param endpoint left out if the login session has no subscription
+  /// @param key the cluster's public VAPID key, in base64url
+  /// @param endpoint absent if the login session has no subscription
   record Push(String key, Optional<String> endpoint) implements OkPayload {}
 
-  /// The last used first.
+  /// The account's login sessions, most recently used first.
   ///
-  /// @param resets every reset of the password by an administrator, newest first
+  /// @param resets every password reset that an administrator has made for the account, newest
+  ///   first
   record Sessions(List<SessionInfo> sessions, @JsonInclude(NON_EMPTY) List<ActionInfo> resets)
       implements OkPayload {
     public Sessions {
@@ -209,14 +220,14 @@ public sealed interface OkPayload {
     }
   }
 
-  /// A page of what operators and administrators have done, newest first.
+  /// A page of the audit log, newest first.
   ///
-  /// @param next to be given as `before` for the next page; absent at the end
+  /// @param next the value of `before` for the next page; absent on the last page
   record AdminActions(List<ActionInfo> actions, Optional<String> next) implements OkPayload {}
 
   /// An action of an operator or administrator. See [AdminAction].
   ///
-  /// @param by absent: an operator
+  /// @param by the administrator; absent for an operator
   record ActionInfo(
       long time,
       Optional<String> by,
@@ -225,11 +236,11 @@ public sealed interface OkPayload {
       Optional<String> room,
       Optional<String> detail) {}
 
-  /// A sign-in of an account, which lasts over connections and servers until it ends.
+  /// A login session, which outlives connections and is valid on every server.
   ///
-  /// @param client the name of the program; may be empty
-  /// @param begin when the password was given, ms since the epoch, as is `lastSeen`
-  /// @param current whether it is the asking connection's
+  /// @param client the name of the client program; may be empty
+  /// @param begin when the user signed in, in ms since the epoch (like `lastSeen`)
+  /// @param current whether the request came from this session
   record SessionInfo(
       long session,
       String client,
@@ -239,8 +250,10 @@ public sealed interface OkPayload {
 
   record Users(List<User> users, boolean more) implements OkPayload {}
 
-  /// `blocked`, which is left out when false: the one who asks blocks this account. `guest` alike:
-  /// it has no password, and ends when its user leaves.
+  /// An entry in the list of users.
+  ///
+  /// @param blocked whether the caller has blocked this account
+  /// @param guest whether the account has no password, and is deleted when its user leaves
   record User(
       String username,
       boolean online,
@@ -249,13 +262,13 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean guest,
       Optional<String> name) {}
 
-  /// Only accounts that have a real name or a face.
+  /// The response to PROFILES. It omits accounts that have neither a real name nor an avatar.
   record Profiles(List<ProfileInfo> profiles) implements OkPayload {}
 
-  /// The real name and the face of an account.
+  /// The real name and the avatar of an account.
   ///
-  /// @param faceId changes with the face
-  /// @param face a JPEG in base64, if it was asked for
+  /// @param faceId changes whenever the avatar does
+  /// @param face the avatar as a JPEG in base64, if it was requested
   record ProfileInfo(
       String username, Optional<String> name, Optional<String> faceId, Optional<String> face) {}
 
@@ -263,8 +276,8 @@ public sealed interface OkPayload {
 
   /// An account as operators see it.
   ///
-  /// @param created ms since the epoch, as is `lastSeen`
-  /// @param oneTimePassword its user has yet to replace the password that an operator set
+  /// @param created in ms since the epoch (like `lastSeen`)
+  /// @param oneTimePassword whether the user still has to replace a password that an operator set
   record AccountState(
       String username,
       long created,
@@ -278,16 +291,19 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean sso,
       Optional<String> name) {}
 
-  /// `invited`: the rooms that the account is invited to.
+  /// A page of the caller's conversations. `invited` lists the rooms that the caller is invited to.
   record Conversations(
       List<Conversation> conversations, boolean more, Optional<List<String>> invited)
       implements OkPayload {}
 
-  /// `last` is null for a room without messages. `peerReadSeq`: how far the other account of a
-  /// direct conversation has read. `isPrivate`: one needs an invitation to join the room.
-  /// `unreadSeqs`: the timeline's newest unread messages, if the request has `timeline`.
-  /// `unsearchedSeq`: the search for them reached its limit, and there may be others up to this
-  /// one.
+  /// An entry in the list of conversations.
+  ///
+  /// @param last the newest message; absent for a room without messages
+  /// @param peerReadSeq how far the other account of a direct conversation has read
+  /// @param isPrivate whether joining the room requires an invitation
+  /// @param unreadSeqs the timeline's newest unread messages, if the request has `timeline`
+  /// @param unsearchedSeq present if the search for unread messages reached its limit; there may be
+  ///   more up to this seq
   record Conversation(
       String conversation,
       long lastSeq,
@@ -301,7 +317,8 @@ public sealed interface OkPayload {
       Optional<List<Long>> unreadSeqs,
       Optional<Long> unsearchedSeq) {}
 
-  /// `text`: the first 200 code points; null on the wire, and empty here, when `deleted`.
+  /// A preview of a conversation's newest message. `text` has its first 200 code points, and is
+  /// empty if the message is `deleted`.
   record LastMessage(
       long seq,
       String sender,
@@ -316,27 +333,28 @@ public sealed interface OkPayload {
     }
   }
 
-  /// `next`: where to continue after a page of a timeline that is empty although `more` follow.
+  /// A page of messages. A page of a timeline can be empty although `more` follow; `next` is then
+  /// the seq at which to continue.
   record History(List<HistoryMessage> messages, boolean more, Optional<Long> next)
       implements OkPayload {
-    /// A page that continues at its messages.
+    /// Creates a page without `next`: the client continues from the seqs of its messages.
     public History(List<HistoryMessage> messages, boolean more) {
       this(messages, more, Optional.empty());
     }
   }
 
-  /// The addressees of a message that cannot read it.
+  /// The accounts that a message mentions but that cannot read it.
   record Unreached(List<UnreachedAccount> accounts) implements OkPayload {}
 
-  /// `reason`: not_member, disabled or deleted.
+  /// An account that cannot read a message. `reason` is not_member, disabled or deleted.
   record UnreachedAccount(String username, String reason) {}
 
   /// A page of a thread.
   ///
-  /// @param first its root; absent if the caller has hidden that
-  /// @param messages replies, ascending
-  /// @param muted the caller has muted the thread
-  /// @param canBroadcast all servers support `broadcast` in SEND
+  /// @param first the thread's root; absent if the caller has hidden it
+  /// @param messages the replies, in ascending order
+  /// @param muted whether the caller has muted the thread
+  /// @param canBroadcast whether all servers support `broadcast` in SEND
   record Replies(
       Optional<HistoryMessage> first,
       List<HistoryMessage> messages,
@@ -345,34 +363,35 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean canBroadcast)
       implements OkPayload {}
 
-  /// The replies to a message.
+  /// A summary of the replies to a message.
   ///
   /// @param replies their number, including deleted ones
-  /// @param repliers the latest first
-  /// @param lastSeq of the newest reply
+  /// @param repliers their senders, most recent first
+  /// @param lastSeq the seq of the newest reply
   record ThreadInfo(long replies, List<String> repliers, long lastSeq) {}
 
   /// A page of the messages that notified the caller, newest first.
   ///
-  /// @param next to be given as `before` for the next page
-  /// @param unread the number of unread ones on all pages
+  /// @param next the value of `before` for the next page
+  /// @param unread the number of unread mentions on all pages
   record Mentions(
       List<Mention> messages, @JsonInclude(ALWAYS) Optional<String> next, boolean more, long unread)
       implements OkPayload {}
 
-  /// A message that notified the caller. It is `unread` until MARK_SEEN names it. `untracked`: it
-  /// mentions all members of a large room, and is never `unread`.
+  /// A message that notified the caller. It is `unread` until a MARK_SEEN includes it. An
+  /// `untracked` message mentions all members of a large room, and is never `unread`.
   record Mention(
       String conversation,
       @JsonUnwrapped HistoryMessage message,
       @JsonInclude(NON_DEFAULT) boolean unread,
       @JsonInclude(NON_DEFAULT) boolean untracked) {}
 
-  /// `senderDeleted`, which is left out when false: the sender's account is gone. `requestId` only
-  /// on one's own messages. `text` is null on the wire, and empty here, when `deleted`.
-  /// `reactions`: who put which emoji, the oldest first. `guest`, which is left out when false: the
-  /// sender is one. `notice` alike: no program may answer it. `all`, `root`, `notifies` and
-  /// `broadcast`: see [ServerEvent.Message]. `thread`: on a root with replies.
+  /// A stored message in its current state. See [ServerEvent.Message] for the components that both
+  /// records have.
+  ///
+  /// @param reactions the accounts that reacted with each emoji, oldest first
+  /// @param senderDeleted whether the sender's account has been deleted
+  /// @param thread present on the root of a thread that has replies
   record HistoryMessage(
       long seq,
       String sender,
@@ -400,7 +419,7 @@ public sealed interface OkPayload {
       return Optional.of(text).filter(_ -> !text.isEmpty());
     }
 
-    /// A message of somebody who is no guest.
+    /// Creates a plain message: it has no files, mentions or thread, and its sender is not a guest.
     public HistoryMessage(
         long seq,
         String sender,
@@ -434,7 +453,7 @@ public sealed interface OkPayload {
           List.of());
     }
 
-    /// A message as it was sent.
+    /// Creates a plain message that is neither edited nor deleted.
     public HistoryMessage(
         long seq,
         String sender,
@@ -458,7 +477,8 @@ public sealed interface OkPayload {
     }
   }
 
-  /// `next` is to be given as `before` for the next page; null when there is none.
+  /// A page of messages from SEARCH, PINS or SAVED. `next` is the value of `before` for the next
+  /// page, and is absent on the last page.
   record SearchResults(
       List<FoundMessage> messages,
       @JsonInclude(ALWAYS) Optional<String> next,
@@ -466,7 +486,8 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean unfinished)
       implements OkPayload {}
 
-  /// A file of a message. `file` and `preview` are ids, for LINKS. `removed`: they are deleted.
+  /// A file attached to a message. `file` and `preview` are ids for LINKS. If `removed` is set,
+  /// both have been deleted.
   record FileInfo(
       String file,
       String name,
@@ -476,26 +497,27 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) int width,
       @JsonInclude(NON_DEFAULT) int height,
       @JsonInclude(NON_DEFAULT) boolean removed) {
-    /// The files of a message as clients see them.
+    /// Converts the attachments of a message to the form that clients see.
     public static List<FileInfo> of(List<Attachment> files) {
       return files.isEmpty() ? List.of() : files.stream().map(FileInfo::of).toList();
     }
 
-    /// The text of a message, unless it only lists its files: clients send that for an empty text.
+    /// Returns the text of a message, or empty if it only lists the names of its files. Clients
+    /// send such a list when the user has typed no text.
     public static Optional<String> caption(String text, List<FileInfo> files) {
       return Optional.of(text)
           .filter(
               _ -> !text.equals(String.join(", ", files.stream().map(FileInfo::name).toList())));
     }
 
-    /// The file for clients that show only text, like `photo.webp (410 KB) https://…/file.webp`.
+    /// Formats the file for text-only clients, as in `photo.webp (410 KB) https://…/file.webp`.
     ///
-    /// @param link the address of a server and the path from LINKS; empty if there is no web port
+    /// @param link a server's URL followed by the path from LINKS, or empty if there is no web port
     public String line(Optional<String> link) {
       if (removed) {
         return name + " (removed by an administrator)";
       }
-      // Some IRC clients show a picture if its address ends like one.
+      // Some IRC clients show an image inline if its URL has an image extension.
       String suffix = type.startsWith("image/") ? "/file." + type.substring("image/".length()) : "";
       return name
           + " ("
@@ -517,29 +539,30 @@ public sealed interface OkPayload {
     }
   }
 
-  /// The answer to UPLOAD.
+  /// The response to UPLOAD.
   ///
-  /// @param held bytes that this server has: the next piece begins there
-  /// @param copies voters that have the whole file on disk; SEND takes it once there are `needed`
+  /// @param held the number of bytes that this server has, which is the offset of the next piece
+  /// @param copies the number of voters that have the whole file on disk; a SEND can attach it once
+  ///   this reaches `needed`
   record Uploaded(long held, int pieceMax, int copies, int needed) implements OkPayload {}
 
-  /// The space that the files of messages take on each server.
+  /// The disk space that attached files use on each server.
   ///
-  /// @param limit `files.limit` in bytes
-  /// @param accounts those that use most, the largest first
+  /// @param limit the setting `files.limit`, in bytes
+  /// @param accounts the accounts that use the most space, largest first
   record FileUsage(long count, long bytes, long limit, List<AccountUsage> accounts)
       implements OkPayload {}
 
   record AccountUsage(String username, long count, long bytes) {}
 
-  /// A page of files, newest first.
-  ///
-  /// @param count with `bytes`: of this page and all that follow; only on the first page
+  /// A page of files, newest first. `count` and `bytes` are the totals of all pages, and are
+  /// present only on the first page.
   record StoredFiles(
       List<StoredFileInfo> files, Optional<Long> count, Optional<Long> bytes, Optional<String> next)
       implements OkPayload {}
 
-  /// `bytes` includes the preview. `name` and `conversation`: only if the caller may read them.
+  /// A stored file. `bytes` includes its preview. `name` and `conversation` are present only if the
+  /// caller may read the message.
   record StoredFileInfo(
       String file,
       String sender,
@@ -548,12 +571,12 @@ public sealed interface OkPayload {
       Optional<String> name,
       Optional<String> conversation) {}
 
-  /// To IMPORT_STATUS.
+  /// The response to IMPORT_STATUS.
   ///
-  /// @param fileBytes what `files.limit` still allows
-  /// @param diskBytes what this server's disk can take without using its reserve
-  /// @param sources of the imports that have items; only on the first page
-  /// @param registration as in HELLO, but after every earlier change
+  /// @param fileBytes the space that remains under `files.limit`
+  /// @param diskBytes the free space on this server's disk, minus its reserve
+  /// @param sources the sources of all imports that have items; present only on the first page
+  /// @param registration as in HELLO, but guaranteed to reflect every earlier change
   /// @param upgraded whether the cluster accepts an account's `face` and a message's `broadcast`
   record ImportItems(
       List<ImportItem> items,
@@ -580,15 +603,16 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean locked,
       @JsonInclude(NON_DEFAULT) boolean needsClaim) {}
 
-  /// To IMPORT_LOOKUP. `person`: an imported person can become the account with that name.
+  /// The response to IMPORT_LOOKUP. `person` is set if the name belongs to an account that an
+  /// imported user can be mapped to.
   record ImportName(boolean taken, boolean person) implements OkPayload {}
 
-  /// The counts of some messages, and the sum of their checksums.
+  /// Totals over a set of messages, with the sum of their checksums.
   record Tally(long messages, long replies, long edited, long reactions, long files, long checksum)
       implements OkPayload {
     public static final Tally NONE = new Tally(0, 0, 0, 0, 0, 0);
 
-    /// Keeps a checksum within the protocol's integers.
+    /// Keeps a checksum within the range of the protocol's integers.
     static final long CHECKSUM_MASK = (1L << 53) - 1;
 
     public Tally plus(Tally other) {
@@ -604,18 +628,18 @@ public sealed interface OkPayload {
 
   record Links(List<Link> links) implements OkPayload {}
 
-  /// `path` is valid on the web port of every server.
+  /// The download path of a file. It is valid on the web port of every server.
   record Link(String file, String path) {}
 
-  /// A piece of a file for a backup, as base64; empty if the server has no intact copy.
+  /// A piece of a file for a backup, in base64. `data` is empty if the server has no intact copy.
   record BackupPiece(String data) implements OkPayload {}
 
-  /// A message where it was found.
+  /// A message together with the name of its conversation.
   record FoundMessage(String conversation, @JsonUnwrapped HistoryMessage message) {}
 
   record Rooms(List<RoomInfo> rooms, boolean more) implements OkPayload {}
 
-  /// `invited` is left out when false.
+  /// An entry in the list of rooms. `member` and `invited` refer to the caller.
   record RoomInfo(
       String room,
       String topic,
@@ -624,7 +648,8 @@ public sealed interface OkPayload {
       boolean member,
       @JsonInclude(NON_DEFAULT) boolean invited,
       @JsonUnwrapped RoomOptionsInfo options) {
-    /// The title, who may post, and the topic, for clients that show one text per room.
+    /// Joins the title, the posting restriction and the topic, for clients that show only one text
+    /// per room.
     public String description() {
       Optional<String> state =
           options.posting.map(who -> who.equals("nobody") ? "[archived]" : "[read-only]");
@@ -634,11 +659,11 @@ public sealed interface OkPayload {
     }
   }
 
-  /// A room's title, and who may post in it. `posting` is absent if all members may.
+  /// A room's title, and who may post in it. `posting` is absent if all members may post.
   record RoomOptionsInfo(Optional<String> title, Optional<String> posting) {
     public static final RoomOptionsInfo NONE = of(RoomOptions.DEFAULT);
 
-    /// The options as clients see them.
+    /// Converts the options to the form that clients see.
     public static RoomOptionsInfo of(RoomOptions options) {
       return new RoomOptionsInfo(
           Optional.of(options.title()).filter(title -> !title.isEmpty()),
@@ -650,30 +675,31 @@ public sealed interface OkPayload {
 
   record Members(List<MemberInfo> members, boolean more) implements OkPayload {}
 
-  /// `role`: owner, moderator or member.
+  /// A member of a room. `role` is owner, moderator or member.
   record MemberInfo(
       String username, String role, boolean online, @JsonInclude(NON_DEFAULT) boolean guest) {}
 
   record Bans(List<BanInfo> bans, boolean more) implements OkPayload {}
 
-  /// `by`: who banned the account.
   record InviteCodes(List<InviteCodeInfo> codes, boolean more) implements OkPayload {}
 
-  /// A valid invite code, without the code itself, which servers do not know.
+  /// A valid invite code. The code itself is not included, because servers store only its digest.
   ///
-  /// @param id stands for the code where it is to end
-  /// @param room absent: it is for signing up only
-  /// @param by who made it; absent: an operator
+  /// @param id identifies the code in a request to revoke it
+  /// @param room absent if the code only allows signing up
+  /// @param by the account that created it; absent for an operator
   record InviteCodeInfo(
       String id, Optional<String> room, long uses, long until, Optional<String> by) {}
 
   record Webhooks(List<WebhookInfo> webhooks) implements OkPayload {}
 
-  /// A webhook without its secret, which servers do not know.
+  /// A webhook. Its secret is not included, because servers store only its digest.
   ///
-  /// @param sender the sender of its messages
+  /// @param sender the name under which it posts
+  /// @param by the account that created it
   /// @param used the time of its last message
-  /// @param stopped `by`, who made it, was disabled or stopped owning the room
+  /// @param stopped whether it no longer works because its creator was disabled or lost ownership
+  ///   of the room
   record WebhookInfo(
       String id,
       String sender,
@@ -681,33 +707,35 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) long used,
       @JsonInclude(NON_DEFAULT) boolean stopped) {}
 
+  /// A ban from a room. `by` is the account that imposed it.
   record BanInfo(String username, String by, long time) {}
 
-  /// `cursor` is null when `reset`.
+  /// The response to SYNC. `cursor` is absent if `reset` is set.
   record Synced(@JsonInclude(ALWAYS) Optional<String> cursor, boolean more, boolean reset)
       implements OkPayload {}
 
-  /// What an operator proves the key over; good for one attempt. The key is derived with `salt`.
+  /// The challenge for an operator's authentication. The nonce is valid for one attempt, and the
+  /// operator key is derived with `salt`.
   record AdminChallenge(String nonce, String salt) implements OkPayload {}
 
-  /// Who is primary now, and in which term.
+  /// The new primary and its term.
   record PrimaryMoved(String primary, long term) implements OkPayload {}
 
-  /// A part of a copy of the database.
+  /// A part of a database snapshot.
   record BackupPart(@JsonUnwrapped SnapshotPart part) implements OkPayload {}
 
-  /// Some of what an account wrote and received.
+  /// A page of the messages that an account sent or received.
   ///
-  /// @param account with the first page only
-  /// @param next to be given as `after` for the next page; absent at the end
+  /// @param account present only on the first page
+  /// @param next the value of `after` for the next page; absent on the last page
   record Exported(
       Optional<ExportedAccount> account, List<FoundMessage> messages, Optional<String> next)
       implements OkPayload {}
 
   /// An account without its messages.
   ///
-  /// @param created ms since the epoch, as is `lastSeen`
-  /// @param blocked the names of those it takes no messages from
+  /// @param created in ms since the epoch (like `lastSeen`)
+  /// @param blocked the usernames that the account has blocked
   record ExportedAccount(
       String username,
       long created,
@@ -719,12 +747,13 @@ public sealed interface OkPayload {
 
   record ExportedRoom(String room, String role) {}
 
-  /// What a walk over a server's tables found.
+  /// The result of checking a server's tables.
   ///
-  /// @param logIndex the walk took what was written up to here
+  /// @param logIndex the check covers the rows written up to this index
   /// @param digestIndex a multiple of 1,000, or 0
-  /// @param digest the running digest there, hex; absent if it is not known any more
-  /// @param faults sentences; none: all is well
+  /// @param digest the running digest at `digestIndex`, in hexadecimal; absent if the server no
+  ///   longer has it
+  /// @param faults a description of each problem; empty if the check passed
   record Checked(
       long logIndex,
       long digestIndex,
@@ -733,16 +762,17 @@ public sealed interface OkPayload {
       List<String> faults)
       implements OkPayload {}
 
-  /// The answer to ACCEPT_DATABASE.
+  /// The response to ACCEPT_DATABASE.
   ///
-  /// @param damaged the database of the server asked counts as damaged, and will be replaced
+  /// @param damaged whether the responding server has marked its database as corrupt, and will
+  ///   replace it
   record DatabaseAccepted(boolean damaged) implements OkPayload {}
 
   /// A range of a table's rows, as of the applied index `logIndex`.
   ///
-  /// @param digest SHA-256 over all rows of the slice, hex
+  /// @param digest the SHA-256 of all rows of the slice, in hexadecimal
   /// @param next the key at which the next slice begins; absent at the end of the table
-  /// @param more the slice has further rows after `rows`
+  /// @param more whether the slice has further rows after `rows`
   record TableSlice(
       long logIndex, String digest, Optional<String> next, List<TableRow> rows, boolean more)
       implements OkPayload {}
@@ -750,25 +780,25 @@ public sealed interface OkPayload {
   /// A row of a table.
   ///
   /// @param key the values of its primary key
-  /// @param values by column: `12`, `'text'`, `x'00ff'` or `NULL`
+  /// @param values the value of each column as an SQL literal: `12`, `'text'`, `x'00ff'` or `NULL`
   record TableRow(List<String> key, Map<String, String> values) {}
 
-  /// What could not be brought into the present timeline, a page of it.
+  /// A page of the commands from a lost timeline that could not be replayed in the current one.
   ///
-  /// @param waiting how many commands are yet to be brought in
-  /// @param count how many could not be, altogether
+  /// @param waiting the number of commands that are still waiting to be replayed
+  /// @param count the total number of commands that could not be replayed
   record Unreplayables(long waiting, long count, List<UnreplayableCommand> commands, boolean more)
       implements OkPayload {}
 
-  /// One of them, as it stood in the log that lost.
+  /// A command that could not be replayed.
   ///
-  /// @param position its place in the list, from 1
-  /// @param time ms since the epoch
-  /// @param command its bytes in the log, JSON
+  /// @param position its position in the list, from 1
+  /// @param time in ms since the epoch
+  /// @param command its JSON, as it was in the log of the lost timeline
   record UnreplayableCommand(long position, long time, String command, String reason) {}
 
-  /// Two servers with an equal `logIndex` must have equal rows.
+  /// The checksum of one table. Two servers with the same `logIndex` must have the same rows.
   ///
-  /// @param digest SHA-256 over the rows, hex
+  /// @param digest the SHA-256 of the rows, in hexadecimal
   record TableCheck(String table, long logIndex, long rows, String digest) {}
 }

@@ -9,12 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The digest of what a write asks for, by which a repeat is told from another request under the
-/// same request_id. Made of the request's components, so that the order of fields, defaults written
-/// out and the case of names make no difference; without those that are `@Secret`.
+/// Computes the digest of a write's content, which distinguishes a retry from a different request
+/// with the same request_id. The digest covers the record's components, so it does not depend on
+/// the order of JSON fields, on explicit defaults, or on the case of names. It excludes `@Secret`
+/// components.
 ///
-/// Digests are stored and compared across versions. So a component that is added later must have
-/// `Since`: it then counts only where it is given, also in a nested record.
+/// Digests are stored, and compared across versions. A component that is added later must therefore
+/// have `@Since`, which includes it only if it is set. This also applies to nested records.
 public final class PayloadDigest {
   private static final byte[] ABSENT = {};
 
@@ -29,7 +30,7 @@ public final class PayloadDigest {
     List<byte[]> parts = new ArrayList<>();
     parts.add(shape.typeName().getBytes(UTF_8));
     if (request instanceof ClientRequest.SetPreference set) {
-      // To remove a preference is something else than to set it to an empty text.
+      // Removing a preference must differ from setting it to an empty string.
       parts.add(set.name().getBytes(UTF_8));
       parts.add(Boolean.toString(set.value().isPresent()).getBytes(UTF_8));
       parts.add(bytes(set.value()));

@@ -7,17 +7,18 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The rules for real names and faces in requests. See `Rules`.
+/// Validates real names and avatars in requests. See [Rules].
 final class ProfileRules {
   private static final int NAME_CHARACTERS_MAX = 48;
   private static final int AVATAR_PIXELS_MAX = 128;
   private static final int AVATAR_BYTES_MAX = 8 * 1_024;
 
-  /// Accounts in one PROFILES request with faces. The answer must fit into a frame.
+  /// The maximum number of accounts in a PROFILES request with avatars. The response must fit into
+  /// one frame.
   private static final int AVATARS_MAX = 20;
 
-  /// Invisible, but some scripts and emoji need them: the zero-width joiner and non-joiner, and the
-  /// emoji variation selector.
+  /// Invisible characters that some scripts and emoji need: the zero-width joiner and non-joiner,
+  /// and the emoji variation selector.
   private static final List<Integer> JOINERS = List.of(0x200C, 0x200D, 0xFE0F);
 
   private static final Pattern SPACES = Pattern.compile("\\p{Z}++");
@@ -33,8 +34,9 @@ final class ProfileRules {
 
   private ProfileRules() {}
 
-  /// Returns the name with single spaces, and without invisible characters, which could reverse the
-  /// text around it. `@` is refused: it marks the account's name, which is shown beside this one.
+  /// Validates a real name, collapses its spaces, and removes invisible characters, which could
+  /// reverse the surrounding text. `@` is rejected because it marks the username, which clients
+  /// show next to the real name.
   static String name(String text) {
     TextRules.checkLine("name", text, 0, NAME_CHARACTERS_MAX);
     if (Normalizer.normalize(text, Normalizer.Form.NFKC).contains("@")) {
@@ -43,7 +45,7 @@ final class ProfileRules {
     return visible(text);
   }
 
-  /// Returns a name or title with single spaces, and without invisible characters.
+  /// Collapses the spaces of a name or title, and removes its invisible characters.
   static String visible(String text) {
     if (text.codePoints().allMatch(TextRules::isInvisible)) {
       return "";
@@ -55,7 +57,7 @@ final class ProfileRules {
     return SPACES.matcher(visible).replaceAll(" ").strip();
   }
 
-  /// Checks a part of a name that is searched for.
+  /// Validates a search term for real names.
   static void nameQuery(String text) {
     TextRules.checkLine("name", text, 1, NAME_CHARACTERS_MAX);
   }
@@ -73,13 +75,14 @@ final class ProfileRules {
   static void avatar(String base64) {
     if (!base64.isEmpty() && !isSmallJpeg(base64)) {
       throw new InvalidRequestException(
-          "`face` must be a baseline JPEG in base64, at most %d pixels wide and high and %d bytes long"
+          "`face` must be a baseline JPEG in base64, at most %d pixels in width and height, and at most %d bytes"
               .formatted(AVATAR_PIXELS_MAX, AVATAR_BYTES_MAX));
     }
   }
 
-  /// Reads the size from the frame header, without decoding the picture. A small file may declare a
-  /// huge picture, for which every viewer would allocate memory.
+  /// Returns whether the image is a baseline JPEG within the size limits. Reads the dimensions from
+  /// the frame header without decoding the image: a small file may declare a huge image, for which
+  /// every viewer would allocate memory.
   static boolean isSmallJpeg(String base64) {
     try {
       ByteBuffer jpeg = ByteBuffer.wrap(Base64.getDecoder().decode(base64));

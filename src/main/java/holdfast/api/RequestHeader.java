@@ -4,12 +4,14 @@ import holdfast.chat.Command;
 import java.util.Locale;
 import java.util.Optional;
 
-/// What every request can say besides what it asks for.
+/// The fields that all requests have in common.
 ///
-/// @param requestId makes a repeat of a write recognisable; 1–64 characters
-/// @param since an `index` that the client knew before it first sent this write; the same in every
-///   repeat
-/// @param minIndex an `index` from an earlier OK: answer only once that much is applied
+/// @param requestId identifies a write, so that a retry is recognized as a duplicate; 1–64
+///   characters
+/// @param since an `index` that the client had received before it first sent this write; it must be
+///   the same in every retry
+/// @param minIndex an `index` from an earlier OK; the server responds only once it has applied that
+///   command
 public record RequestHeader(
     Optional<String> requestId,
     Optional<String> since,
@@ -22,7 +24,9 @@ public record RequestHeader(
       new RequestHeader(
           Optional.empty(), Optional.empty(), Optional.empty(), AckLevel.MAJORITY, ReadLevel.LOCAL);
 
-  /// @throws InvalidRequestException that names the field which breaks its rule
+  /// Validates the fields.
+  ///
+  /// @throws InvalidRequestException if a field is invalid
   public RequestHeader {
     requestId.ifPresent(
         text -> TextRules.checkLine("request_id", text, 1, REQUEST_ID_CHARACTERS_MAX));
@@ -34,23 +38,24 @@ public record RequestHeader(
     minIndex.ifPresent(token -> IndexToken.check("min_index", token));
   }
 
-  /// The header of a write that may be repeated.
+  /// Returns the header of a write that may be retried.
   public static RequestHeader of(String requestId) {
     return of(requestId, Optional.empty());
   }
 
-  /// The header of a write that may be repeated at any later time.
+  /// Returns the header of a write that may be retried after any length of time.
   public static RequestHeader of(String requestId, Optional<String> since) {
     return new RequestHeader(
         Optional.of(requestId), since, PLAIN.minIndex(), PLAIN.ack(), PLAIN.read());
   }
 
-  /// How many disks a write must be on before it is acknowledged.
+  /// The disks that must store a write before it is acknowledged.
   public enum AckLevel {
     MAJORITY,
-    /// Every voter that answered a heartbeat within the election timeout.
+    /// Those of all voters that responded to a heartbeat within the election timeout.
     ALL,
-    /// The primary's alone: acknowledged before it is committed, and lost with that disk.
+    /// Only the primary's. The write is acknowledged before it is committed, and is lost if that
+    /// disk fails.
     PRIMARY;
 
     private final String text = name().toLowerCase(Locale.ROOT);
@@ -62,7 +67,7 @@ public record RequestHeader(
 
     /// Parses the name in the protocol.
     ///
-    /// @throws InvalidRequestException if no level has it
+    /// @throws InvalidRequestException if it is unknown
     public static AckLevel of(String text) {
       return switch (text) {
         case "majority" -> MAJORITY;
@@ -73,11 +78,11 @@ public record RequestHeader(
     }
   }
 
-  /// What a read must see.
+  /// The consistency level of a read.
   public enum ReadLevel {
-    /// This server's copy, and every write acknowledged on this connection.
+    /// The read uses this server's copy, and sees every write acknowledged on this connection.
     LOCAL,
-    /// Every write acknowledged anywhere before the read began.
+    /// The read sees every write that any server acknowledged before the read began.
     LINEARIZABLE
   }
 }

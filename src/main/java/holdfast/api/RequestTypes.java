@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The requests by their names in every protocol: JOIN_ROOM for [ClientRequest.JoinRoom].
+/// Maps between request classes and their protocol names, such as JOIN_ROOM for
+/// [ClientRequest.JoinRoom].
 public final class RequestTypes {
   private static final Map<String, Class<? extends ClientRequest>> BY_NAME = new LinkedHashMap<>();
 
@@ -40,17 +41,18 @@ public final class RequestTypes {
     }
   }
 
-  /// All names, in a fixed order.
+  /// Returns all names, in a fixed order.
   public static Set<String> names() {
     return BY_NAME.keySet();
   }
 
-  /// The request of that name; empty if this version knows none.
+  /// Returns the request class with that name, or empty if this version has none.
   public static Optional<Class<? extends ClientRequest>> find(String name) {
     return Optional.ofNullable(BY_NAME.get(name));
   }
 
-  /// Whether the request of that name gets NOT_LOGGED_IN before a login.
+  /// Returns whether the request with that name is rejected with NOT_LOGGED_IN on an
+  /// unauthenticated connection.
   public static boolean needsLogin(String name) {
     return !ClientRequest.Open.class.isAssignableFrom(BY_NAME.get(name));
   }

@@ -4,7 +4,7 @@ import holdfast.chat.model.RoomRole;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The roles in a room, as frames and commands name them: owner, moderator, member.
+/// Converts room roles to and from their protocol names: owner, moderator and member.
 public final class RoomRoles {
   private RoomRoles() {}
 
@@ -12,7 +12,7 @@ public final class RoomRoles {
     return role.name().toLowerCase(Locale.ROOT);
   }
 
-  /// The role of that name; empty if there is none.
+  /// Returns the role with that name, or empty if there is none.
   public static Optional<RoomRole> of(String text) {
     for (RoomRole role : RoomRole.values()) {
       if (text(role).equals(text)) {

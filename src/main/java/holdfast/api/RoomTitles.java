@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds rooms by their titles, which are not unique. Each method takes the candidates as titles by
-/// room name, with an empty title for a room that has none, and returns sorted names.
+/// Finds rooms by their titles, which are not unique. The candidates are passed as a map from room
+/// name to title, with an empty title for a room that has none. The results are sorted room names.
 public final class RoomTitles {
   private RoomTitles() {}
 
-  /// Returns the rooms that the text names exactly. `#name` is only that room, if it exists. Any
-  /// other text can be both a name and a title.
+  /// Returns the rooms whose name or title equals the text. If the text is the `#name` of an
+  /// existing room, returns only that room.
   public static List<String> resolve(String text, Map<String, String> titles) {
     Optional<String> explicit = NameSyntax.room(text).filter(titles::containsKey);
     if (explicit.isPresent()) {
@@ -26,7 +26,7 @@ public final class RoomTitles {
         .toList();
   }
 
-  /// Returns the rooms whose title contains the text's words, in any case, with or without accents.
+  /// Returns the rooms whose title contains the text as whole words, ignoring case and accents.
   public static List<String> containing(String text, Map<String, String> titles) {
     String wanted = " " + NameSyntax.foldForSearch(key(text)) + " ";
     return titles.keySet().stream()

@@ -12,19 +12,19 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The rules for the fields of requests, whatever protocol they come by. Each method returns the
-/// field as the request has it, names in lower case, or throws InvalidRequestException, which names
-/// the field that breaks its rule.
+/// Validates the fields of requests, independently of the wire protocol. Each method throws an
+/// [InvalidRequestException] that names the invalid field. Methods with a result return the
+/// normalized value, such as a name in lower case.
 final class Rules {
-  /// The largest integer of the protocol, which every JSON reader holds exactly.
+  /// The largest integer in the protocol. Every JSON parser can represent it exactly.
   private static final long INTEGER_MAX = (1L << 53) - 1;
 
   private static final int EMOJI_CHARACTERS_MAX = 16;
 
-  /// Several of them fit into the reply to LOGIN.
+  /// Small enough that several announcements fit into the response to LOGIN.
   private static final int ANNOUNCEMENT_CHARACTERS_MAX = 1_024;
 
-  /// A week: older announcements are not shown at a login.
+  /// One week. Older announcements are not shown at sign-in.
   private static final long ANNOUNCEMENT_SECONDS_MAX = 7 * 86_400;
 
   private static final int TITLE_CHARACTERS_MAX = 80;
@@ -37,7 +37,7 @@ final class Rules {
   private static final int CLIENT_CHARACTERS_MAX = 128;
   private static final int PROOF_CHARACTERS_MAX = 128;
 
-  /// At four bytes each, they still fit the largest QR code.
+  /// Even at four bytes per character, this fits into the largest QR code.
   private static final int QR_CHARACTERS_MAX = 512;
 
   private static final int INVITE_CODE_CHARACTERS_MIN = 16;
@@ -51,7 +51,7 @@ final class Rules {
   private static final Pattern WEBHOOK_SECRET = Pattern.compile("[A-Za-z0-9_-]{32,64}");
   private static final Pattern WEBHOOK_ID = Pattern.compile("[0-9a-f]{16}");
 
-  /// With `Webhook.SUFFIX` it still fits into an IRC nick.
+  /// Together with `Webhook.SUFFIX`, the name must fit into an IRC nick.
   private static final int WEBHOOK_NAME_CHARACTERS_MAX = 24;
 
   private static final int QUERY_CHARACTERS_MAX = 256;
@@ -62,15 +62,16 @@ final class Rules {
   private static final int PAGE_MAX = 200;
   private static final int SYNC_PAGE_MAX = 1_000;
 
-  /// Characters of a pattern, a room's `#` included; and stars in it, since each one multiplies the
-  /// work of matching.
+  /// The maximum length of a pattern, including a room's `#`.
   private static final int PATTERN_CHARACTERS_MAX = NameSyntax.LENGTH_MAX + 1;
 
+  /// Each wildcard multiplies the cost of matching.
   private static final int PATTERN_STARS_MAX = 4;
 
   private static final int FILE_NAME_CHARACTERS_MAX = 128;
 
-  /// Separators of paths, and what reverses text, with which `exe.png` passes for a picture.
+  /// Path separators, and bidirectional control characters, which can disguise an executable as an
+  /// image.
   private static final Pattern NOT_IN_FILE_NAMES =
       Pattern.compile("[/\\\\\\u202a-\\u202e\\u2066-\\u2069]");
 
@@ -88,14 +89,14 @@ final class Rules {
 
   static void fileId(String field, String id) {
     if (!StoredFile.isId(id)) {
-      throw invalid("`" + field + "` must be 32 hexadecimal digits in lower case");
+      throw invalid("`" + field + "` must be 32 lowercase hexadecimal digits");
     }
   }
 
   static void fileName(String name) {
     TextRules.checkLine("name", name, 1, FILE_NAME_CHARACTERS_MAX);
     if (NOT_IN_FILE_NAMES.matcher(name).find()) {
-      throw invalid("`name` must not have slashes, or characters that change the text direction");
+      throw invalid("`name` must not contain slashes or characters that change the text direction");
     }
   }
 
@@ -105,7 +106,8 @@ final class Rules {
             .flatMap(file -> Stream.concat(Stream.of(file.file()), file.preview().stream()))
             .toList();
     if (files.size() > ClientRequest.FILES_MAX || Set.copyOf(ids).size() < ids.size()) {
-      throw invalid("`files` must be at most " + ClientRequest.FILES_MAX + ", each named once");
+      throw invalid(
+          "`files` must have at most " + ClientRequest.FILES_MAX + " items, without duplicates");
     }
     return List.copyOf(files);
   }
@@ -120,7 +122,7 @@ final class Rules {
 
   static void piece(long size, long at, Optional<String> data) {
     if (size < 1 || size > StoredFile.BYTES_MAX) {
-      throw invalid("`size` must be 1 byte to " + (StoredFile.BYTES_MAX >> 20) + " MiB");
+      throw invalid("`size` must be between 1 byte and " + (StoredFile.BYTES_MAX >> 20) + " MiB");
     }
     int length;
     try {
@@ -132,14 +134,14 @@ final class Rules {
       throw invalid(
           "`data` must have at most "
               + ClientRequest.PIECE_BYTES_MAX
-              + " bytes, and end within `size`");
+              + " bytes, and must not extend past `size`");
     }
   }
 
   // ---- names
 
   static String account(String field, String name) {
-    return named(field, NameSyntax.account(name), "an account's name");
+    return named(field, NameSyntax.account(name), "a username");
   }
 
   /// Checks the name of a new account, which must not be reserved.
@@ -153,7 +155,7 @@ final class Rules {
   }
 
   static String room(String field, String name) {
-    return named(field, NameSyntax.room(name), "`#` and a room's name");
+    return named(field, NameSyntax.room(name), "`#` followed by a room name");
   }
 
   static String conversation(String field, String name) {
@@ -170,7 +172,7 @@ final class Rules {
                 + ": a letter or digit, then up to 31 letters, digits, `_`, `.` or `-`"));
   }
 
-  /// A pattern of names in which each `*` stands for any characters.
+  /// Validates a name pattern, in which `*` matches any sequence of characters.
   static String pattern(String pattern, boolean ofRooms) {
     String bare = ofRooms && pattern.startsWith("#") ? pattern.substring(1) : pattern;
     boolean isValid =
@@ -179,7 +181,8 @@ final class Rules {
             && bare.chars().filter(c -> c == '*').count() <= PATTERN_STARS_MAX
             && bare.chars().allMatch(c -> NameSyntax.isNameCharacter((char) c) || c == '*');
     if (!isValid) {
-      throw invalid("`pattern` must be a name, with at most " + PATTERN_STARS_MAX + " `*` in it");
+      throw invalid(
+          "`pattern` must be a name, with at most " + PATTERN_STARS_MAX + " `*` wildcards");
     }
     return NameSyntax.fold(pattern);
   }
@@ -204,12 +207,12 @@ final class Rules {
 
   static void codeId(String field, Optional<String> id) {
     if (id.isPresent() && !InviteCode.isId(id.get())) {
-      throw new InvalidRequestException("`" + field + "` must be an invite code's `id`");
+      throw new InvalidRequestException("`" + field + "` must be the `id` of an invite code");
     }
   }
 
-  /// An invite code, such as `kibomu-tasole-refina`. The client makes it at random, so that a
-  /// repeated request is about the same one.
+  /// Validates and folds an invite code, such as `kibomu-tasole-refina`. The client generates the
+  /// code at random, so that a retry refers to the same code.
   static String inviteCode(String text) {
     String code = NameSyntax.fold(text.strip());
     boolean isValid =
@@ -232,7 +235,7 @@ final class Rules {
 
   static void webhookId(String id) {
     if (!WEBHOOK_ID.matcher(id).matches()) {
-      throw invalid("`webhook` must be a webhook's `id`");
+      throw invalid("`webhook` must be the `id` of a webhook");
     }
   }
 
@@ -283,17 +286,17 @@ final class Rules {
   private static void visible(String text, int charactersMax) {
     TextRules.checkText("text", text, 1, charactersMax);
     if (text.codePoints().allMatch(TextRules::isInvisible)) {
-      throw invalid("`text` is only white space and invisible characters");
+      throw invalid("`text` contains only white space and invisible characters");
     }
   }
 
   static void emoji(String emoji) {
     TextRules.checkLine("emoji", emoji, 1, EMOJI_CHARACTERS_MAX);
     if (emoji.codePoints().anyMatch(TextRules::isSpace)) {
-      throw invalid("`emoji` has white space in it");
+      throw invalid("`emoji` must not contain white space");
     }
     if (emoji.codePoints().allMatch(TextRules::isInvisible)) {
-      throw invalid("`emoji` has only invisible characters");
+      throw invalid("`emoji` contains only invisible characters");
     }
   }
 
@@ -306,7 +309,7 @@ final class Rules {
     TextRules.checkText("topic", topic, 0, TOPIC_CHARACTERS_MAX);
   }
 
-  /// Why a message was deleted, or a member kicked.
+  /// Validates the reason for deleting a message, leaving a room or kicking a member.
   static void reason(Optional<String> reason) {
     reason.ifPresent(text -> TextRules.checkLine("reason", text, 1, REASON_CHARACTERS_MAX));
   }
@@ -348,13 +351,14 @@ final class Rules {
     TextRules.checkSecret(field, password, PASSWORD_CHARACTERS_MIN, PASSWORD_CHARACTERS_MAX);
   }
 
-  /// One to be compared: whatever it is, it fits or it does not.
+  /// Validates a password that will only be compared with a stored hash, so no minimum length
+  /// applies.
   static void oldPassword(String field, String password) {
     TextRules.checkSecret(field, password, 1, PASSWORD_CHARACTERS_MAX);
   }
 
-  /// Checks what proves who logs in: a token, or a ticket, or username and password. Returns the
-  /// username.
+  /// Validates the credentials of a login: a token, a ticket, or a username and a password. Returns
+  /// the folded username.
   static Optional<String> login(
       Optional<String> username,
       Optional<String> password,
@@ -373,14 +377,14 @@ final class Rules {
     return username;
   }
 
-  /// Checks the login of a guest. Returns the username.
+  /// Validates the login of a guest. Returns the folded username.
   static Optional<String> guest(
       Optional<String> username,
       Optional<String> password,
       Optional<String> token,
       Optional<String> ticket) {
     if (password.isPresent() || token.isPresent() || ticket.isPresent()) {
-      throw invalid("a `guest` enters with a `username` alone");
+      throw invalid("a `guest` signs in with only a `username`");
     }
     return Optional.of(newAccount("username", username.orElseThrow(() -> missing("username"))));
   }
@@ -393,7 +397,7 @@ final class Rules {
     TextRules.checkSecret("text", text, 1, QR_CHARACTERS_MAX);
   }
 
-  /// Checks the fields that both steps of a single sign-on have.
+  /// Validates the fields that both steps of a single sign-on share.
   static void ssoFlow(String verifier, String redirectUri) {
     if (!CODE_VERIFIER.matcher(verifier).matches()) {
       throw invalid("`verifier` must have 43 to 128 random letters, digits, `.`, `_`, `~` or `-`");
@@ -421,7 +425,7 @@ final class Rules {
     }
   }
 
-  /// A number of 0 or more.
+  /// Validates a non-negative integer.
   static void count(String field, long value) {
     integer(field, value, 0, INTEGER_MAX);
   }
@@ -430,7 +434,7 @@ final class Rules {
     value.ifPresent(number -> count(field, number));
   }
 
-  /// The number of a message in its conversation, from 1.
+  /// Validates the sequence number of a message, which starts at 1.
   static void seq(String field, long value) {
     integer(field, value, 1, INTEGER_MAX);
   }
@@ -439,11 +443,12 @@ final class Rules {
     if (seqs.isEmpty()
         || seqs.size() > ClientRequest.SEQS_MAX
         || seqs.stream().anyMatch(seq -> seq < 1 || seq > INTEGER_MAX)) {
-      throw invalid("`seqs` must be 1 to " + ClientRequest.SEQS_MAX + " seqs");
+      throw invalid(
+          "`seqs` must be a list of 1 to " + ClientRequest.SEQS_MAX + " positive integers");
     }
   }
 
-  /// Where a page of messages begins.
+  /// Validates the starting point of a page of messages.
   static void range(Optional<Long> before, Optional<Long> after) {
     count("before", before);
     count("after", after);

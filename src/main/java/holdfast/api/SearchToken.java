@@ -3,8 +3,8 @@ package holdfast.api;
 import holdfast.api.ClusterToken.Base36;
 import java.util.Optional;
 
-/// Where a search or a list of pins goes on, as clients see it: opaque text that stands for the id
-/// of the oldest message looked at, or the `seq` of the last pin.
+/// An opaque pagination token for searches and similar lists. It encodes the id of the oldest item
+/// that was examined or, for pins, the `seq` of the last pin.
 public final class SearchToken {
   private static final String PREFIX = "s1.";
 
@@ -14,9 +14,9 @@ public final class SearchToken {
     return PREFIX + Base36.text(id);
   }
 
-  /// The id that `text` was made of.
+  /// Returns the id that `text` encodes.
   ///
-  /// @throws InvalidRequestException for anything else
+  /// @throws InvalidRequestException if the token is malformed
   public static long parse(String text) {
     if (text.startsWith(PREFIX)) {
       Optional<Long> id = Base36.parse(text.substring(PREFIX.length()), Long.MAX_VALUE);
@@ -24,6 +24,7 @@ public final class SearchToken {
         return id.get();
       }
     }
-    throw new InvalidRequestException("`before` is not a `next` that a server gave out");
+    throw new InvalidRequestException(
+        "`before` is invalid: use the `next` value of the previous page");
   }
 }

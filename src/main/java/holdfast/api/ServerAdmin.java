@@ -8,13 +8,13 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import java.util.Optional;
 
-/// An operator's request about servers: one of them, or which the cluster has.
+/// An operator's request that concerns one server or the cluster's membership.
 public sealed interface ServerAdmin extends ClientRequest.Operator {
-  /// Has the cluster change its members; any server may be asked, and again.
+  /// A membership change. It may be sent to any server, and is safe to retry.
   sealed interface MemberRequest extends ServerAdmin {
     MemberChange change();
 
-    /// Whether the operator accepts that the last copy of a file leaves the cluster.
+    /// Returns whether the operator accepts that the change may remove the last copy of a file.
     default boolean loseFiles() {
       return false;
     }
@@ -22,19 +22,20 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
 
   record TransferPrimary(RequestHeader header, ServerId serverId) implements ServerAdmin {}
 
-  /// Asks for a part of a copy of the database.
+  /// Asks for a part of a database snapshot.
   ///
-  /// @param after how far the copy has got (`to` of the last part); absent: it begins
+  /// @param after the `to` of the previous part; absent for the first part
   record BackupDatabase(RequestHeader header, Optional<String> after) implements ServerAdmin {}
 
   /// Asks for the piece of a file that begins at the offset `at`.
   ///
-  /// @param key see `StoredFile.key`; the copy of the database has it
+  /// @param key the file's `StoredFile.key`, as found in the snapshot
   record BackupFile(RequestHeader header, String key, @JsonInclude(NON_DEFAULT) long at)
       implements ServerAdmin {
     public BackupFile {
       if (StoredFile.ofKey(key).filter(file -> at < file.size()).isEmpty()) {
-        throw new InvalidRequestException("`key` must name a file, and `at` be within it");
+        throw new InvalidRequestException(
+            "`key` must identify a file, and `at` must be an offset within that file");
       }
     }
 
@@ -43,17 +44,18 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// The new member has no vote, and no key before it has shown one.
+  /// Adds a server as a learner. Its key is recorded when it first connects.
   record AddServer(RequestHeader header, MemberChange.Add change) implements MemberRequest {}
 
-  /// `loseFiles`: even if the server may have the last copy of a file.
+  /// Removes a server. With `loseFiles`, it is removed even if it may have the last copy of a file.
   record RemoveServer(
       RequestHeader header, MemberChange.Remove change, @JsonInclude(NON_DEFAULT) boolean loseFiles)
       implements MemberRequest {}
 
   record MoveServer(RequestHeader header, MemberChange.Move change) implements MemberRequest {}
 
-  /// The successor as in `AddServer`, `loseFiles` as in `RemoveServer`.
+  /// Replaces a server. The new server is added as in [AddServer], and `loseFiles` is as in
+  /// [RemoveServer].
   record ReplaceServer(
       RequestHeader header,
       MemberChange.Replace change,
@@ -64,20 +66,25 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Has the server asked found a cluster, although not all servers of its file answer.
+  /// Makes the receiving server bootstrap a cluster, even though some servers in its configuration
+  /// do not respond.
   record FoundCluster(RequestHeader header) implements ServerAdmin {}
 
-  /// Has the server asked vote again, although damage may have cost it acknowledged log entries.
+  /// Lets the receiving server vote normally again, even though it may have lost acknowledged log
+  /// entries to corruption.
   record AcceptLoss(RequestHeader header) implements ServerAdmin {}
 
-  /// Has the primary order the public certificate now. The answer comes when the order has ended.
+  /// Makes the primary order the public certificate now. The response is sent when the order has
+  /// succeeded or failed.
   record OrderCertificate(RequestHeader header) implements ServerAdmin {}
 
-  /// Has the server asked go on by itself, with all that it has, though it may lack something.
+  /// Makes the receiving server continue alone with the data that it has, even though that may be
+  /// incomplete.
   record Survive(RequestHeader header) implements ServerAdmin {}
 
-  /// What this server could not bring into the later timeline, from behind the position `after` on.
-  /// `after` and `forget` are positions; what stands up to `forget` is thrown away first.
+  /// Lists the commands that this server could not replay in the current timeline, starting after
+  /// the position `after`. If `forget` is given, the commands up to that position are deleted
+  /// first.
   record Unreplayable(RequestHeader header, Optional<Long> after, Optional<Long> forget)
       implements ServerAdmin {
     public Unreplayable {
@@ -86,14 +93,15 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Tells the server asked that the operator has chosen the database of `serverId`.
+  /// Tells the receiving server that the operator has chosen the database of `serverId` as the
+  /// correct one.
   record AcceptDatabase(RequestHeader header, ServerId serverId) implements ServerAdmin {}
 
   /// Asks for the digest of the slice of `table` that begins at the key `from`.
   ///
-  /// @param from a decimal number of 64 bits; absent: the table's first key
-  /// @param skip asks for the slice's rows, too, after this many
-  /// @param logIndex the server first applies its log up to here
+  /// @param from a 64-bit decimal integer; absent for the table's first key
+  /// @param skip if present, the response also has the slice's rows, except for the first `skip`
+  /// @param logIndex the server waits until it has applied its log up to this index
   record ReadSlice(
       RequestHeader header,
       String table,
@@ -106,12 +114,12 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
       try {
         from = from.map(key -> Long.toString(Long.parseLong(key)));
       } catch (NumberFormatException e) {
-        throw new InvalidRequestException("`from` must be a decimal number of 64 bits");
+        throw new InvalidRequestException("`from` must be a 64-bit decimal integer");
       }
     }
   }
 
-  /// Without `logIndex`: up to what the server has applied.
+  /// Checks the server's tables up to `logIndex`, which defaults to its applied index.
   record Check(RequestHeader header, Optional<Long> logIndex) implements ServerAdmin {
     public Check {
       Rules.count("log_index", logIndex);

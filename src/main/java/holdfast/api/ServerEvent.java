@@ -10,14 +10,19 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import java.util.List;
 import java.util.Optional;
 
-/// What a server pushes to a logged-in connection, as one receiver sees it.
+/// An event that a server pushes to a signed-in client, in the form that this client sees.
 public sealed interface ServerEvent {
-  /// `requestId` only to the sender's own connections. A client that catches up gets a message in
-  /// its present state: `edited`, or `deleted`, then with `text` null on the wire and empty here.
-  /// `guest`: the sender has no password, and the name may be another's tomorrow. `notice`: no
-  /// program may answer it. `all`: it mentions all members of the room. `root`: the seq of a
-  /// reply's thread. `notifies`: the members of the room that it mentions, or notifies as a reply.
-  /// `broadcast`: the reply also appears in the room's timeline.
+  /// A new message. A client that catches up receives the message in its current state, so it may
+  /// already be `edited` or `deleted`.
+  ///
+  /// @param text empty if the message is deleted, and then `null` on the wire
+  /// @param requestId present only for the sender's own connections
+  /// @param guest whether the sender is a guest, whose name another user may take later
+  /// @param notice whether bots must not reply to the message
+  /// @param all whether it mentions all members of the room
+  /// @param root for a reply, the seq of its thread's root
+  /// @param notifies the members that it notifies, by a mention or because it is a reply
+  /// @param broadcast whether the reply also appears in the room's timeline
   record Message(
       String conversation,
       long seq,
@@ -41,12 +46,12 @@ public sealed interface ServerEvent {
       text = deleted ? "" : text;
     }
 
-    /// Whether the message mentions `username` or its whole room, or is a reply that concerns it.
+    /// Returns whether the message notifies `username`, individually or as a member of the room.
     public boolean isFor(String username) {
       return !deleted && !sender.equals(username) && (all || notifies.contains(username));
     }
 
-    /// A message of somebody who is no guest.
+    /// Creates a plain message: it has no files, mentions or thread, and its sender is not a guest.
     public Message(
         String conversation,
         long seq,
@@ -78,7 +83,7 @@ public sealed interface ServerEvent {
           cursor);
     }
 
-    /// A message as it was sent.
+    /// Creates a plain message that is neither edited nor deleted.
     public Message(
         String conversation,
         long seq,
@@ -109,7 +114,7 @@ public sealed interface ServerEvent {
   record FilesRemoved(String conversation, long seq, List<String> files, String cursor)
       implements ServerEvent {}
 
-  /// `by`: who deleted them.
+  /// The account `by` has deleted messages.
   record MessageDeleted(
       String conversation, List<Long> seqs, String by, Optional<String> reason, String cursor)
       implements ServerEvent {}
@@ -123,11 +128,16 @@ public sealed interface ServerEvent {
   record Read(String conversation, String username, long seq, String cursor)
       implements ServerEvent {}
 
-  /// `change`: created, joined, left, invited, kicked, role, topic, closed … `role` (owner,
-  /// moderator, member) and `topic`: what was set, with those two. `seq`: of the message that was
-  /// pinned or unpinned. `banned`: kicked for good. `gone`: left, because the account is deleted;
-  /// its name may be another's from then on. `reason`: for leaving, or for a kick. `guest`: `by` is
-  /// one. `title` and `posting`: what was set, with the changes of these names.
+  /// A room or its membership has changed. The components `role`, `topic`, `title` and `posting`
+  /// hold the new value if `change` has the same name.
+  ///
+  /// @param change the lower-case name of a `ChatEvent.RoomChange`, such as joined or kicked
+  /// @param seq the message that was pinned or unpinned
+  /// @param banned whether the kicked member was also banned
+  /// @param gone whether the member left because its account was deleted; a guest's name is then
+  ///   free again
+  /// @param guest whether `by` is a guest
+  /// @param reason the reason given for leaving or for a kick
   record Room(
       String room,
       String change,
@@ -149,19 +159,21 @@ public sealed interface ServerEvent {
   /// An operator's announcement to all accounts.
   record Announcement(String text, long time, String cursor) implements ServerEvent {}
 
-  /// Somebody with whom the receiver has a direct conversation came or went; not part of the stream
-  /// of events.
+  /// A contact of the receiver has come online or gone offline. This event has no cursor and is not
+  /// replayed.
   record Presence(String username, boolean online) implements ServerEvent {}
 
-  /// The profile of a contact or of a member of the receiver's rooms after a change; not part of
-  /// the stream of events. See `OkPayload.ProfileInfo`.
+  /// A contact of the receiver, or a member of one of its rooms, has changed its profile. This
+  /// event has no cursor and is not replayed. See [OkPayload.ProfileInfo].
   record Profile(String username, Optional<String> name, Optional<String> faceId)
       implements ServerEvent {}
 
-  /// The account has sent MARK_SEEN for this conversation; not part of the stream of events.
+  /// The receiver's account has sent MARK_SEEN for this conversation. This event has no cursor and
+  /// is not replayed.
   record Seen(String conversation) implements ServerEvent {}
 
-  /// The present value of a preference that the account has set; not part of the stream of events.
+  /// The receiver's account has changed a preference to `value`. This event has no cursor and is
+  /// not replayed.
   record Preference(String name, Optional<String> value) implements ServerEvent {}
 
   record Cluster(

@@ -2,15 +2,16 @@ package holdfast.api;
 
 import java.util.Optional;
 
-/// How a server is, as it says itself: for people, never for decisions.
+/// Statistics that a server reports about itself. They are only displayed, and never used for
+/// decisions.
 ///
-/// @param upSince when its process began to serve, by its own wall clock, ms since the epoch
-/// @param diskUsed bytes of its data directory
-/// @param diskFree bytes that it could still write there
-/// @param lastBackup when the newest complete backup in its folder was begun, ms since the epoch;
-///   0: there is none; empty: it makes none by the clock
-/// @param web where browsers reach it, such as `http://127.0.0.1:8191`; empty: nowhere
-/// @param ircPort where IRC clients reach it; empty: nowhere
+/// @param upSince when its process started serving, by its own clock, in ms since the epoch
+/// @param diskUsed the size of its data directory, in bytes
+/// @param diskFree the free space on that disk, in bytes
+/// @param lastBackup when its newest complete backup was started, in ms since the epoch; 0 if there
+///   is none yet, and empty if it makes no scheduled backups
+/// @param web the URL of its web client, such as `http://127.0.0.1:8191`, if it has one
+/// @param ircPort its IRC port, if it has one
 public record ServerStats(
     long upSince,
     long diskUsed,

@@ -5,16 +5,18 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.util.Optional;
 
-/// A row of STATUS: what is known of one member, its own figures or the last ones heard.
+/// One member's entry in the response to STATUS. For other servers than the responding one, it has
+/// the last values received.
 ///
 /// @param role PRIMARY, BACKUP or CANDIDATE
-/// @param up it answered a heartbeat within the election timeout (or is the server asked)
-/// @param lagMs how long ago, by the primary's clock, it last had everything; 0: up to date
-/// @param clients connections on its client port
-/// @param vitals absent: never heard
-/// @param why why it is not up, as the end of a sentence that begins with the server, and what to
-///   do
-/// @param distance absent: near, or not known
+/// @param up whether it responded to a heartbeat within the election timeout; always true for the
+///   responding server
+/// @param lagMs the time since it was last up to date, by the primary's clock, or 0 if it is up to
+///   date
+/// @param clients the number of connections to its client port
+/// @param vitals absent if the server has never reported any
+/// @param why why it is not up and what to do, phrased to follow the server's name in a sentence
+/// @param distance absent if the round-trip time is short or unknown
 public record ServerStatus(
     String serverId,
     String host,
@@ -33,19 +35,19 @@ public record ServerStatus(
     @JsonUnwrapped Optional<ServerStats> vitals,
     Optional<String> why,
     @JsonUnwrapped Optional<Distance> distance) {
-  /// How far a server is from the primary.
+  /// The network latency between a server and the primary.
   ///
-  /// @param roundTripMs how long its answers take
-  /// @param electionTimeoutMs the shortest election timeout, which follows the round trips
+  /// @param roundTripMs the measured round-trip time
+  /// @param electionTimeoutMs the minimum election timeout, which adapts to the round-trip time
   public record Distance(long roundTripMs, long electionTimeoutMs) {}
 
-  /// How `why` begins for a server that runs.
+  /// The prefix of `why` for a server whose process is running.
   public static final String RUNS = "runs";
 
-  /// `why` of a server whose process does not run.
+  /// The `why` of a server whose process is not running.
   public static final String DOWN = "is down: start it";
 
-  /// The member that the row is about, without its key.
+  /// Returns the member that this entry describes, without its key.
   public Member member() {
     return new Member(
         new ServerId(Integer.parseInt(serverId)),
@@ -56,12 +58,12 @@ public record ServerStatus(
         Optional.empty());
   }
 
-  /// Where browsers reach the server; empty: nowhere, or not known.
+  /// Returns the URL of the server's web client, or empty if it has none or the URL is unknown.
   public Optional<String> web() {
     return vitals.flatMap(ServerStats::web);
   }
 
-  /// Returns a copy that holds the last known values of a server that does not answer.
+  /// Returns a copy that is marked as not up, and keeps the last known values.
   public ServerStatus asUnreachable() {
     return new ServerStatus(
         serverId,

@@ -2,11 +2,12 @@ package holdfast.api;
 
 import holdfast.replication.log.Timeline;
 
-/// A frame's `term` as people read it, for clients, which do not know what it is made of.
+/// Formats the `term` of a frame for display, so that clients need not know how terms are packed.
 public final class TermText {
   private TermText() {}
 
-  /// In the first timeline its number; in others the timeline before it, like 1.3:7.
+  /// Returns the term's number, prefixed with its timeline (as in `1.3:7`) unless that is the first
+  /// timeline.
   public static String of(long term) {
     return Timeline.termText(term);
   }

@@ -1,46 +1,48 @@
 package holdfast.api;
 
-/// What texts from clients may hold. Lengths count Unicode code points.
+/// Validates the characters and lengths of texts from clients. Lengths are in Unicode code points.
 final class TextRules {
   private TextRules() {}
 
-  /// Text of several lines: no control characters but tab and newline, no lone surrogates.
+  /// Validates multi-line text: it must have no control characters except tab and newline, and no
+  /// unpaired surrogates.
   static void checkText(String field, String text, int min, int max) {
     checkLength(field, text, min, max);
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (Character.isISOControl(c) && c != '\n' && c != '\t') {
         throw new InvalidRequestException(
-            "`" + field + "` has a control character other than tab and newline");
+            "`" + field + "` contains a control character other than tab or newline");
       }
     }
     checkSurrogates(field, text);
   }
 
-  /// Text of one line: no control characters, no lone surrogates.
+  /// Validates single-line text: it must have no control characters and no unpaired surrogates.
   static void checkLine(String field, String text, int min, int max) {
     checkLength(field, text, min, max);
     for (int i = 0; i < text.length(); i++) {
       if (Character.isISOControl(text.charAt(i))) {
-        throw new InvalidRequestException("`" + field + "` has a control character");
+        throw new InvalidRequestException("`" + field + "` contains a control character");
       }
     }
     checkSurrogates(field, text);
   }
 
-  /// Any characters; no lone surrogates, since those have no bytes to hash.
+  /// Validates a secret. Any character is allowed except unpaired surrogates, which have no UTF-8
+  /// encoding to hash.
   static void checkSecret(String field, String text, int min, int max) {
     checkLength(field, text, min, max);
     checkSurrogates(field, text);
   }
 
-  /// Whether the character shows nothing: white space of any kind, no-break spaces included.
+  /// Returns whether the character is white space of any kind, including no-break spaces.
   static boolean isSpace(int codePoint) {
     return Character.isWhitespace(codePoint) || Character.isSpaceChar(codePoint);
   }
 
-  /// Whether the character alone shows nothing: white space, and what only acts on its neighbours,
-  /// such as the zero-width space or a variation selector.
+  /// Returns whether the character is invisible by itself: white space, or a character that only
+  /// affects its neighbours, such as the zero-width space or a variation selector.
   static boolean isInvisible(int codePoint) {
     return isSpace(codePoint)
         || Character.getType(codePoint) == Character.FORMAT
@@ -67,7 +69,8 @@ final class TextRules {
     while (i < text.length()) {
       int codePoint = text.codePointAt(i);
       if (codePoint <= Character.MAX_VALUE && Character.isSurrogate((char) codePoint)) {
-        throw new InvalidRequestException("`" + field + "` has half a character: a lone surrogate");
+        throw new InvalidRequestException(
+            "`" + field + "` is not valid Unicode: it contains a lone surrogate");
       }
       i += Character.charCount(codePoint);
     }

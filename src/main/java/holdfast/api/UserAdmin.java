@@ -13,13 +13,13 @@ import java.util.Optional;
 
 /// An operator's request about users and rooms.
 public sealed interface UserAdmin extends ClientRequest.Operator {
-  /// A write. Any server may be asked, and again with the same request_id.
+  /// A write. It may be sent to any server, and retried with the same request_id.
   sealed interface Change extends UserAdmin {}
 
-  /// A request that administrators may make, too. All others are for operators only.
+  /// A request that administrators may also send. All other requests are for operators only.
   sealed interface Delegated extends UserAdmin {}
 
-  /// `password` is good only for choosing another one.
+  /// Sets a one-time password, which the user can only use to choose a new password.
   record ResetPassword(RequestHeader header, String username, @Secret String password)
       implements Change, Delegated {
     public ResetPassword {
@@ -34,7 +34,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// `session`: its id as ACCOUNT_SESSIONS has it.
+  /// Ends a login session of an account. `session` is an id from the response to ACCOUNT_SESSIONS.
   record EndAccountSession(RequestHeader header, String username, long session)
       implements Change, Delegated {
     public EndAccountSession {
@@ -55,7 +55,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// `password` as for `ResetPassword`.
+  /// Creates an account with a one-time password, as in [ResetPassword].
   record CreateAccount(RequestHeader header, String username, @Secret String password)
       implements Change, Delegated {
     public CreateAccount {
@@ -64,7 +64,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// `registration`: guests, open, invite or closed.
+  /// Sets who may sign up. `registration` is guests, open, invite or closed.
   record SetRegistration(RequestHeader header, String registration) implements Change, Delegated {
     public SetRegistration {
       Rules.registration(registration);
@@ -74,7 +74,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   /// Stops all writes, or allows them again.
   record SetReadOnly(RequestHeader header, boolean readOnly) implements Change {}
 
-  /// As `SetInviteCode`, by an operator; perhaps for no room.
+  /// Creates, updates or revokes an invite code like [ClientRequest.SetInviteCode], except that the
+  /// room is optional.
   record IssueInviteCode(
       RequestHeader header,
       @Secret String inviteCode,
@@ -89,7 +90,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// As `InviteCodes`, of all rooms and of none.
+  /// Lists the invite codes of all rooms, and those without a room.
   record AllInviteCodes(
       RequestHeader header, Optional<String> after, @JsonProperty(defaultValue = "50") int limit)
       implements Delegated {
@@ -99,7 +100,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Makes an account an owner of any room, also one that it is not in.
+  /// Makes an account an owner of any room, even if it is not a member yet.
   record GiveRoom(RequestHeader header, String room, String username) implements Change, Delegated {
     public GiveRoom {
       room = Rules.room("room", room);
@@ -107,7 +108,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// `seconds`: for how long those who come later see it; 0: a week.
+  /// Sends an announcement to all users. Those who sign in later see it for `seconds`, or for a
+  /// week if that is 0.
   record Announce(RequestHeader header, String text, @JsonInclude(NON_DEFAULT) long seconds)
       implements Change, Delegated {
     public Announce {
@@ -116,8 +118,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// As `Users`, with what only operators may know. `name`: a part of the account's name or real
-  /// name.
+  /// Lists accounts like [ClientRequest.Users], with the details that only operators and
+  /// administrators may see. `name` filters by a substring of the username or the real name.
   record Accounts(
       RequestHeader header,
       @JsonProperty(defaultValue = "*") String pattern,
@@ -132,13 +134,13 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
       name.ifPresent(ProfileRules::nameQuery);
     }
 
-    /// Accounts with any real name, or none.
+    /// Creates a request that does not filter by `name`.
     public Accounts(RequestHeader header, String pattern, Optional<String> after, int limit) {
       this(header, pattern, after, limit, Optional.empty());
     }
   }
 
-  /// What an account wrote and received, from behind the position `after` on.
+  /// Exports the messages that an account sent or received, starting after the position `after`.
   record ExportAccount(RequestHeader header, String username, Optional<String> after)
       implements UserAdmin {
     public ExportAccount {
@@ -147,14 +149,14 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Asks which accounts use the space for files.
+  /// Asks for the disk space that files use, in total and per account.
   record FileUsage(RequestHeader header) implements Delegated {}
 
   /// Lists the files that match all given filters, newest first.
   ///
   /// @param username the sender
-  /// @param sentBefore ms since the epoch
-  /// @param file an id
+  /// @param sentBefore in ms since the epoch
+  /// @param file a file id
   /// @param before the `next` of the previous page
   record StoredFiles(
       RequestHeader header,
@@ -171,7 +173,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Deletes `files` (ids) from all servers. Their messages stay.
+  /// Deletes the files with these ids from all servers. Their messages remain.
   record RemoveFiles(RequestHeader header, List<String> files) implements Change, Delegated {
     public RemoveFiles {
       files = Rules.fileIds(files);
@@ -187,7 +189,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// What operators and administrators have done. `before`: the `next` of the previous page.
+  /// Lists the audit log of operators' and administrators' actions. `before` is the `next` of the
+  /// previous page.
   record AdminActions(
       RequestHeader header, Optional<String> before, @JsonProperty(defaultValue = "50") int limit)
       implements Delegated {

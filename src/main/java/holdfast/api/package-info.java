@@ -1,7 +1,7 @@
-/// What clients can ask of the chat, and what they are told: requests, answers, events and errors,
-/// the same for every protocol. No JSON, no sockets, no disks.
+/// The requests, responses, events and errors of the chat, independent of the wire protocol. This
+/// package does no parsing and no I/O.
 ///
-/// Start with [ClientRequest]; answers are in [OkPayload], events in [ServerEvent], errors in
-/// [ErrorCode], and the requests of operators in [UserAdmin] and [ServerAdmin]. [Rules] validates
-/// fields. Imports `chat` and `replication` for their values only.
+/// Start with [ClientRequest]. Responses are in [OkPayload], events in [ServerEvent], errors in
+/// [ErrorCode], and operators' requests in [UserAdmin], [ServerAdmin] and [ImportAdmin]. [Rules]
+/// validates fields. The package imports only value types from `chat` and `replication`.
 package holdfast.api;

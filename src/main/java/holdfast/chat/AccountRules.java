@@ -16,13 +16,16 @@ import java.util.Set;
 
 /// The rules for accounts, their profiles and preferences, and the accounts they block.
 final class AccountRules {
-  /// Sessions that an account sees; beyond, the one not used for longest is forgotten, but valid.
+  /// The maximum number of sessions that are listed per account. Beyond that, the least recently
+  /// used one is dropped from the list, but its token stays valid.
   private static final int SESSIONS_MAX = 64;
 
-  /// Ended sessions of an account. They are never forgotten, or their tokens would be valid again.
+  /// The maximum number of ended sessions per account. They cannot be evicted, because their tokens
+  /// would become valid again.
   private static final int ENDED_SESSIONS_MAX = 1_024;
 
-  /// Push subscriptions of an account; beyond, that of the session not used for longest ends.
+  /// The maximum number of push subscriptions per account. Beyond that, the least recently used
+  /// session loses its subscription.
   private static final int SUBSCRIPTIONS_MAX = 16;
 
   private final ChatState state;
@@ -53,7 +56,7 @@ final class AccountRules {
     }
   }
 
-  /// Adds or updates login sessions. A token that is void by now has none.
+  /// Adds or updates login sessions, except for those whose token has since been revoked.
   void sessionsSeen(List<Command.SeenSession> seen, long time) {
     for (Command.SeenSession session : seen) {
       boolean isValid =
@@ -98,14 +101,14 @@ final class AccountRules {
         .toList();
   }
 
-  /// Ends the session `id` and, unless it ends itself, those that it signed in.
+  /// Ends the session `id`. If another session or an operator requests this, also ends the sessions
+  /// that were signed in with its tickets.
   ///
-  /// @param own the session that asks, which goes on; 0: an operator
+  /// @param own the requesting session, which is spared unless it is `id`; 0 for an operator
   Outcome endSession(ChatChange change, long account, long id, long own) {
     if (state.loginSession(account, id).isEmpty()) {
       return change.reject(
-          RejectionCode.BAD_REQUEST,
-          "there is no such session; SESSIONS lists those that there are");
+          RejectionCode.BAD_REQUEST, "there is no such session; SESSIONS lists the current ones");
     }
     Set<Long> ending = new LinkedHashSet<>(List.of(id));
     if (id != own) {
@@ -116,14 +119,15 @@ final class AccountRules {
     if (!valid.isEmpty() && sessions(account, true).size() + valid.size() > ENDED_SESSIONS_MAX) {
       return change.reject(
           RejectionCode.LIMIT,
-          "%d sessions were ended one by one, which is the limit; end all with LOGOUT and `all`"
+          "at most %d sessions can be ended individually; end all of them with LOGOUT and `all`"
               .formatted(ENDED_SESSIONS_MAX));
     }
     valid.forEach(session -> state.putLoginSession(session.end()));
     return valid.isEmpty() ? change.doneWithoutEffect() : change.done();
   }
 
-  /// Adds the sessions that began with a ticket of one in `ids`, directly or not, except by `own`.
+  /// Adds to `ids` the sessions that were signed in with their tickets, transitively. Skips `own`
+  /// and its descendants.
   private void addDescendants(Set<Long> ids, long account, long own) {
     List<LoginSession> all = state.loginSessions(account);
     boolean hasGrown = true;
@@ -137,8 +141,9 @@ final class AccountRules {
     }
   }
 
-  /// Signs in with a ticket. Its session marks it as used, until it is void: the session can only
-  /// be forgotten before if the account uses `SESSIONS_MAX` others in that time.
+  /// Signs in with a ticket. The row of the new session marks the ticket as used. That row is
+  /// evicted before the ticket expires only if the account uses `SESSIONS_MAX` other sessions in
+  /// the meantime.
   Outcome useTicket(ChatChange change, long account, Command.UseTicket use) {
     boolean isValid =
         state.account(account).orElseThrow().generation() == use.generation()
@@ -147,7 +152,8 @@ final class AccountRules {
             && !state.loginSession(account, use.asker()).map(LoginSession::ended).orElse(false);
     if (!isValid) {
       return change.reject(
-          RejectionCode.BAD_CREDENTIALS, "this ticket was used, or is void: ask for a new one");
+          RejectionCode.BAD_CREDENTIALS,
+          "this ticket has already been used or has expired; ask for a new one");
     }
     seen(
         new Command.SeenSession(
@@ -157,8 +163,8 @@ final class AccountRules {
     return change.done();
   }
 
-  /// Sets or removes a session's push subscription. A browser that signs in again keeps its
-  /// endpoint, so the account's other sessions lose it.
+  /// Sets or removes a session's push subscription. A browser keeps its endpoint when it signs in
+  /// again, so the endpoint is removed from the account's other sessions.
   Outcome setPush(ChatChange change, long account, Command.SetPush set) {
     Optional<LoginSession> session =
         state.loginSession(account, set.session()).filter(found -> !found.ended());
@@ -271,15 +277,15 @@ final class AccountRules {
     if (state.guests().size() >= ChatLimits.GUESTS_MAX) {
       return change.reject(
           RejectionCode.LIMIT,
-          "%d guests are here, which is the limit; sign up, or come back later"
+          "the limit of %d guests has been reached; sign up, or try again later"
               .formatted(ChatLimits.GUESTS_MAX));
     }
     add(change, enter.username(), "", true);
     return change.done();
   }
 
-  /// Creates an account for an operator, also while registration is closed. Its user replaces the
-  /// password.
+  /// Creates an account with a one-time password on behalf of an operator, even if registration is
+  /// closed.
   Outcome create(ChatChange change, Command.CreateAccount create) {
     Optional<Outcome> rejection = checkNameFree(change, create.username());
     if (rejection.isPresent()) {
@@ -290,7 +296,8 @@ final class AccountRules {
     return change.done();
   }
 
-  /// A username is never assigned again, not even that of a deleted account. Only a guest's is.
+  /// Rejects a username that is taken. The names of deleted accounts stay taken, except for those
+  /// of guests.
   private Optional<Outcome> checkNameFree(ChatChange change, String username) {
     return state.accountNamed(username).isPresent()
         ? Optional.of(
@@ -320,8 +327,8 @@ final class AccountRules {
     return change.done();
   }
 
-  /// The new generation is the command's id, so that the server can make a token as soon as it
-  /// knows the outcome.
+  /// Changes the password. The new token generation is the command's id, so that the server can
+  /// issue a token as soon as it knows the outcome.
   Outcome setPassword(ChatChange change, long account, Command.SetPassword set) {
     if (!matchesPassword(account, set.verified())) {
       return passwordChanged(change);
@@ -394,7 +401,8 @@ final class AccountRules {
 
   private static Outcome passwordChanged(ChatChange change) {
     return change.reject(
-        RejectionCode.BAD_CREDENTIALS, "the password was changed meanwhile; give the present one");
+        RejectionCode.BAD_CREDENTIALS,
+        "the password was changed in the meantime; enter the current one");
   }
 
   private void revokeTokens(ChatChange change, long account, long generation, boolean deleted) {
@@ -425,12 +433,12 @@ final class AccountRules {
     return change.done();
   }
 
-  /// Sets a name or a face. Removing one is not limited.
+  /// Sets the real name or the avatar. Removing either does not count against the rate limit.
   Outcome setProfile(ChatChange change, long account, Command.SetProfile set) {
     if (state.account(account).orElseThrow().isGuest()) {
       return change.reject(
           RejectionCode.FORBIDDEN,
-          "guests cannot set a real name or a picture; choose a password first");
+          "guests cannot set a real name or an avatar; choose a password first");
     }
     Profile old = state.profile(account).orElse(Profile.empty(account));
     String name = set.name().orElse(old.name());
@@ -449,7 +457,7 @@ final class AccountRules {
     if (names > Profile.NAMES_PER_DAY || avatars > Profile.AVATARS_PER_DAY) {
       return change.reject(
           RejectionCode.LIMIT,
-          "you can change your name %d times a day and your picture %d times; try again tomorrow"
+          "you can change your name %d times a day and your avatar %d times a day; try again tomorrow"
               .formatted(Profile.NAMES_PER_DAY, Profile.AVATARS_PER_DAY));
     }
     long avatarId = isNewAvatar ? change.id() : old.faceId();
@@ -466,7 +474,7 @@ final class AccountRules {
 
   Outcome block(ChatChange change, long account, long blocked) {
     if (account == blocked) {
-      return change.reject(RejectionCode.BAD_REQUEST, "nobody can block themselves");
+      return change.reject(RejectionCode.BAD_REQUEST, "you cannot block yourself");
     }
     if (active(blocked).isEmpty()) {
       return noSuchUser(change);
@@ -477,14 +485,16 @@ final class AccountRules {
     if (state.blockCount(account) >= limits.blocksMax()) {
       return change.reject(
           RejectionCode.LIMIT,
-          "you block " + limits.blocksMax() + " accounts, which is the limit; unblock one first");
+          "you have blocked "
+              + limits.blocksMax()
+              + " accounts, which is the limit; unblock one first");
     }
     state.addBlock(account, blocked);
     rooms.removeInvitations(account, blocked);
     return change.done();
   }
 
-  /// Deleted accounts can be unblocked, too.
+  /// Unblocks an account, even if it has been deleted.
   Outcome unblock(ChatChange change, long account, long blocked) {
     if (state.account(blocked).isEmpty()) {
       return noSuchUser(change);
@@ -500,11 +510,10 @@ final class AccountRules {
   }
 
   static Outcome blocked(ChatChange change) {
-    return change.reject(
-        RejectionCode.BLOCKED, "they have blocked you and take no messages from you");
+    return change.reject(RejectionCode.BLOCKED, "that user has blocked you");
   }
 
   static Outcome noSuchUser(ChatChange change) {
-    return change.reject(RejectionCode.NO_SUCH_USER, "that account is gone; check the name");
+    return change.reject(RejectionCode.NO_SUCH_USER, "that account does not exist; check the name");
   }
 }

@@ -8,18 +8,19 @@ import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
 import java.util.Optional;
 
-/// The rules for administrators, and the audit log of what they and operators have done.
+/// The rules for administrators, and the audit log of their actions and those of operators.
 ///
-/// An administrator's command is an operator's command whose request key has the administrator's
-/// account instead of 0. The right is checked when the command is applied, so a dismissal takes
-/// effect at the same log index on every server.
+/// An administrator uses the same commands as an operator, but the request key has the
+/// administrator's account instead of 0. Permission is checked when the command is applied, so a
+/// dismissal takes effect at the same log index on every server.
 final class AdministratorRules {
-  /// How often administrators may reset one account's password. These records are permanent.
+  /// The maximum number of times that administrators may reset one account's password. The limit is
+  /// needed because the audit log keeps these actions permanently.
   static final int RESETS_MAX = 100;
 
   private static final int DETAIL_CHARACTERS_MAX = 200;
 
-  /// Expired actions that one command removes.
+  /// The maximum number of expired actions that one command deletes.
   private static final int EXPIRED_PER_COMMAND_MAX = 100;
 
   private final ChatState state;
@@ -49,7 +50,7 @@ final class AdministratorRules {
     return change.done();
   }
 
-  /// Returns why the account `actor` may not make this write, or empty.
+  /// Returns a rejection if the write is administrative and `actor` may not make it.
   Optional<Outcome> checkPermission(ChatChange change, long actor, Command.Write write) {
     if (!isAdministrative(write)) {
       return Optional.empty();
@@ -76,7 +77,7 @@ final class AdministratorRules {
     };
   }
 
-  /// Whether only operators and administrators make this write.
+  /// Returns whether only operators and administrators may make this write.
   private static boolean isAdministrative(Command.Write write) {
     return write instanceof Command.OperatorWrite
         || (write instanceof Command.SetInviteCode set
@@ -95,7 +96,8 @@ final class AdministratorRules {
       return forbidden(
           change, "that account uses single sign-on; its password is reset at the provider");
     }
-    // A password would open direct messages from another chat, with no owner there to notice.
+    // A password would give access to imported direct messages, and the account has no user yet who
+    // could notice.
     if (state.account(account).filter(Account::isUnclaimed).isPresent()) {
       return forbidden(change, "that account has not been claimed; ask an operator for its link");
     }
@@ -108,7 +110,7 @@ final class AdministratorRules {
                     .formatted(RESETS_MAX)));
   }
 
-  /// An administrator has no way into a private room.
+  /// Keeps administrators from gaining access to private rooms that they are not in.
   private Optional<Outcome> checkRoom(ChatChange change, long actor, long room) {
     return state
         .room(room)
@@ -121,8 +123,8 @@ final class AdministratorRules {
     return Optional.of(change.reject(RejectionCode.FORBIDDEN, why));
   }
 
-  /// Records a successful write of an operator or administrator, and ignores other writes. The
-  /// audit log begins at version 2. From version 3 on it omits writes without effect, and new
+  /// Adds a successful administrative write to the audit log, and ignores other writes. The audit
+  /// log starts at command version 2. From version 3 on, it omits writes without effect, and new
   /// actions no longer evict recent ones.
   void record(ChatChange change, Command.Write write) {
     if (!isAdministrative(write) || state.commandVersion() < Command.VERSION_1_1) {
@@ -190,7 +192,8 @@ final class AdministratorRules {
     };
   }
 
-  /// Before version 3, unknown files were counted, too.
+  /// Returns the number of removed files. Before command version 3, unknown files were counted,
+  /// too.
   private int filesRemoved(ChatChange change, Command.RemoveFiles remove) {
     if (state.commandVersion() < Command.VERSION_1_2) {
       return remove.files().size();
@@ -201,7 +204,8 @@ final class AdministratorRules {
         .sum();
   }
 
-  /// Cuts at a code point: grapheme borders depend on a server's Unicode version.
+  /// Truncates the text at a code point. Grapheme boundaries would depend on the server's Unicode
+  /// version.
   private static String excerpt(String text) {
     return text.codePointCount(0, text.length()) <= DETAIL_CHARACTERS_MAX
         ? text

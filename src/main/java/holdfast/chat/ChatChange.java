@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// The command that is being applied: its id, its time, and the events emitted so far, numbered in
-/// order.
+/// The context of the command that is being applied: its id, its time, and the events that it has
+/// emitted so far.
 final class ChatChange {
   private final long id;
   private final long time;
@@ -31,7 +31,7 @@ final class ChatChange {
     return events;
   }
 
-  /// Adds the event that `factory` creates for the next part number.
+  /// Emits the event that `factory` creates from the next part number.
   <E extends ChatEvent> E emit(IntFunction<E> factory) {
     E event = factory.apply(events.size());
     events.add(event);
@@ -42,7 +42,8 @@ final class ChatChange {
     return new Outcome.Done(id);
   }
 
-  /// Succeeds although the command asked for what is already so. The audit log omits it.
+  /// Returns success for a command that changed nothing because the state was already as requested.
+  /// The audit log omits such a command.
   Outcome doneWithoutEffect() {
     hasEffect = false;
     return done();

@@ -6,18 +6,20 @@ import holdfast.chat.model.Message;
 import java.util.List;
 import java.util.Optional;
 
-/// The client-visible changes of a command. `id` is the command's id; `part` numbers the events of
+/// A client-visible effect of a command. `id` is the command's id, and `part` numbers the events of
 /// one command from 0.
 public sealed interface ChatEvent {
   long id();
 
   int part();
 
-  /// Sent to both parties, or to the room's members at this point of the log. `replyTo` is the seq
-  /// of the answered message. A client that was offline gets the message in its current state:
-  /// `edited` is the time of the last edit (0: none), and a `deleted` message has no text. `kind`
-  /// as in [Message]. `root` is the seq of a reply's thread, and `notified` has the members that
-  /// the message notifies by name, ascending. `broadcast` as in [Message].
+  /// A new message. Sent to both parties, or to the accounts that are members of the room at this
+  /// point in the log. A client that catches up receives the message in its current state. See
+  /// [Message] for the components that both records have.
+  ///
+  /// @param replyTo the seq of the message that it replies to
+  /// @param root for a reply, the seq of its thread's root
+  /// @param notified the members that it notifies individually, in ascending order
   record MessageSent(
       long id,
       int part,
@@ -36,7 +38,8 @@ public sealed interface ChatEvent {
       List<Long> notified,
       boolean broadcast)
       implements ChatEvent {
-    /// A plain message that notifies nobody, and answers no reply.
+    /// Creates the event of a plain message that notifies no one. If it is a reply, its parent is
+    /// the thread's root.
     public MessageSent(
         long id,
         int part,
@@ -66,7 +69,7 @@ public sealed interface ChatEvent {
           false);
     }
 
-    /// The event that `message` was sent, with the message's current state.
+    /// Returns the event for a stored message, in the message's current state.
     public static MessageSent of(Message message, Optional<Long> root, List<Long> notified) {
       return new MessageSent(
           message.id(),
@@ -87,7 +90,7 @@ public sealed interface ChatEvent {
           message.broadcast());
     }
 
-    /// This event for a message whose text was changed at `time`.
+    /// Returns a copy for the message after it was edited at `time`.
     public MessageSent withText(String newText, long time) {
       return new MessageSent(
           id,
@@ -108,7 +111,7 @@ public sealed interface ChatEvent {
           broadcast);
     }
 
-    /// This event for a message whose files with these ids were removed.
+    /// Returns a copy for the message after the files with these ids were removed.
     public MessageSent withFilesRemoved(List<String> ids) {
       return new MessageSent(
           id,
@@ -129,7 +132,7 @@ public sealed interface ChatEvent {
           broadcast);
     }
 
-    /// This event for a deleted message.
+    /// Returns a copy for the message after it was deleted.
     public MessageSent asTombstone() {
       return new MessageSent(
           id,
@@ -151,9 +154,9 @@ public sealed interface ChatEvent {
     }
   }
 
-  /// The text of the message with the id `message` changed at `edited`. Sent to both parties, or to
-  /// the room's members. A client that was offline gets the current text, and nothing if the
-  /// message is deleted.
+  /// The message with the id `message` was edited at the time `edited`. Sent to both parties, or to
+  /// the room's members. A client that catches up receives the current text, or no event if the
+  /// message has since been deleted.
   record MessageEdited(
       long id,
       int part,
@@ -163,7 +166,7 @@ public sealed interface ChatEvent {
       String text,
       long edited)
       implements ChatEvent {
-    /// This event for a message whose text was changed again at `time`.
+    /// Returns a copy for the message after it was edited again at `time`.
     public MessageEdited withText(String newText, long time) {
       return new MessageEdited(id, part, conversation, seq, message, newText, time);
     }
@@ -175,9 +178,9 @@ public sealed interface ChatEvent {
       long id, int part, ConversationId conversation, long seq, long message, List<String> files)
       implements ChatEvent {}
 
-  /// `account` deleted messages for everyone; sent to both parties, or to the room's members. With
-  /// `hidden`, they are only hidden from `account`, which alone gets the event. `seqs` and
-  /// `messages` (ids) are ascending. `reason`: empty if none was given.
+  /// `account` deleted messages for everyone. Sent to both parties, or to the room's members. With
+  /// `hidden`, the messages are only hidden from `account`, and no one else receives the event.
+  /// `seqs` and `messages` (ids) are in ascending order. `reason` is empty if none was given.
   record MessagesDeleted(
       long id,
       int part,
@@ -223,15 +226,16 @@ public sealed interface ChatEvent {
       long time)
       implements ChatEvent {}
 
-  /// Tokens of `account` with an earlier generation are no longer valid. Clients do not get this
-  /// event; their connections are logged out.
+  /// The tokens of `account` with an earlier generation have been revoked. Clients do not receive
+  /// this event; instead, their connections are signed out.
   record TokensRevoked(long id, int part, long account, long generation, boolean deleted)
       implements ChatEvent {}
 
-  /// An operator's text for everybody.
+  /// An announcement to all users.
   record Announced(long id, int part, long time, String text) implements ChatEvent {}
 
-  /// The names equal the protocol's `change`, in upper case.
+  /// The kinds of room change. The names are stored in the database and, in lower case, are the
+  /// protocol's values of `change`.
   enum RoomChange {
     CREATED,
     JOINED,
@@ -248,7 +252,7 @@ public sealed interface ChatEvent {
     PUBLIC,
     CLOSED;
 
-    /// Whether the account was not a member before the change and is afterwards.
+    /// Returns whether the change makes the account a member.
     public boolean isArrival() {
       return this == CREATED || this == JOINED;
     }

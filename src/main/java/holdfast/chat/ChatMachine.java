@@ -15,17 +15,17 @@ import holdfast.util.Check;
 import java.util.List;
 import java.util.Optional;
 
-/// The replicated state machine: applies commands in log order to a `ChatState`, each request once,
-/// and returns outcomes and events. It has no clock and no random source and never depends on the
-/// order of a map, so every server gets the same rows, outcomes and events.
+/// The replicated state machine. It applies commands in log order to a [ChatState], each request at
+/// most once, and returns outcomes and events. It has no clock and no random source, and never
+/// depends on the iteration order of a map, so every server computes the same rows, outcomes and
+/// events.
 ///
-/// Besides the state it has the table of remembered requests, which is rebuilt from the state's
-/// newest rows. After a rollback of applied commands, a new machine must be created from what the
-/// state then holds.
+/// It also owns the deduplication table, which it rebuilds from the state's newest rows. After
+/// applied commands are rolled back, a new machine must be created from the remaining state.
 public final class ChatMachine {
   private static final String TOO_OLD =
-      "the first attempt of this request is too old: whether it took effect is no longer known."
-          + " Check, and if it did not, send it with a new request_id";
+      "this request was first sent too long ago, so it is no longer known whether it took effect;"
+          + " check, and if it did not, send it with a new request_id";
 
   private final ChatState state;
   private final ChatRules rules;
@@ -35,7 +35,8 @@ public final class ChatMachine {
   /// The timeline of the last applied command.
   private long timeline;
 
-  /// Starts from the current content of `state`. `limits` must be the same on every server.
+  /// Creates a machine from the current content of `state`. `limits` must be the same on every
+  /// server.
   public ChatMachine(ChatState state, ChatLimits limits) {
     this.state = state;
     this.rules = new ChatRules(state, limits);
@@ -77,7 +78,7 @@ public final class ChatMachine {
       }
       case Command.Purge(long time, ConversationId conversation, List<Long> messages) -> {
         long since = state.dedupFreeze().retentionStart(advanceTime(time), requestAgeMs);
-        // A member that is outside may return with writes that refer to them.
+        // A member that is outside may return with writes that refer to these messages.
         if (!state.dedupFreeze().outside()) {
           rules.purge(id, conversation, messages, since);
         }
@@ -87,48 +88,49 @@ public final class ChatMachine {
     };
   }
 
-  /// Looks up an earlier request with this key, as of the last command's time. A server can answer
-  /// a repeat from it without proposing. An empty result is no proof: the request may be in the log
-  /// but not applied yet.
+  /// Looks up an earlier request with this key, as of the last command's time, so that a server can
+  /// respond to a duplicate without proposing it. An empty result does not prove that the request
+  /// is new: it may be in the log but not applied yet.
   public Optional<EarlierRequest> findEarlier(RequestKey key) {
     return requests
         .find(DedupEntry.keyOf(key), key.payload(), state.time())
         .map(this::toEarlierRequest);
   }
 
-  /// Whether a login session is known, ended or not.
+  /// Returns whether the state has this login session, even if it has ended.
   public boolean hasLoginSession(long account, long session) {
     return state.loginSession(account, session).isPresent();
   }
 
-  /// Returns the refusal of a request that is not remembered, but may have been applied before and
-  /// forgotten. Empty if it certainly was not, or if the request does not say when it was first
-  /// sent.
+  /// Checks a request that is not in the deduplication table. Returns a rejection message if an
+  /// earlier attempt could have been applied and then evicted. Returns empty if that is impossible,
+  /// or if the key has no `since`.
   public Optional<String> checkForgotten(RequestKey key) {
     return key.since()
         .filter(since -> !requests.hasAllAfter(comparableId(since), state.time()))
         .map(_ -> TOO_OLD);
   }
 
-  /// A command of a lost timeline cannot be compared with those of this history.
+  /// Returns `id`, or 0 if it belongs to another timeline and so cannot be compared with the ids of
+  /// this history.
   private long comparableId(long id) {
     Timelines timelines = state.timelines();
     return timelines.isLost(id) || timelines.isAhead(id) ? 0 : id;
   }
 
-  /// Returns whether the table is nearly full while a member without a vote may still return with
-  /// writes of its own. From then on requests are forgotten again, and its writes are refused if
-  /// one of them may be a repeat.
+  /// Returns whether the deduplication table is nearly full while a member without a vote may still
+  /// return with writes of its own. Entries will then be evicted despite the freeze, and that
+  /// member's writes are rejected if they could be duplicates.
   public boolean isDedupTableFull() {
     return requests.isFullWhileFrozen();
   }
 
-  /// Whether an operator has stopped all writes (`Command.SetReadOnly`).
+  /// Returns whether an operator has stopped all writes (`Command.SetReadOnly`).
   public boolean isReadOnly() {
     return rules.isReadOnly();
   }
 
-  /// The newest version of commands that may be logged: every member can read it.
+  /// Returns the newest command version that may be logged, because every member can read it.
   public int commandVersion() {
     return state.commandVersion();
   }
@@ -168,7 +170,7 @@ public final class ChatMachine {
                 new Outcome.Rejected(
                     id,
                     RejectionCode.BAD_REQUEST,
-                    "this request_id was used for a request with other content; take a new one"),
+                    "this request_id was already used for a request with different content; use a new one"),
                 false,
                 List.of());
       };
@@ -186,7 +188,7 @@ public final class ChatMachine {
     return new ApplyResult(outcome, false, change.events());
   }
 
-  /// The outcome of the command `id` when it was applied.
+  /// Returns the original outcome of the command `id`.
   private Outcome firstOutcome(long id) {
     Optional<Message> message = state.message(id);
     if (message.isPresent()) {
@@ -194,11 +196,11 @@ public final class ChatMachine {
       return new Outcome.Sent(id, sent.conversation(), sent.seq(), sent.time());
     }
     Optional<Outcome> outcome = state.requestOutcome(id);
-    Check.that(outcome.isPresent(), "request %d is remembered but has no row", id);
+    Check.that(outcome.isPresent(), "request %d is in the deduplication table but has no row", id);
     return outcome.get();
   }
 
-  /// Advances the state's time to a command's time. It never goes back.
+  /// Advances the state's time to a command's time, but never backwards. Returns the new time.
   private long advanceTime(long commandTime) {
     long before = state.time();
     long now = Math.max(before, commandTime);
@@ -217,15 +219,15 @@ public final class ChatMachine {
     /// The request was applied before, with this outcome.
     record Duplicate(Outcome outcome) implements EarlierRequest {}
 
-    /// The request_id was used for a request with other content.
+    /// The request_id was already used for a request with different content.
     record Conflict() implements EarlierRequest {}
   }
 
   /// The result of applying one command.
   ///
-  /// @param duplicate this request was applied before; `outcome` is the first one, and there are no
-  ///   events
-  /// @param events in the order of their parts
+  /// @param duplicate whether this request was applied before; if so, `outcome` is the original one
+  ///   and there are no events
+  /// @param events ordered by their part numbers
   public record ApplyResult(Outcome outcome, boolean duplicate, List<ChatEvent> events) {
     public ApplyResult {
       events = List.copyOf(events);

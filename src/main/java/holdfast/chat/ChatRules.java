@@ -10,18 +10,18 @@ import holdfast.chat.model.RejectionCode;
 import java.util.List;
 import java.util.Optional;
 
-/// The rules of the chat, checked when a command is applied. The server that accepted the request
-/// has checked them before, but other commands may have been applied in between. A refusal changes
-/// nothing. If several refusals apply, their order follows PROTOCOL, but an account that is not a
-/// member of a room is told only that.
+/// The rules of the chat, which are checked when a command is applied. The server that accepted the
+/// request has already checked them, but other commands may have been applied since. A rejected
+/// command changes nothing. If there are several reasons to reject it, PROTOCOL defines their
+/// precedence, except that a non-member of a room learns only that it is not a member.
 final class ChatRules {
-  /// The maximum number of messages that one account saves.
+  /// The maximum number of messages that one account can save.
   static final int SAVED_MAX = 200;
 
   private static final long MS_PER_SECOND = 1_000;
 
   private static final String READ_ONLY =
-      "not done: the operator has stopped all writes to move or upgrade the chat; you can still read";
+      "the chat is read-only: the operator has stopped all writes to move or upgrade it";
 
   private final ChatState state;
   private final MessageRules messages;
@@ -55,23 +55,24 @@ final class ChatRules {
     return isReadOnly;
   }
 
-  /// Brings the state in line with the rules of the command version that has just begun.
+  /// Updates the state to satisfy the rules of the new command version.
   void onVersionRaised() {
     credentials.onVersionRaised();
   }
 
-  /// Applies a write that is not a repeat.
+  /// Applies a write that is not a duplicate.
   Outcome write(ChatChange change, Command.Write write) {
     if (isReadOnly && !isAllowedWhileReadOnly(write)) {
       return change.reject(RejectionCode.FORBIDDEN, READ_ONLY);
     }
-    // An imported message names its sender, who need not be able to act.
+    // The request key of an imported message holds its sender, whose account may be disabled.
     long actor = write instanceof Command.ImportWrite ? 0 : write.request().account();
-    // Nobody acts in a registration, and an operator in a write of theirs.
+    // Registrations and operators' writes have no acting account.
     if (actor != 0) {
       if (!isActive(actor)) {
         return change.reject(
-            RejectionCode.NOT_LOGGED_IN, "this account is gone; sign in as another, or sign up");
+            RejectionCode.NOT_LOGGED_IN,
+            "this account has been deleted; sign in to another account, or sign up");
       }
       if (state.account(actor).orElseThrow().isDisabled()) {
         return change.reject(RejectionCode.FORBIDDEN, Account.DISABLED);
@@ -143,8 +144,8 @@ final class ChatRules {
     };
   }
 
-  /// The servers' own writes go on: nobody is told of them, and a restored cluster makes them
-  /// again.
+  /// Returns whether the write is allowed in read-only mode. Writes that servers generate are
+  /// allowed: no client gets a response to them, and a restored cluster generates them again.
   private static boolean isAllowedWhileReadOnly(Command.Write write) {
     return switch (write) {
       case Command.SetReadOnly _, Command.EndPush _ -> true;
@@ -175,7 +176,8 @@ final class ChatRules {
     return change.done();
   }
 
-  /// The other party is shown the reason for a deletion, so a block refuses it.
+  /// Rejects a deletion with a reason if the other party has blocked the actor, because that party
+  /// would see the reason.
   private Optional<Outcome> checkReason(ChatChange change, long actor, Command.Delete delete) {
     return delete.reason().isPresent()
             && !delete.forMe()
@@ -185,7 +187,7 @@ final class ChatRules {
         : Optional.empty();
   }
 
-  /// See `MessageRules`.
+  /// See [MessageRules#purge].
   void purge(long id, ConversationId conversation, List<Long> purged, long since) {
     messages.purge(id, conversation, purged, since);
   }
@@ -256,7 +258,8 @@ final class ChatRules {
         .orElseGet(() -> messages.react(change, actor, react));
   }
 
-  /// Members may react in a read-only room.
+  /// Returns a rejection if `actor` may not add a reaction. Members may react in a read-only room,
+  /// but not in an archived one.
   private Optional<Outcome> checkReaction(
       ChatChange change, long actor, ConversationId conversation) {
     return conversation.isRoom()
@@ -276,8 +279,8 @@ final class ChatRules {
         .orElseGet(() -> mentions.muteThread(change, actor, mute));
   }
 
-  /// At the limit, saved messages that the account can no longer read make room: it cannot name
-  /// them.
+  /// Saves or unsaves a message. At the limit, it evicts saved messages that the account can no
+  /// longer read, because the account has no way to unsave those.
   private Outcome save(ChatChange change, long account, Command.Save save) {
     Optional<Outcome> rejection = checkAccess(change, account, save.conversation());
     if (rejection.isPresent()) {
@@ -340,7 +343,7 @@ final class ChatRules {
     return change.done();
   }
 
-  /// Returns why `sender` may not write to `conversation`, or empty. Called for every message.
+  /// Returns a rejection if `sender` may not write to `conversation`. Called for every message.
   private Optional<Outcome> checkSend(ChatChange change, long sender, ConversationId conversation) {
     if (conversation.isRoom()) {
       return rooms.checkPosting(change, sender, conversation.roomId());
@@ -362,7 +365,7 @@ final class ChatRules {
     return found.isPresent() && !found.get().isDeleted();
   }
 
-  /// Returns why `account` may neither read nor write `conversation`, or empty.
+  /// Returns a rejection if `account` has no access to `conversation`.
   private Optional<Outcome> checkAccess(
       ChatChange change, long account, ConversationId conversation) {
     if (conversation.isRoom()) {
@@ -377,10 +380,11 @@ final class ChatRules {
         : Optional.of(AccountRules.noSuchUser(change));
   }
 
-  /// Servers derive a direct conversation from the logged-in account, so a client's mistake cannot
-  /// lead here.
+  /// Rejects a command for a direct conversation of two other accounts. Clients cannot cause this,
+  /// because servers derive the conversation from the signed-in account.
   private static Outcome notAParticipant(ChatChange change) {
-    return change.reject(RejectionCode.BAD_REQUEST, "that conversation is between two others");
+    return change.reject(
+        RejectionCode.BAD_REQUEST, "you are not a participant of that conversation");
   }
 
   private Optional<Long> seqOf(long message, ConversationId conversation) {

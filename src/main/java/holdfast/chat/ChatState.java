@@ -29,56 +29,57 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/// The chat tables as the rules read and write them, on the replica thread, in log order. Reads see
-/// every earlier write, whether it is on disk or not. The server's implementation uses SQLite, the
-/// simulation's is in memory.
+/// The chat tables, as the rules read and write them in log order on the replica thread. Reads see
+/// every earlier write, whether or not it is on disk. The server's implementation uses SQLite, and
+/// the simulation's is in memory.
 ///
-/// Rows of marks, mentions, room events, message changes and requests are only ever appended, which
-/// is how clients catch up from them. Message rows are appended, too; EDIT and DELETE update them
-/// and append a message change.
+/// Read marks, mentions, room events, message changes and requests are append-only, which lets
+/// clients catch up from them. Message rows are appended, too, but EDIT and DELETE update them and
+/// append a message change.
 public interface ChatState {
-  /// The time of the last applied command that has one; 0 at first.
+  /// Returns the time of the last applied command that has one, initially 0.
   long time();
 
   void setTime(long time);
 
   void setClusterIdentity(String clusterId, byte[] tokenKey);
 
-  /// The timelines of the commands applied.
+  /// Returns the timelines of the applied commands.
   Timelines timelines();
 
   /// Records that the command `id`, which is being applied, is the first of its timeline.
   void addTimeline(long id);
 
-  /// The current restriction on forgetting requests.
+  /// Returns whether and since when the expiry of deduplication entries is suspended.
   DedupFreeze dedupFreeze();
 
   void setDedupFreeze(DedupFreeze freeze);
 
-  /// The newest version of commands that every member can read; 1 at first.
+  /// Returns the newest command version that every member can read, initially 1.
   int commandVersion();
 
-  /// Raises the command version, and runs the migrations of the schema that belong to it.
+  /// Raises the command version, and runs the schema migrations that belong to it.
   void setCommandVersion(int version);
 
   Optional<Account> account(long id);
 
   Optional<Account> accountNamed(String username);
 
-  /// The account that signs in as `identity`.
+  /// Returns the account that signs in as `identity`.
   Optional<Account> accountOf(Identity identity);
 
-  /// Adds an account, which has no identity yet.
+  /// Adds an account, which must not have an identity yet.
   void addAccount(Account account);
 
-  /// Whether there is an account with a password.
+  /// Returns whether any account has a non-empty password hash, which excludes guests and deleted
+  /// accounts.
   boolean hasPasswords();
 
-  /// The ids of the guests' accounts, ascending.
+  /// Returns the ids of the guest accounts, in ascending order.
   List<Long> guests();
 
-  /// Frees the name of a guest whose account is deleted: gives the account another name, and
-  /// removes the blocks of it.
+  /// Releases the name of a deleted guest by renaming the account. Also removes other accounts'
+  /// blocks against it.
   void freeName(long account, String newName);
 
   void setGeneration(long account, long generation);
@@ -87,7 +88,7 @@ public interface ChatState {
 
   Optional<LoginSession> loginSession(long account, long id);
 
-  /// The login sessions of `account`, also those that have ended, in the order of their ids.
+  /// Returns the login sessions of `account`, including ended ones, ordered by id.
   List<LoginSession> loginSessions(long account);
 
   /// Adds or replaces a login session.
@@ -104,64 +105,67 @@ public interface ChatState {
   /// Sets a one-time password at `time`.
   void resetPassword(long account, String passwordHash, long time);
 
-  /// Disables the account since `time`; 0: enables it.
+  /// Disables the account as of `time`, or enables it if `time` is 0.
   void setDisabled(long account, long time);
 
-  /// Records that an operator or an invitation has let the user in.
+  /// Records that an operator or an invitation has admitted the user.
   void setInvited(long account);
 
   boolean isAdministrator(long account);
 
-  /// Sets the mark, whether or not the account has it. Deleting the account removes it.
+  /// Grants or revokes the administrator role; idempotent. Deleting the account also revokes the
+  /// role.
   void setAdministrator(long account, boolean isAdministrator);
 
   /// Appends an action to the audit log.
   void addAdminAction(AdminAction action);
 
-  /// Removes the action that precedes the `AdminAction.NEWEST_KEPT` newest. Permanent actions are
-  /// neither counted nor removed.
+  /// Deletes the newest action that is not among the `AdminAction.NEWEST_KEPT` most recent.
+  /// Permanent actions are neither counted nor deleted.
   void evictAdminAction();
 
-  /// Removes up to `max` of the oldest actions, if they are from before `time`. Keeps the permanent
-  /// ones, and the `AdminAction.NEWEST_KEPT` newest of the others.
+  /// Deletes up to `max` of the oldest actions from before `time`. Keeps all permanent actions, and
+  /// the `AdminAction.NEWEST_KEPT` most recent of the others.
   void expireAdminActions(long time, int max);
 
-  /// The accounts with a one-time password that is not revoked, ascending. It may have expired.
+  /// Returns the accounts whose one-time password has not been revoked, in ascending order. The
+  /// password may have expired.
   List<Long> accountsWithOneTimePassword();
 
-  /// The administrator who last created the account or reset its password; 0: an operator. Empty if
-  /// the audit log has no such action.
+  /// Returns the administrator who last created the account or reset its password, or 0 for an
+  /// operator. Returns empty if the audit log has no such action.
   Optional<Long> passwordIssuer(long account);
 
-  /// How often administrators have reset the account's password.
+  /// Returns how many times administrators have reset the account's password.
   int resetsByAdministrators(long account);
 
-  /// Adds an announcement of an operator.
+  /// Adds an announcement.
   ///
-  /// @param until when it need not be shown any more; 0: no such time
+  /// @param until when it expires, or 0 if it has no expiry time of its own
   void addAnnouncement(ChatEvent.Announced announcement, long until);
 
   /// Marks the account as deleted at `time` and removes its password, profile, preferences, blocks,
   /// received invitations and bans. Its name and messages stay.
   void deleteAccount(long account, long time);
 
-  /// Whether `account` refuses direct messages from `blocked`. Called for every direct message.
+  /// Returns whether `account` has blocked the account `blocked`. Called for every direct message.
   boolean isBlocked(long account, long blocked);
 
-  /// The number of accounts that `account` blocks.
+  /// Returns the number of accounts that `account` has blocked.
   int blockCount(long account);
 
   void addBlock(long account, long blocked);
 
   void removeBlock(long account, long blocked);
 
-  /// The ids of the messages that `account` has saved, descending. They may be deleted since.
+  /// Returns the ids of the messages that `account` has saved, in descending order. Some may have
+  /// been deleted since.
   List<Long> saved(long account);
 
   void setSaved(long account, long message, boolean isSaved);
 
-  /// Sets a flag of `account`. At the flag's limit, the oldest other message loses it. Flags stay
-  /// when their message is deleted or can no longer be read.
+  /// Sets a flag of `account` on a message. If that exceeds the flag's limit, the oldest other
+  /// message loses the flag. Flags remain when their message is deleted or becomes unreadable.
   void addFlag(long account, MessageFlag flag, long message);
 
   /// Removes a flag, if it is set.
@@ -183,7 +187,7 @@ public interface ChatState {
 
   Optional<Room> room(long id);
 
-  /// The open room with this name (which includes `#`).
+  /// Returns the open room with this name, which includes `#`.
   Optional<Room> roomNamed(String name);
 
   void addRoom(Room room);
@@ -191,10 +195,10 @@ public interface ChatState {
   /// Closes a room without members at `time` and removes its invitations and bans.
   void closeRoom(long room, long time);
 
-  /// When the room was closed; 0: it is open.
+  /// Returns when the room was closed, or 0 if it is open.
   long closedAt(long room);
 
-  /// The room's title, and who may post in it. Called for every message.
+  /// Returns the room's title, and who may post in it. Called for every message.
   RoomOptions roomOptions(long room);
 
   void setRoomOptions(long room, RoomOptions options);
@@ -206,25 +210,25 @@ public interface ChatState {
   /// Sets the seqs of the room's pinned messages, in the order in which they were pinned.
   void setPins(long room, List<Long> seqs);
 
-  /// Whether `account`, which is not a member, was invited to the room.
+  /// Returns whether `account` has a pending invitation to the room.
   boolean isInvited(long room, long account);
 
   int invitationCount(long room);
 
-  /// The rooms to which `account` is invited, ascending.
+  /// Returns the rooms to which `account` is invited, in ascending order.
   List<Long> invitationsOf(long account);
 
   /// Maps each account that is invited to the room to the moderator who last invited it.
   SortedMap<Long, Long> inviters(long room);
 
-  /// The rooms that have an invitation, an invite code or a webhook, ascending.
+  /// Returns the rooms that have an invitation, an invite code or a webhook, in ascending order.
   List<Long> roomsWithCredentials();
 
   void addInvitation(long room, long account);
 
   void removeInvitation(long room, long account);
 
-  /// Whether `account` may not be a member of the room.
+  /// Returns whether `account` is banned from the room.
   boolean isBanned(long room, long account);
 
   int banCount(long room);
@@ -233,33 +237,36 @@ public interface ChatState {
 
   void removeBan(long room, long account);
 
-  /// The code, valid or not. A code of a closed room, or of a deleted account, is removed.
+  /// Returns the invite code, even if it is no longer valid. The codes of closed rooms and deleted
+  /// accounts have been removed.
   Optional<InviteCode> inviteCode(Digest code);
 
-  /// The code whose digest has this first half.
+  /// Returns the invite code whose digest has this first half.
   Optional<InviteCode> inviteCodeWithId(long high);
 
-  /// The number of codes for a room; 0: of those for none.
+  /// Returns the number of invite codes for a room. Room 0 selects the codes without a room.
   int inviteCodeCount(long room);
 
-  /// The codes for a room, valid or not, in the order of their digests; 0: those for none.
+  /// Returns the invite codes for a room, valid or not, ordered by digest. Room 0 selects the codes
+  /// without a room.
   List<InviteCode> inviteCodes(long room);
 
-  /// Adds or changes a code.
+  /// Adds or replaces an invite code.
   void putInviteCode(InviteCode code);
 
   void removeInviteCode(Digest code);
 
-  /// Removes the codes that `account` has made.
+  /// Removes the invite codes that `account` has created.
   void removeInviteCodesOf(long account);
 
-  /// Removes the codes that ended up to that time.
+  /// Removes the invite codes that have expired by `time`.
   void removeInviteCodesUntil(long time);
 
-  /// The webhook, working or not. Those of a closed room are removed.
+  /// Returns the webhook, whether or not it is active. The webhooks of closed rooms have been
+  /// removed.
   Optional<Webhook> webhook(Digest secret);
 
-  /// The webhooks of a room, in the order of their digests.
+  /// Returns the webhooks of a room, ordered by digest.
   List<Webhook> webhooks(long room);
 
   /// Adds or changes a webhook.
@@ -275,36 +282,37 @@ public interface ChatState {
 
   void setRole(long room, long account, RoomRole role);
 
-  /// The members of a room, ascending.
+  /// Returns the account ids of a room's members, in ascending order.
   List<Long> accountsIn(long room);
 
   int memberCount(long room);
 
-  /// The number of owners of the room.
   int ownerCount(long room);
 
-  /// The member that becomes owner when the last owner leaves: the longest-standing moderator, or
-  /// else member, other than `leaving`. A guest only if all are guests.
+  /// Returns the member that becomes owner when the last owner leaves: the longest-standing
+  /// moderator or, if there is none, the longest-standing member. Excludes `leaving`, and chooses a
+  /// guest only if all candidates are guests.
   Optional<RoomMember> successor(long room, long leaving);
 
-  /// Whether `account` was kicked from the room after the command `id`.
+  /// Returns whether `account` was kicked from the room after the command `id`.
   boolean wasKickedSince(long id, long room, long account);
 
-  /// The rooms of `account`, ascending.
+  /// Returns the rooms that `account` is in, in ascending order.
   List<Long> roomsOf(long account);
 
   Optional<Message> message(long id);
 
-  /// The seq of the conversation's last message; 0 if it is empty.
+  /// Returns the seq of the conversation's last message, or 0 if it has none.
   long lastSeq(ConversationId conversation);
 
   void addMessage(Message message);
 
-  /// The seq of the root of the thread that has the message `seq`; `seq` itself if it is no reply.
-  /// Derived by each server, so it may appear in events, but never in rows or outcomes.
+  /// Returns the seq of the root of the thread that contains the message `seq`, or `seq` itself if
+  /// that message is not a reply. Each server derives the result locally, so it may appear in
+  /// events, but never in rows or outcomes.
   long threadRoot(ConversationId conversation, long seq);
 
-  /// The message `seq` of a conversation, unless it is purged.
+  /// Returns the message `seq` of a conversation, unless it has been purged.
   Optional<Message> messageAt(ConversationId conversation, long seq);
 
   Optional<ImportItem> importItem(long id);
@@ -314,68 +322,70 @@ public interface ChatState {
 
   void removeImportItem(long id);
 
-  /// The conversations of the locked items.
+  /// Returns the conversations that are being imported.
   List<ConversationId> lockedConversations();
 
-  /// Whether a message has or had the file with this id.
+  /// Returns whether the file with this id has ever been attached to a message.
   boolean isFileSent(String id);
 
-  /// Stands for all members of a room in a mention.
+  /// The account id that represents all members of a room in a mention.
   long ALL_MEMBERS = 0;
 
   /// Records that a message of the room mentions its member `account`, or `ALL_MEMBERS`.
   void addMention(long message, long account, ConversationId room, long seq);
 
-  /// The id of the newest message that mentions all members of the room.
+  /// Returns the id of the newest message that mentions all members of the room.
   Optional<Long> lastMentionOfAll(ConversationId room);
 
   void editMessage(long message, String text, long edited);
 
-  /// The message that the file `id` was sent with, unless it is purged.
+  /// Returns the message to which the file `id` was attached, unless it has been purged.
   Optional<Message> messageWithFile(String id);
 
-  /// Replaces the descriptions of a message's files.
+  /// Replaces the attachments of a message.
   void setFiles(long message, List<Attachment> files);
 
   /// Replaces the message with a tombstone, without text, files and reactions.
   void deleteMessage(long message);
 
-  /// Deletes the row of a message that nobody can read any more, and its reactions.
+  /// Deletes the row and the reactions of a message that no account can read any more.
   void purgeMessage(long message);
 
-  /// Records a change of a message, for clients that were offline.
+  /// Records a change to a message, so that offline clients can catch up.
   void addChange(MessageChange change);
 
-  /// Whether `account` has hidden the message with that seq.
+  /// Returns whether `account` has hidden the message with that seq.
   boolean isHidden(long account, ConversationId conversation, long seq);
 
-  /// The number of messages of the conversation that `account` has hidden.
+  /// Returns the number of messages that `account` has hidden in the conversation.
   int hiddenCount(long account, ConversationId conversation);
 
-  /// The reactions to a message, oldest first.
+  /// Returns the reactions to a message, oldest first.
   List<Reaction> reactions(long message);
 
   void addReaction(Reaction reaction);
 
   void removeReaction(Reaction reaction);
 
-  /// How far `account` has read: the highest seq of its marks, its own messages and the place where
-  /// it joined; 0 at first.
+  /// Returns the read position of `account`, initially 0. It is the highest seq that the account
+  /// has marked as read, has sent, or found in the room when it joined.
   long readSeq(long account, ConversationId conversation);
 
   /// Records that `account` has read up to `seq`, by the command `id`.
   void addMark(long id, long account, ConversationId conversation, long seq);
 
-  /// Records a change of a room, for clients that were offline.
+  /// Records a change to a room, so that offline clients can catch up.
   void addRoomEvent(ChatEvent.RoomChanged event);
 
-  /// Records a request other than a stored message, with its outcome.
+  /// Records a request and its outcome for deduplication. A request that stored a message needs no
+  /// such record.
   void addRequest(DedupEntry request, Outcome outcome);
 
-  /// The outcome that `addRequest` recorded for the command `id`.
+  /// Returns the outcome that [#addRequest] recorded for the command `id`.
   Optional<Outcome> requestOutcome(long id);
 
-  /// Passes the newest `limit` requests with a time of at least `since` to `into`, oldest first.
-  /// Stored messages are included. Returns the id of the request before them; 0 if there is none.
+  /// Passes the newest `limit` requests with a time of at least `since` to `into`, oldest first,
+  /// including those that stored a message. Returns the id of the request before them, or 0 if
+  /// there is none.
   long newestRequests(long since, int limit, Consumer<DedupEntry> into);
 }

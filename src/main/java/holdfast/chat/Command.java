@@ -21,52 +21,59 @@ import holdfast.util.Since;
 import java.util.List;
 import java.util.Optional;
 
-/// A command of the log. It refers to things by id, never by name or seq: the server that accepted
-/// the request has resolved those. The rules are checked again when the command is applied.
+/// A command in the log. It refers to accounts, rooms and messages by id, never by name or seq,
+/// which the server that accepted the request has resolved. The rules are checked again when the
+/// command is applied.
 ///
-/// `time` is read but not written: the primary splices it into the encoded command.
+/// The names of the records and their components are stored in the log, and must not change. `time`
+/// is parsed but not serialized: the primary splices it into the encoded command.
 @JsonIgnoreProperties(value = "time", allowSetters = true)
 public sealed interface Command {
-  /// The version of commands that release 1.1 introduced. See [Since].
+  /// The command version that release 1.1 introduced. See [Since].
   int VERSION_1_1 = 2;
 
-  /// The version that release 1.2 introduced. It migrates the schema, and changes how some commands
-  /// are applied: see `CredentialRules` and `AdministratorRules`.
+  /// The command version that release 1.2 introduced. It migrates the schema, and changes how some
+  /// commands are applied: see `CredentialRules` and `AdministratorRules`.
   int VERSION_1_2 = 3;
 
-  /// The first entry of a term; changes nothing.
+  /// The first entry of a term. It changes nothing.
   record Noop() implements Command {}
 
-  /// Founds the cluster: its id (128 bits, hex) and the key that signs login tokens (32 bytes).
-  /// `commandVersion` as in `Members`.
+  /// Bootstraps the cluster.
+  ///
+  /// @param clusterId 128 bits in hexadecimal
+  /// @param tokenKey the 32-byte key that signs login tokens
+  /// @param commandVersion as in [Members]
   record Found(long time, String clusterId, byte[] tokenKey, int commandVersion)
       implements Command {}
 
-  /// A membership, which the replication core reads. `outside`: a member has no vote and may return
-  /// with writes of its own, or has not submitted all of them yet, so requests and log entries must
-  /// be kept for it (`DedupFreeze`). `commandVersion`: every member can read commands up to this
-  /// version, so they may be logged from now on; it never decreases. Raising it migrates the
-  /// schema.
+  /// A membership change. The list of members is read by the replication core.
+  ///
+  /// @param outside whether a member may still have writes from another timeline to resubmit, so
+  ///   that deduplication entries and log entries must be kept for it (see `DedupFreeze`)
+  /// @param commandVersion the newest version that every member can read, and that may be logged
+  ///   from now on; it never decreases, and raising it migrates the schema
   record Members(long time, boolean outside, int commandVersion) implements Command {}
 
-  /// The last-seen times of accounts whose last connection closed. Created by servers, not by
-  /// clients.
+  /// Updates the last-seen time of accounts whose last connection has closed. Servers generate this
+  /// command.
   record Seen(long time, List<Long> accounts) implements Command {
     public Seen {
       accounts = List.copyOf(accounts);
     }
   }
 
-  /// Login sessions that began or whose connection closed. Created by servers, not by clients.
+  /// Records login sessions that have started or whose connection has closed. Servers generate this
+  /// command.
   record Sessions(long time, List<SeenSession> sessions) implements Command {
     public Sessions {
       sessions = List.copyOf(sessions);
     }
   }
 
-  /// One of them, as in `LoginSession`.
+  /// An element of [Sessions]. See [LoginSession].
   ///
-  /// @param generation the account's token generation at the login
+  /// @param generation the account's token generation at the time of the login
   record SeenSession(long account, long generation, long id, String client, long begin) {}
 
   /// Deletes messages of a conversation that no account has been able to read for a day
@@ -87,10 +94,15 @@ public sealed interface Command {
     RequestKey request();
   }
 
-  /// `passwordHash` is the complete Argon2id string with salt and parameters, computed by the
-  /// server that accepted the request. `inviteCode` is the digest of a code, as everywhere here.
-  /// `guest`: the account of that name, which keeps everything and is a guest's no more; 0: none.
-  /// `general`: the account enters `#general`, which the first account creates.
+  /// Creates an account.
+  ///
+  /// @param passwordHash the complete Argon2id string with salt and parameters, computed by the
+  ///   server that accepted the request
+  /// @param inviteCode the digest of an invite code; commands never contain the code itself
+  /// @param guest the guest account with this name, which becomes a regular account and keeps its
+  ///   data, or 0 if there is none
+  /// @param general whether the account joins `#general`; the cluster's first account creates that
+  ///   room
   record Register(
       long time,
       RequestKey request,
@@ -99,55 +111,61 @@ public sealed interface Command {
       @JsonInclude(NON_DEFAULT) long guest,
       @JsonInclude(NON_DEFAULT) boolean general)
       implements Write {
-    /// The account's name, by which the request is known.
+    /// Returns the new account's name, which is part of the request key.
     public String username() {
       return request.username().orElseThrow();
     }
   }
 
-  /// Makes an account without a password, for a guest. `DeleteAccount` ends it.
+  /// Creates a guest account, which has no password. [DeleteAccount] deletes it when the guest
+  /// leaves.
   record EnterAsGuest(long time, RequestKey request) implements Write {
-    /// The guest's name, by which the request is known.
+    /// Returns the guest's name, which is part of the request key.
     public String username() {
       return request.username().orElseThrow();
     }
   }
 
-  /// Creates the account of a person's first single sign-on. `oidc.allow` has admitted them, so the
-  /// cluster's `Registration` does not apply. `name` and `folded` as in `SetProfile`; they may be
-  /// empty.
+  /// Creates an account at a user's first single sign-on. The setting `oidc.allow` has admitted the
+  /// user, so the cluster's `Registration` does not apply. `name` and `folded` are as in
+  /// [SetProfile], and may be empty.
   @Since(VERSION_1_1)
   record SsoRegister(long time, RequestKey request, Identity identity, String name, String folded)
       implements SsoWrite {
-    /// The account's name, by which the request is known.
+    /// Returns the new account's name, which is part of the request key.
     public String username() {
       return request.username().orElseThrow();
     }
   }
 
-  /// Replaces the account's password with single sign-on, and invalidates all tokens. `verified` as
-  /// in `SetPassword`.
+  /// Replaces the account's password with single sign-on, and revokes all tokens. `verified` is as
+  /// in [SetPassword].
   @Since(VERSION_1_1)
   record SsoLink(long time, RequestKey request, Identity identity, Digest verified)
       implements SsoWrite {}
 
-  /// Gives an identity its account. Refused if it has one.
+  /// A write that assigns an account to an identity. It is rejected if the identity already has
+  /// one.
   sealed interface SsoWrite extends Write {
     Identity identity();
   }
 
-  /// Invalidates all tokens of the account by raising its generation.
+  /// Revokes all tokens of the account by increasing its generation.
   record LogoutAll(long time, RequestKey request) implements Write {}
 
-  /// Ends one login session of the account: its token becomes void. If another session asks, those
-  /// that `session` signed in end, too, but not the one that asks.
+  /// Ends a login session of the account, and revokes its token. If the request comes from another
+  /// session, the sessions that were signed in with tickets of `session` end, too, except for the
+  /// requesting one.
   ///
-  /// @param own the session that asks; 0: unknown
+  /// @param own the requesting session, or 0 if it is unknown
   record EndSession(long time, RequestKey request, long session, @JsonInclude(NON_DEFAULT) long own)
       implements Write {}
 
-  /// Uses up a ticket: begins the login session `session`, unless it has begun already. `asker` is
-  /// the session that asked for the ticket, `until` the time from which on it is void.
+  /// Redeems a ticket by starting the login session `session`. It is rejected if that session
+  /// already exists.
+  ///
+  /// @param asker the session that requested the ticket
+  /// @param until when the ticket expires
   record UseTicket(
       long time,
       RequestKey request,
@@ -158,32 +176,32 @@ public sealed interface Command {
       String client)
       implements Write {}
 
-  /// Changes the password and invalidates all tokens. `verified` is the digest of the password hash
-  /// that the old password was checked against; the command is refused if the account has another
-  /// one by now.
+  /// Changes the password, and revokes all tokens. `verified` is the digest of the password hash
+  /// that the old password was checked against. The command is rejected if the account's hash has
+  /// changed since.
   record SetPassword(long time, RequestKey request, String passwordHash, Digest verified)
       implements Write {}
 
-  /// A write by an operator, whose request key has the account 0, or by an administrator, whose key
-  /// has their own account (`AdministratorRules`).
+  /// A write by an operator or an administrator. The request key has account 0 for an operator, and
+  /// the administrator's account otherwise (see `AdministratorRules`).
   sealed interface OperatorWrite extends Write {}
 
-  /// Sets a one-time password and invalidates all tokens.
+  /// Sets a one-time password, and revokes all tokens.
   record ResetPassword(
       long time, RequestKey request, @JsonProperty("whom") long account, String passwordHash)
       implements OperatorWrite {}
 
-  /// Invalidates all tokens of the account and refuses further ones, or ends that.
+  /// Disables or enables an account, and revokes all its tokens.
   record DisableAccount(
       long time, RequestKey request, @JsonProperty("whom") long account, boolean disabled)
       implements OperatorWrite {}
 
-  /// Ends one login session of `account`, with those that it signed in.
+  /// Ends a login session of `account`, and the sessions that were signed in with its tickets.
   record EndAccountSession(
       long time, RequestKey request, @JsonProperty("whom") long account, long session)
       implements OperatorWrite {}
 
-  /// Makes an account with a one-time password.
+  /// Creates an account with a one-time password.
   record CreateAccount(long time, RequestKey request, String username, String passwordHash)
       implements OperatorWrite {}
 
@@ -196,14 +214,14 @@ public sealed interface Command {
   record SetRegistration(long time, RequestKey request, Registration registration)
       implements OperatorWrite {}
 
-  /// Refuses all later writes of clients and operators, or ends that. A backup that is made in
-  /// between lacks nothing.
+  /// Turns read-only mode on or off. While it is on, the writes of clients and operators are
+  /// rejected, so a backup made during that time is complete.
   record SetReadOnly(long time, RequestKey request, boolean readOnly) implements OperatorWrite {
     /// The preference of account 0 that exists while the cluster is read-only.
     public static final String PREFERENCE = "read-only";
   }
 
-  /// Makes the account an owner of the room, and a member, if it is none.
+  /// Makes the account an owner of the room, and adds it as a member first if necessary.
   record GiveRoom(long time, RequestKey request, long room, @JsonProperty("whom") long account)
       implements OperatorWrite {}
 
@@ -216,22 +234,22 @@ public sealed interface Command {
     }
   }
 
-  /// Shows a text to everybody.
+  /// Sends an announcement to all users.
   ///
-  /// @param seconds for how long also to those who come later; 0: as long as any
+  /// @param seconds how long it is also shown to users who sign in later, or 0 for the maximum time
   record Announce(
       long time, RequestKey request, String text, @JsonInclude(NON_DEFAULT) long seconds)
       implements OperatorWrite {}
 
-  /// Deletes the account; `verified` as in `SetPassword`. A guest's is deleted when they leave, by
-  /// them or by the primary, and its name is free again.
+  /// Deletes the account. `verified` is as in [SetPassword]. When a guest leaves, either the guest
+  /// or the primary issues this command, which also releases the guest's name.
   record DeleteAccount(long time, RequestKey request, Digest verified) implements Write {
-    /// The request id of `ofGuestWhoLeft`. A guest leaves once, so one id will do. Clients must not
-    /// use it: the deletion would be rejected as a duplicate with other content.
+    /// The request id of [#ofGuestWhoLeft]. A guest leaves only once, so one id is enough. Clients
+    /// must not use it, or the deletion would be rejected as a duplicate with different content.
     public static final String LEFT = "~left";
 
-    /// What a server logs when a guest has left. It has no effect if they have chosen a password in
-    /// the meantime. Time 0: the primary sets it.
+    /// Returns the command that a server logs when a guest has left. It has no effect if the guest
+    /// has chosen a password in the meantime. Its time is 0, because the primary sets it.
     public static DeleteAccount ofGuestWhoLeft(long guest) {
       Digest noPassword = Digest.of(Digest.bytesOf(""));
       return new DeleteAccount(
@@ -243,12 +261,14 @@ public sealed interface Command {
     }
   }
 
-  /// Sets a preference, or removes it if there is no value. Account 0 has those of the cluster.
+  /// Sets a preference, or removes it if there is no value. The preferences of account 0 are the
+  /// cluster's settings.
   record SetPreference(long time, RequestKey request, String name, Optional<String> value)
       implements Write {}
 
-  /// Sets the account's real name, its face, or both. What is absent stays; an empty text removes
-  /// it. `folded` as in `Profile`: folding depends on the Unicode version of a server.
+  /// Sets the account's real name, its avatar (`face`), or both. An absent value is left unchanged,
+  /// and an empty string removes the value. The command carries `folded` (see `Profile`), because
+  /// folding depends on a server's Unicode version.
   record SetProfile(
       long time, RequestKey request, Optional<String> name, String folded, Optional<String> face)
       implements Write {}
@@ -261,15 +281,20 @@ public sealed interface Command {
   /// Removes a subscription that its push service no longer knows. Proposed by the primary.
   record EndPush(long time, RequestKey request, String endpoint) implements Write {}
 
-  /// Refuses further direct messages from `blocked`.
+  /// Blocks further direct messages from the account `blocked`.
   record Block(long time, RequestKey request, long blocked) implements Write {}
 
   record Unblock(long time, RequestKey request, long blocked) implements Write {}
 
-  /// `replyTo` is the id of the answered message in the same conversation. `notice`: see
-  /// [holdfast.chat.model.Message]. A majority of the voters had the `files` on disk before the
-  /// command was proposed. Without an `audience`, the text is searched for mentions as in 1.0.0.
-  /// `broadcast`: the reply is also shown outside its thread.
+  /// Sends a message.
+  ///
+  /// @param replyTo the id of the message that it replies to, in the same conversation
+  /// @param notice whether bots must not reply to it
+  /// @param files attachments, which a majority of the voters had on disk before the command was
+  ///   proposed
+  /// @param audience the accounts to notify; if absent, the text is parsed for mentions as in
+  ///   release 1.0.0
+  /// @param broadcast whether the reply is also shown outside its thread
   record Send(
       long time,
       RequestKey request,
@@ -281,7 +306,7 @@ public sealed interface Command {
       @Since(VERSION_1_1) Optional<Audience> audience,
       @Since(VERSION_1_2) @JsonInclude(NON_DEFAULT) boolean broadcast)
       implements Write {
-    /// A message that is no broadcast.
+    /// Creates a message that is not a broadcast.
     public Send(
         long time,
         RequestKey request,
@@ -295,7 +320,7 @@ public sealed interface Command {
     }
   }
 
-  /// Changes the text of a message of the account.
+  /// Changes the text of one of the account's own messages.
   record Edit(
       long time,
       RequestKey request,
@@ -305,7 +330,7 @@ public sealed interface Command {
       implements Write {}
 
   /// Replaces `messages` (ids) with tombstones for everyone. With `forMe`, only hides them from the
-  /// account. `reason` is told to the others.
+  /// account. `reason` is shown to the other participants.
   record Delete(
       long time,
       RequestKey request,
@@ -329,7 +354,8 @@ public sealed interface Command {
       boolean remove)
       implements Write {}
 
-  /// Marks messages as read up to the id `message`; 0 if the conversation is empty.
+  /// Marks the messages up to the id `message` as read. `message` is 0 if the conversation is
+  /// empty.
   record MarkRead(
       long time, RequestKey request, @JsonUnwrapped ConversationId conversation, long message)
       implements Write {}
@@ -347,7 +373,7 @@ public sealed interface Command {
     }
   }
 
-  /// Mutes the thread of the message `root` for the account, or ends that with `remove`.
+  /// Mutes the thread of the message `root` for the account, or unmutes it with `remove`.
   @Since(VERSION_1_1)
   record MuteThread(
       long time,
@@ -374,7 +400,7 @@ public sealed interface Command {
     }
   }
 
-  /// Sets a room's title, who may post in it, or both. An absent value stays as it is.
+  /// Sets a room's title, who may post in it, or both. An absent value is left unchanged.
   @Since(VERSION_1_1)
   record SetRoom(
       long time,
@@ -402,19 +428,20 @@ public sealed interface Command {
       Optional<String> reason)
       implements Write {}
 
-  /// Removes `account` from the room as `Kick` does, and keeps it from joining and from being
-  /// invited.
+  /// Removes `account` from the room like [Kick], and prevents it from joining or being invited
+  /// again.
   record Ban(long time, RequestKey request, long room, @JsonProperty("whom") long account)
       implements Write {}
 
   record Unban(long time, RequestKey request, long room, @JsonProperty("whom") long account)
       implements Write {}
 
-  /// About invite codes.
+  /// A write that concerns an invite code.
   sealed interface InviteWrite extends Write {}
 
-  /// Makes, changes or removes an invite code. It is valid for `uses` accounts, which enter `room`,
-  /// and for `days`; 0 uses: removed. An operator's has the account 0 and needs no room (0).
+  /// Creates or updates an invite code that lets up to `uses` accounts join `room` within `days`.
+  /// If `uses` is 0, revokes the code. Operators and administrators may pass room 0 for a code that
+  /// only allows signing up.
   record SetInviteCode(
       long time,
       RequestKey request,
@@ -424,7 +451,7 @@ public sealed interface Command {
       long days)
       implements InviteWrite {}
 
-  /// Enters the room of an invite code.
+  /// Joins the room of an invite code.
   record UseInviteCode(long time, RequestKey request, @JsonProperty("invite_code") Digest code)
       implements InviteWrite {}
 
@@ -432,7 +459,7 @@ public sealed interface Command {
       long time, RequestKey request, long room, @JsonProperty("whom") long account, RoomRole role)
       implements Write {}
 
-  /// Adds a message to the account's saved ones, or removes it.
+  /// Adds a message to the account's saved messages, or removes it from them.
   record Save(
       long time,
       RequestKey request,
@@ -441,24 +468,24 @@ public sealed interface Command {
       boolean remove)
       implements Write {}
 
-  /// Pins a message of the room, or ends that.
+  /// Pins a message in the room, or unpins it with `remove`.
   record Pin(long time, RequestKey request, long room, long message, boolean remove)
       implements Write {}
 
   record SetTopic(long time, RequestKey request, long room, String topic) implements Write {}
 
-  /// About webhooks.
+  /// A write that concerns a webhook.
   sealed interface WebhookWrite extends Write {}
 
-  /// Makes a webhook for the room, and an account for its `name` if there is none.
+  /// Creates a webhook for the room, and an account for its `name` if none exists.
   record CreateWebhook(long time, RequestKey request, long room, Digest secret, String name)
       implements WebhookWrite {}
 
-  /// `webhook`: see `Webhook.id`.
+  /// Deletes the webhook whose `Webhook.id` is `webhook`.
   record EndWebhook(long time, RequestKey request, long room, String webhook)
       implements WebhookWrite {}
 
-  /// Sends a notice to the room of a webhook. The request is that of the webhook's account.
+  /// Sends a notice to the room of a webhook. The request key has the webhook's account.
   record PostWebhook(
       long time,
       RequestKey request,
@@ -467,17 +494,17 @@ public sealed interface Command {
       @Since(VERSION_1_1) Optional<Audience> audience)
       implements WebhookWrite {}
 
-  /// Decides whether one needs an invitation to join.
+  /// Sets whether joining the room requires an invitation.
   record SetPrivate(
       long time, RequestKey request, long room, @JsonProperty("private") boolean isPrivate)
       implements Write {}
 
-  /// An operator's write that imports the history of another chat (`ImportRules`). `source` and
-  /// `item` as in [holdfast.chat.model.ImportItem].
+  /// An operator's write that imports history from another chat system (see `ImportRules`).
+  /// `source` and `item` are as in [holdfast.chat.model.ImportItem].
   sealed interface ImportWrite extends Write {}
 
-  /// Creates an unclaimed account or that of a bot, or assigns the item to an `existing` account.
-  /// `folded` and `face` as in `SetProfile`.
+  /// Creates an unclaimed account or a bot's account, or maps the item to an `existing` account.
+  /// `folded` and `face` are as in [SetProfile].
   @Since(VERSION_1_1)
   record ImportAccount(
       long time,
@@ -515,9 +542,9 @@ public sealed interface Command {
       @JsonUnwrapped ConversationId conversation)
       implements ImportWrite {}
 
-  /// Appends the message `seq` to a locked conversation. Its request key has the sender's account
-  /// and a `Message.importedRequestId`. `replyTo` is a seq, because the answered message may have
-  /// no id yet when this one is proposed. `originalTime` and `broadcast` as in `Message`.
+  /// Appends the message `seq` to a locked conversation. The request key has the sender's account
+  /// and a `Message.importedRequestId`. `replyTo` is a seq, because the parent message may have no
+  /// id yet when this one is proposed. `originalTime` and `broadcast` are as in `Message`.
   @Since(VERSION_1_1)
   record ImportMessage(
       long time,
@@ -538,7 +565,7 @@ public sealed interface Command {
   /// A reaction in an `ImportMessage`.
   record ImportedReaction(String emoji, long account) {}
 
-  /// Marks a locked conversation as read by `account`, which joins it if it is a room.
+  /// Marks a locked conversation as read by `account`. If it is a room, the account also joins it.
   @Since(VERSION_1_1)
   record ImportMember(
       long time,
@@ -548,7 +575,7 @@ public sealed interface Command {
       boolean owner)
       implements ImportWrite {}
 
-  /// Unlocks the conversation of `item`. `pins` are seqs.
+  /// Unlocks the conversation of `item`, and pins the messages whose seqs are in `pins`.
   @Since(VERSION_1_1)
   record EndImport(long time, RequestKey request, long item, List<Long> pins, boolean abandon)
       implements ImportWrite {}
@@ -559,20 +586,20 @@ public sealed interface Command {
       long time, RequestKey request, @JsonProperty("whom") long account, String passwordHash)
       implements ImportWrite {}
 
-  /// The format of clients' writes in the log. The store keeps commands without knowing it, so the
-  /// server passes this in.
+  /// Encodes and decodes clients' writes in the log. The store does not know their format, so the
+  /// server supplies this codec.
   interface WriteCodec {
     /// Decodes a command of the log.
     ///
     /// @throws IllegalStateException if this version cannot read it
     Command parse(byte[] command);
 
-    /// As `parse`, if `command` is a client's write; empty for any other command.
+    /// Decodes a command of the log. Returns empty if it is not a client's write.
     default Optional<Command.Write> writeOf(byte[] command) {
       return parse(command) instanceof Write write ? Optional.of(write) : Optional.empty();
     }
 
-    /// Encodes `write` as the log has it.
+    /// Encodes `write` in the format of the log.
     byte[] commandOf(Command.Write write);
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.LongPredicate;
 ///
 /// Does nothing before command version 3, because servers of release 1.1 must reach the same state.
 final class CredentialRules {
-  /// The issuer of a credential that an operator made, or whose issuer was not recorded.
+  /// The issuer of a credential that an operator created, or whose issuer was not recorded.
   private static final long OPERATOR = 0;
 
   /// The room of an invite code that only allows signing up.
@@ -24,7 +24,7 @@ final class CredentialRules {
     this.state = state;
   }
 
-  /// Revokes what the rules of older command versions have left in force.
+  /// Revokes the credentials that were still valid under the rules of older command versions.
   void onVersionRaised() {
     if (!isActive()) {
       return;
@@ -39,14 +39,17 @@ final class CredentialRules {
     }
   }
 
-  /// Revokes what `account` has issued for the room, unless its present role may issue that.
+  /// Revokes the credentials that `account` has issued for the room, unless its current role may
+  /// still issue them.
   void onRoleLost(long room, long account) {
     if (isActive()) {
       revokeInRoom(room, issuer -> issuer == account);
     }
   }
 
-  /// @param isChecked selects the issuers whose roles are looked up
+  /// Revokes the room's credentials whose issuer lacks the required role.
+  ///
+  /// @param isChecked selects the issuers to check
   private void revokeInRoom(long room, LongPredicate isChecked) {
     LongPredicate isNotOwner =
         issuer -> isChecked.test(issuer) && !hasRole(issuer, room, RoomRole.OWNER);
@@ -82,7 +85,8 @@ final class CredentialRules {
     }
   }
 
-  /// Revokes what a disabled account has issued, and its own one-time password or claim link.
+  /// Revokes the credentials that a disabled account has issued, and its own one-time password or
+  /// claim link.
   void onDisabled(long account) {
     if (!isActive()) {
       return;
@@ -98,7 +102,7 @@ final class CredentialRules {
     }
   }
 
-  /// Revokes the account's invite codes: an intruder may have made one to get back in.
+  /// Revokes the account's invite codes, because an intruder may have created one to regain access.
   void onPasswordReset(long account) {
     if (isActive()) {
       state.removeInviteCodesOf(account);

@@ -3,13 +3,13 @@ package holdfast.chat;
 import holdfast.chat.model.ConversationId;
 import java.util.Map;
 
-/// Decides which missed events an account gets, by what it may see now: those of its direct
-/// conversations, those of the rooms that it is in, since it last joined, and the changes of rooms
-/// that concern the account itself. Events carry the present texts of messages, so an account that
-/// has left a room, or was removed, must get nothing more of it.
+/// Selects the missed events that an account may receive, based on its current access. These are
+/// the events of its direct conversations, the events of its rooms since it last joined them, and
+/// room changes that concern the account itself. Events carry the current text of messages, so an
+/// account that is no longer in a room must not receive any of that room's messages.
 ///
-/// @param joined the account's rooms, each with the id of the command by which it joined. A join
-///   before the first event in question may be any earlier id.
+/// @param joined maps each of the account's rooms to the id of the command by which it joined; if
+///   it joined before the first event to be filtered, any earlier id will do
 public record EventFilter(long account, Map<Long, Long> joined) {
   public EventFilter {
     joined = Map.copyOf(joined);
@@ -23,7 +23,7 @@ public record EventFilter(long account, Map<Long, Long> joined) {
       case ChatEvent.MessagesDeleted d ->
           (!d.hidden() || d.account() == account) && accepts(d.conversation(), d.id());
       case ChatEvent.Reacted r -> accepts(r.conversation(), r.id());
-      // Joining also moves the read position, but is reported as joining only.
+      // Joining also moves the read position, but only the join is reported.
       case ChatEvent.ReadMoved r ->
           r.conversation().isRoom()
               ? r.account() == account && isMember(r.conversation().roomId(), r.id() - 1)
@@ -34,7 +34,7 @@ public record EventFilter(long account, Map<Long, Long> joined) {
     };
   }
 
-  /// Whether the account gets what the command `id` did in the conversation.
+  /// Returns whether the account may receive the events of the command `id` in the conversation.
   public boolean accepts(ConversationId conversation, long id) {
     return conversation.isRoom()
         ? isMember(conversation.roomId(), id)

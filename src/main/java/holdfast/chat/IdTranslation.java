@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
-/// Translates a client's write of a lost timeline into the ids that its account, room and messages
-/// have in the current one. The request id and the digest of the content stay the same.
+/// Rewrites a client's write from a lost timeline with the ids that its accounts, rooms and
+/// messages have in the current timeline. The request id and the payload digest are unchanged.
 public final class IdTranslation {
   private final LongFunction<Optional<Long>> ids;
   private final Optional<Long> since;
@@ -19,15 +19,16 @@ public final class IdTranslation {
     this.since = since;
   }
 
-  /// Translates the ids in `command` with `ids`. Empty if one of them has no translation.
+  /// Translates the ids in `command` with `ids`. Returns empty if a required id has no translation,
+  /// or if the command must not be replayed.
   ///
-  /// @param since the last command of both timelines (`RequestKey.since`)
+  /// @param since the last command that both timelines have in common (see `RequestKey.since`)
   public static Optional<Command.Write> of(
       Command.Write command, LongFunction<Optional<Long>> ids, Optional<Long> since) {
     return new IdTranslation(ids, since).write(command);
   }
 
-  /// Translates the account of a request key. Empty if it has no translation.
+  /// Translates the account of a request key. Returns empty if it has no translation.
   public static Optional<RequestKey> of(RequestKey request, LongFunction<Optional<Long>> ids) {
     return new IdTranslation(ids, Optional.empty()).request(request);
   }
@@ -52,7 +53,7 @@ public final class IdTranslation {
       case Command.LogoutAll c -> Optional.of(new Command.LogoutAll(c.time(), key));
       case Command.EndSession c ->
           Optional.of(new Command.EndSession(c.time(), key, c.session(), c.own()));
-      // It is void by now.
+      // The ticket has expired by now.
       case Command.UseTicket _ -> Optional.empty();
       case Command.SetPassword c ->
           Optional.of(new Command.SetPassword(c.time(), key, c.passwordHash(), c.verified()));
@@ -114,8 +115,8 @@ public final class IdTranslation {
     };
   }
 
-  /// People's later writes depend on an import, so it is logged again. Its rules skip what the
-  /// other timeline has already.
+  /// Translates an import's write. Imports are replayed because users' later writes depend on them.
+  /// The import rules skip whatever the current timeline already has.
   private Optional<Command.Write> importWrite(Command.ImportWrite command, RequestKey key) {
     return switch (command) {
       case Command.ImportAccount c ->
@@ -188,9 +189,9 @@ public final class IdTranslation {
         c.broadcast());
   }
 
-  /// Keeps commands that lock an account out, and those that users' writes depend on. The operator
-  /// decides the rest anew: an old one-time password must not replace the one that the user has
-  /// chosen since, nor an old setting a newer one.
+  /// Translates the commands that restrict access, and those that users' writes depend on. The
+  /// operator must issue all others again: a stale one-time password must not replace a password
+  /// that the user has chosen since, and a stale setting must not replace a newer one.
   private Optional<Command.Write> operatorWrite(Command.OperatorWrite command, RequestKey key) {
     return switch (command) {
       case Command.DisableAccount c when c.disabled() ->
@@ -271,7 +272,8 @@ public final class IdTranslation {
             send.broadcast()));
   }
 
-  /// A message is not lost because an account that it notifies is.
+  /// Drops the accounts that have no translation, so that they do not cause the loss of the whole
+  /// message.
   private Audience audience(Audience audience) {
     return new Audience(existing(audience.accounts()), audience.all());
   }
@@ -295,7 +297,7 @@ public final class IdTranslation {
             new Command.MuteThread(mute.time(), key, at.conversation, at.message, mute.remove()));
   }
 
-  /// Translates those ids that have a translation.
+  /// Translates the ids that have a translation, and drops the others.
   private List<Long> existing(List<Long> old) {
     return old.stream().flatMap(id -> ids.apply(id).stream()).toList();
   }
@@ -304,7 +306,7 @@ public final class IdTranslation {
     return new Command.SetPush(set.time(), key, set.session(), set.subscription());
   }
 
-  /// An operator's may have no room.
+  /// Keeps room 0, which marks a code without a room.
   private Optional<Command.Write> setInviteCode(Command.SetInviteCode set, RequestKey key) {
     return (set.room() == 0 ? Optional.of(0L) : ids.apply(set.room()))
         .map(room ->
@@ -352,7 +354,7 @@ public final class IdTranslation {
                         delete.reason())));
   }
 
-  /// 0 is not a message id: the conversation was empty.
+  /// Keeps message 0, which means that the conversation was empty.
   private Optional<Command.Write> markRead(Command.MarkRead mark, RequestKey key) {
     if (mark.message() == 0) {
       return conversation(mark.conversation())

@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The rules for importing the history of another chat.
+/// The rules for importing history from another chat system.
 ///
-/// An import writes only to conversations that it has created, which are locked until it ends.
-/// Every command can be repeated at any later time: an account or conversation is recognized by its
-/// [ImportItem], a message by its seq. Imported messages emit no events and mention nobody.
+/// An import writes only to conversations that it has created, which stay locked until it ends.
+/// Every command is idempotent, no matter how late it is retried: an account or conversation is
+/// recognized by its [ImportItem], and a message by its seq. Imported messages emit no events and
+/// mention no one.
 final class ImportRules {
   private final ChatState state;
   private final RoomRules rooms;
@@ -34,7 +35,7 @@ final class ImportRules {
     this.locked = new HashSet<>(state.lockedConversations());
   }
 
-  /// Refuses a write that would change a conversation while it is being imported.
+  /// Rejects a write that would change a conversation while it is being imported.
   Optional<Outcome> checkLock(ChatChange change, Command.Write write) {
     return locked.isEmpty() || target(write).filter(locked::contains).isEmpty()
         ? Optional.empty()
@@ -43,7 +44,8 @@ final class ImportRules {
                 RejectionCode.FORBIDDEN, "this conversation is being imported; try again later"));
   }
 
-  /// Rooms get their members last, so other writes to a room cannot affect its import.
+  /// Returns the conversation whose import the write could disturb. Rooms get their members last,
+  /// so other writes to a room cannot affect its import.
   private static Optional<ConversationId> target(Command.Write write) {
     return switch (write) {
       case Command.Send c -> Optional.of(c.conversation());
@@ -115,11 +117,12 @@ final class ImportRules {
     return change.done();
   }
 
-  /// A room is closed only when its last member leaves, so one that never gets a member is kept.
+  /// Creates a locked room. A room is closed only when its last member leaves, so it stays open if
+  /// it never gets a member.
   private Outcome room(ChatChange change, Command.ImportRoom command) {
     if (state.roomNamed(command.room()).isPresent()) {
       return change.reject(
-          RejectionCode.ROOM_EXISTS, command.room() + " exists; choose another name");
+          RejectionCode.ROOM_EXISTS, command.room() + " already exists; choose another name");
     }
     long room = change.id();
     state.addRoom(new Room(room, command.room(), command.topic(), command.isPrivate(), false));
@@ -130,7 +133,7 @@ final class ImportRules {
   private Outcome direct(ChatChange change, Command.ImportDirect command) {
     ConversationId conversation = command.conversation();
     if (conversation.isRoom() || locked.contains(conversation) || state.lastSeq(conversation) > 0) {
-      return change.reject(RejectionCode.ROOM_EXISTS, "that direct conversation exists");
+      return change.reject(RejectionCode.ROOM_EXISTS, "that direct conversation already exists");
     }
     return lock(change, ImportItem.of(command.item(), command.source(), conversation));
   }
@@ -153,7 +156,7 @@ final class ImportRules {
     if (command.seq() > next) {
       return change.reject(
           RejectionCode.BAD_REQUEST,
-          "message " + next + " must be imported before " + command.seq());
+          "message " + next + " must be imported before message " + command.seq());
     }
     Optional<Message> parent = command.replyTo().flatMap(seq -> state.messageAt(conversation, seq));
     if (parent.isPresent() != command.replyTo().isPresent()) {
@@ -179,7 +182,7 @@ final class ImportRules {
             command.files(),
             command.originalTime(),
             command.broadcast()));
-    // Negative ids sort before those of later reactions, and cannot collide with them.
+    // Negative ids sort before the ids of later reactions, and cannot collide with them.
     long id = -command.reactions().size();
     for (Command.ImportedReaction reaction : command.reactions()) {
       state.addReaction(
@@ -188,7 +191,7 @@ final class ImportRules {
     return new Outcome.Sent(change.id(), conversation, next, change.time());
   }
 
-  /// Marks the conversation as read by the account, which joins it if it is a room.
+  /// Marks the conversation as read by the account. If it is a room, the account also joins it.
   private Outcome member(ChatChange change, Command.ImportMember command) {
     ConversationId conversation = command.conversation();
     long account = command.account();
@@ -216,8 +219,9 @@ final class ImportRules {
     return entered;
   }
 
-  /// Unlocks a conversation. An abandoned room is closed, unless it has a member: then it is
-  /// complete. An abandoned direct conversation keeps the messages that it has.
+  /// Unlocks a conversation. An abandoned room is closed, unless it has a member, which means that
+  /// all its messages were imported. An abandoned direct conversation keeps the messages imported
+  /// so far.
   private Outcome end(ChatChange change, Command.EndImport command) {
     Optional<ImportItem> item = state.importItem(command.item()).filter(ImportItem::locked);
     if (item.isEmpty()) {
@@ -247,11 +251,11 @@ final class ImportRules {
     return change.done();
   }
 
-  /// Sets a claim code as the account's one-time password, in place of an earlier code.
+  /// Sets a claim code as the account's one-time password, replacing any earlier code.
   private Outcome issueClaim(ChatChange change, Command.IssueClaim command) {
     if (state.account(command.account()).filter(Account::isUnclaimed).isEmpty()) {
       return change.reject(
-          RejectionCode.FORBIDDEN, "that account was not imported, or has been claimed already");
+          RejectionCode.FORBIDDEN, "that account was not imported, or has already been claimed");
     }
     state.resetPassword(command.account(), command.passwordHash(), change.time());
     return change.done();

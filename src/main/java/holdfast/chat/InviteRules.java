@@ -11,12 +11,12 @@ import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomRole;
 import java.util.Optional;
 
-/// The rules for who may register, and for invite codes.
+/// The rules for signing up and for invite codes.
 final class InviteRules {
-  /// The account that stands for the cluster: operators act for it.
+  /// The pseudo-account that represents the cluster. Operators act as this account.
   private static final long CLUSTER = 0;
 
-  /// The maximum number of valid codes for one room, and of those for none.
+  /// The maximum number of valid codes per room. The codes without a room have the same limit.
   static final int CODES_MAX = 1_000;
 
   private final ChatState state;
@@ -37,7 +37,7 @@ final class InviteRules {
     return before == set.registration() ? change.doneWithoutEffect() : change.done();
   }
 
-  /// Adds a code, changes one of the same maker, or removes one if no use is left.
+  /// Creates a code, updates one that the same account created, or revokes one if `uses` is 0.
   Outcome set(ChatChange change, long requester, Command.SetInviteCode set) {
     // Before version 3, an administrator's code was stored as an operator's.
     long actor =
@@ -54,12 +54,12 @@ final class InviteRules {
     if (existing.isPresent()
         && (existing.get().by() != actor || existing.get().room() != set.room())) {
       return change.reject(
-          RejectionCode.BAD_REQUEST, "that invite code is in use; make another one");
+          RejectionCode.BAD_REQUEST, "that invite code is already in use; create another one");
     }
     if (existing.isEmpty() && state.inviteCodeCount(set.room()) >= CODES_MAX) {
       return change.reject(
           RejectionCode.LIMIT,
-          "there are %d valid invite codes, which is the limit; withdraw some"
+          "there are %d valid invite codes, which is the limit; revoke some first"
               .formatted(CODES_MAX));
     }
     long until = change.time() + set.days() * ChatLimits.DAY_MS;
@@ -74,24 +74,25 @@ final class InviteRules {
     return change.done();
   }
 
-  /// Removes an invite code. Owners may remove any code of their room, administrators any code for
-  /// no room, and operators any code at all.
+  /// Revokes an invite code. Owners may revoke any code of their room, administrators any code
+  /// without a room, and operators any code at all.
   private Outcome revoke(ChatChange change, long actor, Command.SetInviteCode set) {
-    // A digest that is an id has no second half.
+    // If the request gave only the code's id, the second half of the digest is 0.
     boolean isId = set.code().low() == 0;
     Optional<InviteCode> revoked =
         (isId ? state.inviteCodeWithId(set.code().high()) : state.inviteCode(set.code()))
             .filter(code -> actor == CLUSTER || code.room() == set.room());
     if (revoked.isEmpty()) {
       return change.reject(
-          RejectionCode.BAD_REQUEST, "there is no such invite code; it may have ended");
+          RejectionCode.BAD_REQUEST,
+          "there is no such invite code; it may have expired or been revoked");
     }
     state.removeInviteCode(revoked.get().code());
     return change.done();
   }
 
   private Optional<Outcome> checkCreator(ChatChange change, long actor, long room) {
-    // AdministratorRules has checked who sets a code for no room.
+    // AdministratorRules has already checked the permission for a code without a room.
     if (actor == CLUSTER || room == 0) {
       return room == 0 || isOpen(room)
           ? Optional.empty()
@@ -104,7 +105,7 @@ final class InviteRules {
                 ? Optional.of(
                     change.reject(
                         RejectionCode.FORBIDDEN,
-                        "guests cannot make invite codes; choose a password first"))
+                        "guests cannot create invite codes; choose a password first"))
                 : Optional.empty())
         .or(() ->
             isOwner(room, actor)
@@ -112,10 +113,10 @@ final class InviteRules {
                 : Optional.of(
                     change.reject(
                         RejectionCode.FORBIDDEN,
-                        "only an owner of the room can make invite codes")));
+                        "only an owner of the room can create invite codes")));
   }
 
-  /// An account uses a code to enter its room.
+  /// Adds an account to the room of an invite code.
   Outcome use(ChatChange change, long account, Command.UseInviteCode use) {
     Optional<InviteCode> code = valid(change, use.code());
     if (code.isEmpty()) {
@@ -124,7 +125,7 @@ final class InviteRules {
     if (code.get().room() == 0) {
       return change.reject(
           RejectionCode.BAD_REQUEST,
-          "that invite code is for signing up only, and you have an account");
+          "that invite code is for signing up only, and you already have an account");
     }
     if (state.member(code.get().room(), account).isPresent()) {
       return change.done();
@@ -140,8 +141,8 @@ final class InviteRules {
     return entered;
   }
 
-  /// Returns why `account`, which this command would make or give a password, may not register, or
-  /// empty.
+  /// Returns a rejection if signing up is not allowed. `account` is the account that the command
+  /// would create, or the guest account that it would give a password.
   Optional<Outcome> checkRegistration(ChatChange change, long account, Optional<Digest> digest) {
     Registration registration = registration();
     if (registration == Registration.CLOSED) {
@@ -167,11 +168,11 @@ final class InviteRules {
         ? Optional.of(
             change.reject(
                 RejectionCode.FORBIDDEN,
-                "you were removed from the room after this code was made; ask to be invited"))
+                "you were removed from the room after this code was created; ask to be invited"))
         : Optional.empty();
   }
 
-  /// The account that has just registered uses its code, which is valid.
+  /// Redeems the invite code of an account that has just signed up. The code must be valid.
   void onRegistered(ChatChange change, long account, Digest digest) {
     InviteCode code = state.inviteCode(digest).orElseThrow();
     if (code.room() != 0 && state.member(code.room(), account).isEmpty()) {
@@ -180,7 +181,8 @@ final class InviteRules {
     onUsed(account, code);
   }
 
-  /// Returns the code unless it has expired, its room is closed, or its maker has lost the right.
+  /// Returns the code unless it has expired, its room is closed, or its creator may no longer issue
+  /// it.
   private Optional<InviteCode> valid(ChatChange change, Digest digest) {
     return state
         .inviteCode(digest)
@@ -189,17 +191,17 @@ final class InviteRules {
         .filter(this::isCreatorAuthorized);
   }
 
-  /// From version 3 on, `CredentialRules` removes the codes that fail this check. A restored
-  /// cluster begins with version 1 again, and must then reject administrators' codes as release 1.1
-  /// does.
+  /// Returns whether the code's creator may still issue it. From command version 3 on,
+  /// `CredentialRules` removes the codes that fail this check. A restored cluster starts at version
+  /// 1 again, and must then reject administrators' codes as release 1.1 does.
   private boolean isCreatorAuthorized(InviteCode code) {
     return code.by() == CLUSTER
         || isOwner(code.room(), code.by())
         || (code.room() == 0 && state.commandVersion() >= Command.VERSION_1_2);
   }
 
-  /// Counts a use of the code, and marks the account as invited if the code's maker is invited.
-  /// Otherwise strangers could invite each other.
+  /// Counts a use of the code. The account is marked as invited only if the code's creator is
+  /// invited, because otherwise uninvited users could invite each other.
   private void onUsed(long account, InviteCode code) {
     boolean isTrusted = code.isOfficial() || !state.account(code.by()).orElseThrow().uninvited();
     if (isTrusted && state.account(account).orElseThrow().uninvited()) {

@@ -10,16 +10,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Stores new messages and records whom they notify.
+/// Stores new messages, and records which accounts they notify.
 ///
-/// A command with an [Audience] names the candidates itself. For a command without one, the text is
-/// parsed as in version 1.0.0. That rule must never change: logs contain such commands, and servers
+/// A command with an [Audience] lists the candidates itself. For a command without one, the text is
+/// parsed as in release 1.0.0. That rule must never change: logs contain such commands, and servers
 /// of both versions apply them during an upgrade.
 final class MentionRules {
-  /// All members of a room are mentioned at most once in this time.
+  /// The minimum interval between two mentions of all members in the same room.
   private static final long MENTION_ALL_INTERVAL_MS = 60_000;
 
-  /// The words for all members in a command without an audience, unless an account has that name.
+  /// The names that mention all members in a command without an audience, unless an account has
+  /// that name.
   private static final Set<String> ALL_IN_VERSION_1 = Set.of("all", "here");
 
   private final ChatState state;
@@ -74,7 +75,8 @@ final class MentionRules {
     return new Outcome.Sent(change.id(), conversation, message.seq(), change.time());
   }
 
-  /// Returns the members that are notified by name, ascending.
+  /// Records the message's mentions. Returns the members that it notifies individually, in
+  /// ascending order.
   private List<Long> addMentions(Message message, Optional<Audience> audience) {
     if (audience.isEmpty() && !Mentions.mayBeIn(message.text())) {
       return List.of();
@@ -120,7 +122,7 @@ final class MentionRules {
     return change.done();
   }
 
-  /// A deleted root keeps its thread, so that can be muted, too.
+  /// Mutes or unmutes a thread. This also works if the root is deleted, because its thread remains.
   Outcome muteThread(ChatChange change, long account, Command.MuteThread mute) {
     if (state
         .message(mute.root())

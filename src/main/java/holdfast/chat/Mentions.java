@@ -5,18 +5,19 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Finds mentions in a text: `@name`, but not behind a letter or digit that a name may have, so
-/// that an e-mail address is no mention. Many scripts have no spaces between words.
+/// Finds mentions of the form `@name` in a text. An `@` after an ASCII letter or digit does not
+/// count, so an e-mail address is not a mention. Any other character may precede it, because many
+/// scripts have no spaces between words.
 public final class Mentions {
-  /// The number of names that `namesIn` finds; more are ignored.
+  /// The maximum number of mentions that [#namesIn] considers.
   static final int NAMES_MAX = 8;
 
-  /// The number of names that `namesInProse` finds; more are ignored.
+  /// The maximum number of mentions that [#namesInProse] considers.
   static final int PROSE_NAMES_MAX = 32;
 
-  /// Code and links, as in Markdown. An address ends before the next link, so that a text of
-  /// unclosed links is not scanned once for each. A word boundary is tested only before a `w`,
-  /// because the test reads back over all combining marks.
+  /// Matches Markdown code and links. Two details keep matching linear. A link's URL ends before
+  /// the next link, so a text full of unclosed links is not rescanned for each. A word boundary is
+  /// tested only before a `w`, because that test scans back over all combining marks.
   private static final Pattern NOT_PROSE =
       Pattern.compile(
           """
@@ -34,18 +35,18 @@ public final class Mentions {
 
   private Mentions() {}
 
-  /// Whether `text` has an `@` at all.
+  /// Returns whether `text` contains an `@`, without which it has no mentions.
   public static boolean mayBeIn(String text) {
     return text.indexOf('@') >= 0;
   }
 
-  /// The possible usernames in `text` outside code and links. See `namesIn`.
+  /// Returns the candidate usernames in `text`, ignoring code and links. See [#namesIn].
   public static Set<String> namesInProse(String text) {
     return names(NOT_PROSE.matcher(text).replaceAll(" "), PROSE_NAMES_MAX);
   }
 
-  /// The possible usernames in `text`, folded. A name may end with a dot or a dash, and so may a
-  /// sentence: such a name is returned with and without those characters.
+  /// Returns the candidate usernames in `text`, in lower case. A trailing dot or dash may belong to
+  /// the name or to the sentence, so such a name is returned both with and without it.
   ///
   /// Commands of version 1 are applied with this method, so its results must never change.
   static Set<String> namesIn(String text) {

@@ -26,8 +26,8 @@ final class MessageRules {
   /// The maximum number of reactions to one message: they must fit into one frame with its text.
   static final int REACTIONS_MAX = 1_000;
 
-  /// The maximum number of messages of one conversation that an account may hide, because a page of
-  /// history must skip them.
+  /// The maximum number of messages that an account may hide in one conversation. Reading a page of
+  /// history may have to skip all of them.
   static final int HIDDEN_MAX = 10_000;
 
   private final ChatState state;
@@ -197,7 +197,8 @@ final class MessageRules {
       if (isFull(reactions, react.emoji())) {
         return change.reject(
             RejectionCode.LIMIT,
-            "a message has at most %d reactions, of %d kinds".formatted(REACTIONS_MAX, EMOJI_MAX));
+            "a message can have at most %d reactions, with at most %d different emoji"
+                .formatted(REACTIONS_MAX, EMOJI_MAX));
       }
       state.addReaction(new Reaction(change.id(), message.id(), react.emoji(), actor));
     }
@@ -215,10 +216,13 @@ final class MessageRules {
     return change.done();
   }
 
-  /// Deletes messages of a conversation that ended before `since`: its room was closed, or both
-  /// accounts of a direct conversation were deleted. Does nothing otherwise. Requests before
-  /// `since` are forgotten, so no repeat needs the messages. The request that closed the room, or
-  /// deleted the account, keeps its row: the newest forgotten request must remain known.
+  /// Deletes messages of a conversation that ended before `since`, and does nothing for other
+  /// conversations. A conversation ends when its room is closed, or when both its accounts are
+  /// deleted.
+  ///
+  /// Requests before `since` have expired, so deduplication no longer needs these rows. The request
+  /// that ended the conversation keeps its row, because the id of the newest expired request must
+  /// remain known.
   void purge(long id, ConversationId conversation, List<Long> messages, long since) {
     if (!endedBefore(conversation, since)) {
       return;
@@ -266,6 +270,7 @@ final class MessageRules {
 
   static Outcome noSuchMessage(ChatChange change) {
     return change.reject(
-        RejectionCode.NO_SUCH_MESSAGE, "that message is not in this conversation, or is deleted");
+        RejectionCode.NO_SUCH_MESSAGE,
+        "that message is not in this conversation, or has been deleted");
   }
 }

@@ -19,12 +19,12 @@ import java.util.Optional;
 
 /// The rules for rooms, their members and roles.
 final class RoomRules {
-  /// Pinned messages of a room. They fit into one frame with their texts.
+  /// The maximum number of pinned messages per room. All of them must fit into one frame.
   static final int PINS_MAX = 20;
 
   private static final String GENERAL = "#general";
 
-  /// Rooms that a guest may be in.
+  /// The maximum number of rooms that a guest may be in.
   static final int GUEST_ROOMS_MAX = 100;
 
   private final ChatState state;
@@ -40,7 +40,8 @@ final class RoomRules {
   Outcome create(ChatChange change, long creator, Command.CreateRoom create) {
     if (state.roomNamed(create.room()).isPresent()) {
       return change.reject(
-          RejectionCode.ROOM_EXISTS, create.room() + " exists; join it or choose another name");
+          RejectionCode.ROOM_EXISTS,
+          create.room() + " already exists; join it or choose another name");
     }
     if (create.isPrivate() && isGuest(creator)) {
       return noGuests(change);
@@ -52,8 +53,8 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Creates a private room and adds its members without an invitation. As with a direct message, a
-  /// block prevents that. Groups can fill only half of the rooms that an account may be in.
+  /// Creates a private room, and adds its members without an invitation. It is rejected if one of
+  /// them has blocked the creator, or is already in half as many rooms as it may be.
   Outcome createGroup(ChatChange change, long creator, Command.CreateGroup group) {
     long room = change.id();
     List<Long> others = group.accounts().stream().filter(id -> id != creator).distinct().toList();
@@ -65,10 +66,12 @@ final class RoomRules {
       if (state.isBlocked(account, creator)) {
         return change.reject(RejectionCode.BLOCKED, name + " has blocked you");
       }
-      // Without a reserve, strangers could keep an account out of every room that it chooses.
+      // Without this reserve, other users could use up an account's room limit and keep it from
+      // joining any room.
       if (state.roomsOf(account).size() >= Math.ceilDiv(roomsMax(account), 2)) {
         return change.reject(
-            RejectionCode.LIMIT, name + " is in too many rooms to be added; invite them to a room");
+            RejectionCode.LIMIT,
+            name + " is in too many rooms to be added to a group; invite them to a room instead");
       }
     }
     Outcome created =
@@ -85,8 +88,8 @@ final class RoomRules {
     return created;
   }
 
-  /// Sets the preference `notify.#room`, so that a group notifies like a direct message. Other
-  /// people create groups, so half of an account's preferences stay reserved for its own choices.
+  /// Sets the preference `notify.#room`, so that a group notifies like a direct conversation. Other
+  /// users can add an account to groups, so half of its preferences are reserved for its own use.
   private void notifyOfAllMessages(long account, String room) {
     if (state.preferenceCount(account) < limits.preferencesMax() / 2) {
       state.setPreference(account, "notify." + room, "all");
@@ -117,7 +120,8 @@ final class RoomRules {
             && !state.roomOptions(id).isArchived()
             && state.memberCount(id) < limits.roomMembersMax();
     if (mayEnter) {
-      // A command has one mark, and the room of an invite code may have taken it.
+      // A command can add only one read mark, and joining the room of an invite code may already
+      // have added it.
       boolean isMarked =
           state.roomsOf(account).stream()
               .flatMap(other -> state.member(other, account).stream())
@@ -126,7 +130,7 @@ final class RoomRules {
     }
   }
 
-  /// Joining uses up the invitation.
+  /// Adds an account to a room, and consumes its invitation if it has one.
   Outcome join(ChatChange change, long account, long roomId) {
     Optional<Room> room = openRoom(roomId);
     if (room.isEmpty()) {
@@ -145,7 +149,8 @@ final class RoomRules {
     return enter(change, account, roomId);
   }
 
-  /// Adds an account that has a right to enter, perhaps by an invite code.
+  /// Adds an account whose permission to join has already been checked, for example through an
+  /// invite code.
   Outcome enter(ChatChange change, long account, long roomId) {
     Optional<Outcome> rejection = checkEntry(change, account, roomId);
     if (rejection.isPresent()) {
@@ -155,7 +160,9 @@ final class RoomRules {
     return change.done();
   }
 
-  /// @param isRead whether the messages that there are count as read
+  /// Adds a member.
+  ///
+  /// @param isRead whether the room's existing messages are marked as read
   private void add(ChatChange change, long account, long roomId, boolean isRead) {
     if (state.isInvited(roomId, account)) {
       state.removeInvitation(roomId, account);
@@ -169,7 +176,8 @@ final class RoomRules {
     emitChange(change, roomId, RoomChange.JOINED, account, account);
   }
 
-  /// Makes an account an owner of a room at an operator's request. A ban does not keep it out.
+  /// Makes an account an owner of a room at an operator's request. This lifts any ban of the
+  /// account.
   Outcome give(ChatChange change, Command.GiveRoom give) {
     long room = give.room();
     long account = give.account();
@@ -197,7 +205,7 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Adds an owner to each room whose only owner is `account`, which cannot act any more.
+  /// Promotes a successor in each room whose only owner is `account`, which has been disabled.
   void addOwners(ChatChange change, long account) {
     for (long room : state.roomsOf(account)) {
       successorOf(state.member(room, account).orElseThrow())
@@ -205,7 +213,8 @@ final class RoomRules {
     }
   }
 
-  /// Returns why an account, perhaps a new one, cannot enter even with an invitation, or empty.
+  /// Returns a rejection if the account cannot join even with an invitation. The account need not
+  /// exist yet.
   Optional<Outcome> checkEntry(ChatChange change, long account, long roomId) {
     Optional<Room> room = openRoom(roomId);
     if (room.isEmpty()) {
@@ -222,7 +231,7 @@ final class RoomRules {
       return Optional.of(
           change.reject(
               RejectionCode.LIMIT,
-              openRoom(roomId).orElseThrow().name() + " is full; wait until somebody leaves"));
+              openRoom(roomId).orElseThrow().name() + " is full; wait until a member leaves"));
     }
     return isAtRoomLimit(account) ? Optional.of(tooManyRooms(change, account)) : Optional.empty();
   }
@@ -231,7 +240,7 @@ final class RoomRules {
     return state.account(account).filter(Account::isGuest).isPresent();
   }
 
-  /// Removes a member, or declines the invitation of an account that is none.
+  /// Removes the account from the room, or declines its invitation if it is not a member.
   Outcome leave(ChatChange change, long account, Command.LeaveRoom leave) {
     long room = leave.room();
     if (openRoom(room).isEmpty()) {
@@ -257,7 +266,7 @@ final class RoomRules {
     }
   }
 
-  /// Removes a member that leaves. If it was the last owner, another member becomes owner; if it
+  /// Removes a member that leaves. If it was the last owner, another member becomes owner. If it
   /// was the last member, the room is closed, unless it is archived or being imported.
   private void removeLeaver(ChatChange change, RoomMember leaver, RoomChangeDetail detail) {
     long room = leaver.room();
@@ -273,7 +282,8 @@ final class RoomRules {
     }
   }
 
-  /// Whether an import may still add members. Release 1.1 closes such a room, too.
+  /// Returns whether an import may still add members. Always false before command version 3,
+  /// because release 1.1 closes such rooms.
   private boolean awaitsMembers(long room) {
     return state.commandVersion() >= Command.VERSION_1_2
         && state.lockedConversations().contains(ConversationId.room(room));
@@ -288,13 +298,14 @@ final class RoomRules {
 
   /// Closes a room without members.
   ///
-  /// @param last the member that left last; 0: it never had one
+  /// @param last the member that left last, or 0 if the room never had one
   void close(ChatChange change, long room, long last) {
     state.closeRoom(room, change.time());
     emitChange(change, room, RoomChange.CLOSED, last, last);
   }
 
-  /// The next owner if `member` stops being one. Empty while there is another owner.
+  /// Returns the member to promote if `member` stops being an owner, or empty if it is not the last
+  /// owner.
   private Optional<RoomMember> successorOf(RoomMember member) {
     return isLastOwner(member)
         ? state.successor(member.room(), member.account())
@@ -305,7 +316,7 @@ final class RoomRules {
     return member.role() == RoomRole.OWNER && state.ownerCount(member.room()) == 1;
   }
 
-  /// Invites `account`. For a public room the invitation is only a notice.
+  /// Invites an account. For a public room, the invitation is only a notification.
   Outcome invite(ChatChange change, long actor, Command.Invite invite) {
     long room = invite.room();
     long account = invite.account();
@@ -333,7 +344,7 @@ final class RoomRules {
     if (state.invitationCount(room) >= limits.invitationsMax()) {
       return change.reject(
           RejectionCode.LIMIT,
-          "%d people are invited to that room and have not joined, which is the limit"
+          "that room has %d pending invitations, which is the limit"
               .formatted(limits.invitationsMax()));
     }
     state.addInvitation(room, account);
@@ -341,7 +352,7 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Removes the invitations of `account` to rooms where `moderator` can invite and set the topic.
+  /// Removes the invitations of `account` to the rooms that `moderator` moderates or owns.
   void removeInvitations(long account, long moderator) {
     for (long room : state.invitationsOf(account)) {
       if (hasRole(moderator, room, RoomRole.MODERATOR)) {
@@ -350,7 +361,7 @@ final class RoomRules {
     }
   }
 
-  /// Removes a member. Moderators can remove members of a lower role, owners anybody but
+  /// Removes a member. Moderators can remove members with a lower role, and owners anyone but
   /// themselves. If the account is only invited, the invitation is cancelled.
   Outcome kick(ChatChange change, long actor, Command.Kick kick) {
     long room = kick.room();
@@ -377,7 +388,7 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Returns why `actor`, a member, may not put `account` out of the room, or empty.
+  /// Returns a rejection if the member `actor` may not kick or ban `account`.
   private Optional<Outcome> checkRemoval(ChatChange change, long actor, long room, long account) {
     RoomRole own = state.member(room, actor).orElseThrow().role();
     if (own.compareTo(RoomRole.MODERATOR) < 0) {
@@ -386,7 +397,7 @@ final class RoomRules {
     if (account == actor) {
       return Optional.of(
           change.reject(
-              RejectionCode.FORBIDDEN, "nobody kicks or bans themselves; leave the room instead"));
+              RejectionCode.FORBIDDEN, "you cannot kick or ban yourself; leave the room instead"));
     }
     boolean outranks =
         own == RoomRole.OWNER
@@ -399,8 +410,8 @@ final class RoomRules {
                 "a moderator cannot kick or ban moderators and owners; ask an owner"));
   }
 
-  /// Keeps `account` out of the room, whether it is a member, invited or neither. Only members
-  /// leave with an event.
+  /// Bans an account, whether it is a member, invited or neither. An event is emitted only if it
+  /// was a member.
   Outcome ban(ChatChange change, long actor, Command.Ban ban) {
     long room = ban.room();
     long account = ban.account();
@@ -444,7 +455,8 @@ final class RoomRules {
     return change.done();
   }
 
-  /// A room always has an owner: the last one can step down only if another member can follow.
+  /// Sets a member's role. A room always has an owner, so the last one can step down only if
+  /// another member can take over.
   Outcome setRole(ChatChange change, long actor, Command.SetRole set) {
     long room = set.room();
     Optional<Outcome> rejection = checkAccess(change, actor, room, set.account());
@@ -464,7 +476,8 @@ final class RoomRules {
     Optional<RoomMember> successor = successorOf(target.get());
     if (isLastOwner(target.get()) && successor.isEmpty()) {
       return change.reject(
-          RejectionCode.FORBIDDEN, "a room has an owner, and nobody else is here to follow you");
+          RejectionCode.FORBIDDEN,
+          "a room must have an owner, and there is no other member to take over");
     }
     giveRole(change, target.get(), set.role(), actor);
     successor.ifPresent(next -> giveRole(change, next, RoomRole.OWNER, actor));
@@ -527,7 +540,7 @@ final class RoomRules {
     RoomOptions old = state.roomOptions(room);
     RoomOptions wanted =
         new RoomOptions(set.title().orElse(old.title()), set.posting().orElse(old.posting()));
-    // An archived room would outlive the guest, and keep its name for ever.
+    // An archived room would outlive the guest, and occupy its name permanently.
     if (wanted.isArchived() && isGuest(actor)) {
       return change.reject(
           RejectionCode.FORBIDDEN, "guests cannot archive rooms; choose a password first");
@@ -559,7 +572,7 @@ final class RoomRules {
     }
   }
 
-  /// Returns why `actor` may not send or edit messages in `room`, or empty.
+  /// Returns a rejection if `actor` may not send or edit messages in `room`.
   Optional<Outcome> checkPosting(ChatChange change, long actor, long room) {
     Optional<Outcome> rejection = checkAccess(change, actor, room);
     if (rejection.isPresent()) {
@@ -577,7 +590,7 @@ final class RoomRules {
     };
   }
 
-  /// Returns a refusal if the room is archived.
+  /// Returns a rejection if the room is archived.
   Optional<Outcome> checkNotArchived(ChatChange change, long room) {
     return state.roomOptions(room).isArchived()
         ? Optional.of(
@@ -614,7 +627,7 @@ final class RoomRules {
     } else {
       return change.reject(
           RejectionCode.LIMIT,
-          "a room has at most " + PINS_MAX + " pinned messages; unpin one first");
+          "a room can have at most " + PINS_MAX + " pinned messages; unpin one first");
     }
     state.setPins(room, pins);
     RoomChange what = pin.remove() ? RoomChange.UNPINNED : RoomChange.PINNED;
@@ -622,7 +635,8 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Returns why `actor` may do nothing in `room` that concerns `account`, or empty.
+  /// Returns a rejection if the target `account` does not exist, or if `actor` has no access to
+  /// `room`.
   private Optional<Outcome> checkAccess(ChatChange change, long actor, long room, long account) {
     if (state.account(account).filter(found -> !found.isDeleted()).isEmpty()) {
       return Optional.of(AccountRules.noSuchUser(change));
@@ -630,7 +644,7 @@ final class RoomRules {
     return checkAccess(change, actor, room);
   }
 
-  /// Returns why `actor` may neither read nor write in `room`, or empty.
+  /// Returns a rejection if `room` is closed or `actor` is not a member.
   Optional<Outcome> checkAccess(ChatChange change, long actor, long room) {
     if (openRoom(room).isEmpty()) {
       return Optional.of(noSuchRoom(change));
@@ -721,7 +735,8 @@ final class RoomRules {
 
   private static Outcome noGuests(ChatChange change) {
     return change.reject(
-        RejectionCode.FORBIDDEN, "guests cannot have private rooms; choose a password first");
+        RejectionCode.FORBIDDEN,
+        "guests cannot create private rooms or make a room private; choose a password first");
   }
 
   private static Outcome ownersOnly(ChatChange change) {

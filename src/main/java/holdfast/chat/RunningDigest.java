@@ -8,13 +8,15 @@ import holdfast.chat.model.RejectionCode;
 import holdfast.util.Check;
 import java.security.MessageDigest;
 
-/// A chained digest over the index, command and outcome of everything applied. If the states of two
-/// servers differ once, their digests differ from then on. Stored with the applied index.
+/// A hash chain over the index, command and outcome of every applied entry. Once two servers have
+/// computed different outcomes, their digests differ from then on. It is stored with the applied
+/// index.
 public final class RunningDigest {
   /// The length of the value, in bytes.
   public static final int BYTES = 32;
 
-  /// Space for the numbers and the name of a refusal, in bytes.
+  /// The buffer space for the index, the outcome's numbers and the name of a rejection code, in
+  /// bytes.
   private static final int REST_BYTES_MAX = 256;
 
   private final MessageDigest sha = Digest.sha256();
@@ -41,14 +43,14 @@ public final class RunningDigest {
         all.put(2).put(id).put(conversation.low()).put(conversation.high());
         all.put(seq).put(time);
       }
-      // The message is text for people that a newer version may reword, so it does not count.
+      // The message is excluded, because a newer version may reword it.
       case Outcome.Rejected(long id, RejectionCode code, String _) ->
           all.put(3).put(id).put(Digest.bytesOf(code.name()));
     }
     value = all.digest(sha);
   }
 
-  /// A copy of the current digest.
+  /// Returns a copy of the current digest.
   public byte[] value() {
     return value.clone();
   }

@@ -8,18 +8,18 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A search query; a text matches if it has every term. Any input is a valid query or has no words;
-/// there are no syntax errors.
+/// A search query. A text matches if it contains every term. There are no syntax errors: any input
+/// is either a valid query or has nothing to search for.
 ///
-/// @param terms up to `TERMS_MAX` terms; none only with a filter
+/// @param terms up to `TERMS_MAX` terms; may be empty only if there is a filter
 /// @param from the sender's name in `from:NAME`, in lower case and without `@`
 /// @param in the value of `in:`, in lower case: `@account`, `#room`, or a room's name or title
-/// @param hasFile whether only messages with files match: `has:file`
+/// @param hasFile whether only messages with files match (`has:file`)
 public record SearchQuery(
     List<Term> terms, Optional<String> from, Optional<String> in, boolean hasFile) {
   public static final int TERMS_MAX = 16;
 
-  /// Phones write other quotation marks than keyboards.
+  /// Includes typographic quotation marks, which phone keyboards insert automatically.
   private static final Pattern QUOTATION_MARK = Pattern.compile("[\"“”„‟«»]");
 
   private static final Pattern FILTER = Pattern.compile("from:@?([^@]+)|in:([@#]?[^@#]+)");
@@ -29,9 +29,9 @@ public record SearchQuery(
     Check.that(terms.size() <= TERMS_MAX, "%d terms", terms.size());
   }
 
-  /// Consecutive words.
+  /// A phrase of one or more consecutive words.
   ///
-  /// @param prefix whether the last word may be only the beginning of a word
+  /// @param prefix whether the last word also matches as a prefix
   public record Term(List<String> words, boolean prefix) {
     public Term {
       words = List.copyOf(words);
@@ -61,10 +61,10 @@ public record SearchQuery(
     }
   }
 
-  /// Parses a user's query: words, `prefixes*`, "words in quotes" for a phrase, and the filters
-  /// `has:file`, `from:NAME`, `in:NAME` and `in:"A TITLE"`, of which the last one counts. Anything
-  /// else is ignored, and an unclosed quote ends with the text. Empty if there are neither words
-  /// nor filters, or more than `TERMS_MAX` terms.
+  /// Parses a user's query: words, `prefixes*`, "quoted phrases", and the filters `has:file`,
+  /// `from:NAME`, `in:NAME` and `in:"A TITLE"`. If a filter occurs twice, the last value wins.
+  /// Anything else is ignored, and an unclosed quote extends to the end of the text. Returns empty
+  /// if there are neither words nor filters, or more than `TERMS_MAX` terms.
   public static Optional<SearchQuery> parse(String text) {
     List<Term> terms = new ArrayList<>();
     Optional<String> from = Optional.empty();
@@ -110,7 +110,7 @@ public record SearchQuery(
     }
   }
 
-  /// Whether a text with these words has all terms.
+  /// Returns whether a text with these words contains all terms.
   public boolean matches(List<String> words) {
     return terms.stream().allMatch(term -> term.isIn(words));
   }

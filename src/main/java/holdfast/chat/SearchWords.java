@@ -6,32 +6,37 @@ import java.text.Normalizer.Form;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Splits a text into words for the search: letters and digits of any script, without case and
-/// without differences that readers of the script ignore (STRASSE is Straße, lodz is Łódź). The
-/// full-text index holds these words: a change here needs a step in `SchemaSteps` that empties it.
-/// Characters of scripts without spaces between words, and pictographs, are words of their own.
+/// Tokenizes text for search. Words consist of letters and digits of any script. They are
+/// case-folded, and differences that readers of the script ignore are removed, so STRASSE matches
+/// Straße and lodz matches Łódź. In scripts without spaces, each character is a word, and so is
+/// each pictograph.
+///
+/// The full-text index holds these words, so any change here needs a step in `SchemaSteps` that
+/// empties the index.
 public final class SearchWords {
-  /// The maximum length of a word in UTF-16 units, not counting its marks; longer words are cut.
+  /// The maximum length of a word in UTF-16 units, not counting combining marks. Longer words are
+  /// truncated.
   static final int WORD_MAX = 64;
 
-  /// Marks in a row that are looked at; no language needs more. Normalization sorts them, which
-  /// takes time in proportion to the square of their number (UAX #15, stream-safe text).
+  /// The maximum number of consecutive combining marks that are kept; no language needs more.
+  /// Normalization sorts them, which takes quadratic time (see stream-safe text in UAX #15).
   static final int MARKS_MAX = 30;
 
   private static final int ASCII_END = 0x80;
 
-  /// The Cyrillic letters with a mark that are also written without it.
+  /// The accented Cyrillic letters that are commonly written without their accent.
   private static final String CYRILLIC_ACCENTED = "\u0451\u0450\u045D";
 
-  // Letters that look like an apostrophe: in Ukrainian, in Hawaiian.
+  // Letters that look like an apostrophe, used in Ukrainian and Hawaiian.
   private static final char APOSTROPHE = '\u02BC';
   private static final char OKINA = '\u02BB';
 
-  // Sound marks of Katakana: the only letters that normalization turns into marks.
+  // The half-width Katakana sound marks, which are the only letters that normalization turns into
+  // combining marks.
   private static final char HALFWIDTH_VOICED = '\uFF9E';
   private static final char HALFWIDTH_SEMI_VOICED = '\uFF9F';
 
-  // Arabic letters that are written for each other; a tatweel only stretches a word.
+  // Arabic letters that are used interchangeably, and the tatweel, which only stretches a word.
   private static final char TATWEEL = '\u0640';
   private static final char ALEF = '\u0627';
   private static final char ALEF_WASLA = '\u0671';
@@ -45,7 +50,7 @@ public final class SearchWords {
 
   private SearchWords() {}
 
-  /// The words of `text`, in order.
+  /// Returns the words of `text`, in order.
   public static List<String> of(String text) {
     List<String> words = new ArrayList<>();
     String plain = folded(text);
@@ -73,8 +78,8 @@ public final class SearchWords {
     return words;
   }
 
-  /// The form of a word in the full-text index: its letters without any marks. Several words can
-  /// share one form, so matches of the index must be checked with `of`.
+  /// Returns the form of a word in the full-text index, which has no combining marks. Several words
+  /// can share this form, so matches from the index must be verified with [#of].
   public static String indexed(String word) {
     if (isAscii(word)) {
       return word;
@@ -87,7 +92,7 @@ public final class SearchWords {
     return letters.toString();
   }
 
-  /// The first `characters` characters of a word, or all of it.
+  /// Returns the first `characters` characters of a word, or the whole word if it is shorter.
   public static String prefix(String word, int characters) {
     return word.codePointCount(0, word.length()) <= characters
         ? word
@@ -111,8 +116,8 @@ public final class SearchWords {
     words.add(plain.substring(begin, cut));
   }
 
-  /// The text in the form that comparisons use: small letters, without accents that readers of the
-  /// script ignore. Other characters stay.
+  /// Returns the text in the form that comparisons use: in lower case, and without the accents that
+  /// readers of its script ignore.
   public static String folded(String text) {
     String lower = CaseMapping.lower(text);
     if (isAscii(lower)) {
@@ -128,11 +133,11 @@ public final class SearchWords {
             addCharacter(c, plain);
           }
         });
-    // Some letters are equal only as capitals: ß and ss, ı and i, ς and σ.
+    // Some letters are equal only in upper case: ß and ss, ı and i, ς and σ.
     return CaseMapping.lower(CaseMapping.upper(plain.toString()));
   }
 
-  /// Adds a character, or what people type for it if Unicode does not decompose it.
+  /// Appends a character, or its usual substitute if Unicode has no decomposition for it.
   private static void addCharacter(int c, StringBuilder plain) {
     if (c < ASCII_END) {
       plain.append((char) c);
@@ -188,7 +193,8 @@ public final class SearchWords {
     return limited.toString();
   }
 
-  /// Adds a mark to the last letter of `plain`, unless readers of its script ignore it.
+  /// Appends a combining mark to `plain`, unless readers of the last letter's script ignore such
+  /// marks.
   private static void addMark(int mark, StringBuilder plain) {
     if (plain.isEmpty()) {
       return;
@@ -196,7 +202,7 @@ public final class SearchWords {
     int letter = plain.codePointBefore(plain.length());
     switch (Character.UnicodeScript.of(letter)) {
       case LATIN, GREEK, HEBREW, ARABIC, SYRIAC, COMMON, INHERITED, UNKNOWN -> {}
-      // A mark that makes another letter has a combined character: и and й, か and が.
+      // Keeps the mark only if it forms a distinct precomposed letter: и and й, か and が.
       case CYRILLIC, HIRAGANA, KATAKANA -> {
         String both =
             Normalizer.normalize(Character.toString(letter) + Character.toString(mark), Form.NFC);
@@ -209,7 +215,8 @@ public final class SearchWords {
     }
   }
 
-  /// A loop instead of a stream, because it runs for every message.
+  /// Returns whether the text is pure ASCII. Uses a loop instead of a stream, because it runs for
+  /// every message.
   private static boolean isAscii(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) >= ASCII_END) {

@@ -10,10 +10,10 @@ import holdfast.chat.model.Webhook;
 import java.util.List;
 import java.util.Optional;
 
-/// The rules for webhooks. A webhook's account is no member of its room: it reads nothing, never
-/// becomes an owner, and does not keep the room open.
+/// The rules for webhooks. A webhook's account is not a member of its room: it cannot read
+/// messages, never becomes an owner, and does not keep the room open.
 final class WebhookRules {
-  /// Webhooks of one room.
+  /// The maximum number of webhooks per room.
   static final int WEBHOOKS_MAX = 20;
 
   private final ChatState state;
@@ -41,15 +41,16 @@ final class WebhookRules {
     }
     if (state.account(actor).orElseThrow().isGuest()) {
       return change.reject(
-          RejectionCode.FORBIDDEN, "guests cannot make webhooks; choose a password first");
+          RejectionCode.FORBIDDEN, "guests cannot create webhooks; choose a password first");
     }
     if (state.webhook(create.secret()).isPresent()) {
-      return change.reject(RejectionCode.BAD_REQUEST, "that secret is in use; make another one");
+      return change.reject(
+          RejectionCode.BAD_REQUEST, "that secret is already in use; choose another one");
     }
     if (state.webhooks(create.room()).size() >= WEBHOOKS_MAX) {
       return change.reject(
           RejectionCode.LIMIT,
-          "the room has %d webhooks, which is the limit; end one first".formatted(WEBHOOKS_MAX));
+          "the room has %d webhooks, which is the limit; delete one first".formatted(WEBHOOKS_MAX));
     }
     String username = create.name() + Webhook.SUFFIX;
     if (state.accountNamed(username).isEmpty()) {
@@ -61,7 +62,7 @@ final class WebhookRules {
     return change.done();
   }
 
-  /// Removes a webhook, whichever owner made it.
+  /// Deletes a webhook, even if another owner created it.
   private Outcome end(ChatChange change, long actor, Command.EndWebhook end) {
     Optional<Outcome> rejection = checkOwner(change, actor, end.room());
     if (rejection.isPresent()) {
@@ -83,7 +84,7 @@ final class WebhookRules {
                 .map(_ ->
                     change.reject(
                         RejectionCode.FORBIDDEN,
-                        "only an owner of the room can make or end webhooks")));
+                        "only an owner of the room can create or delete webhooks")));
   }
 
   private Outcome post(ChatChange change, long sender, Command.PostWebhook post) {

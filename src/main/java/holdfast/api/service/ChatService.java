@@ -1,6 +1,6 @@
 package holdfast.api.service;
 
-/// The chat, for clients of any protocol. Thread-safe.
+/// The entry point to the chat for clients of any protocol. Implementations are thread-safe.
 public interface ChatService {
   /// Opens the session of a new connection. `protocol` may be called before this returns.
   ChatSession open(ClientChannel channel, ClientProtocol protocol);

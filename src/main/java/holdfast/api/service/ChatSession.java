@@ -5,25 +5,27 @@ import holdfast.api.RequestHeader;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The session of one connection. It begins requests in the order in which they are submitted, and
-/// answers each exactly once: writes in order, reads when they are ready.
+/// The session of one client connection. It starts requests in the order of their submission, and
+/// responds to each exactly once. Responses to writes keep that order; responses to reads are sent
+/// as soon as they are ready.
 ///
-/// Requests are submitted on the connection's own thread, which they may block. An answer is
-/// encoded by the function that came with its request, on whatever thread has the answer, often the
-/// replica thread. That function must not block or submit. It returns the bytes to send, or none.
+/// Requests must be submitted on the connection's own thread, and submitting may block. Each
+/// request comes with an encoder, which converts the response to the bytes to send, or to an empty
+/// array to send nothing. The encoder may run on any thread, often the replica thread, so it must
+/// not block or submit requests.
 public interface ChatSession {
-  /// Submits a request. Its answer may come after this returns.
+  /// Submits a request. The response may be sent after this method returns.
   ///
-  /// @param bytes the length of the request as it was received, which counts as memory until the
-  ///   answer; 0 for a request that the protocol makes itself
+  /// @param bytes the received length of the request, which counts against the connection's memory
+  ///   until the response is sent; 0 for a request that the protocol generated itself
   void submit(ClientRequest request, int bytes, Function<Response, byte[]> encoder);
 
-  /// Answers with an OK, in its turn, once the client has been sent every event of this server that
-  /// its earlier requests caused. Otherwise like `submit`.
+  /// Submits a barrier. It responds with OK once the client has been sent all events that its
+  /// earlier requests caused on this server. The parameters are as in [#submit].
   void submitAfterEvents(int bytes, Function<Response, byte[]> encoder);
 
-  /// Submits a POST_WEBHOOK whose text has not been received yet. `text` is called only after the
-  /// secret and the rate limit are checked, on a thread that may block. Otherwise like `submit`.
+  /// Submits a POST_WEBHOOK whose text has not been received yet. `text` is called on a thread that
+  /// may block, and only after the secret and the rate limit have been checked.
   void submitPost(
       RequestHeader header, String secret, PostText text, Function<Response, byte[]> encoder);
 
@@ -31,44 +33,47 @@ public interface ChatSession {
   interface PostText {
     /// Waits for the text, and returns it as a request.
     ///
-    /// @throws RequestRejectedException BAD_REQUEST if it does not arrive, or is not valid for a
-    ///   message
+    /// @throws RequestRejectedException with BAD_REQUEST if the text does not arrive, or is not a
+    ///   valid message
     ClientRequest.PostWebhook read() throws RequestRejectedException, InterruptedException;
   }
 
-  /// Waits until enough requests are answered to read another one, or the connection is closing.
+  /// Blocks until few enough requests are in flight to read another one, or until the connection
+  /// starts closing.
   void awaitReady();
 
-  /// Refuses what is no valid request, in its turn. Otherwise like `submit`.
+  /// Rejects input that is not a valid request. The rejection is ordered like the response to a
+  /// submitted request.
   ///
-  /// @param needsLogin without a login the refusal is NOT_LOGGED_IN instead
+  /// @param needsLogin whether an unauthenticated client gets NOT_LOGGED_IN instead of `rejection`
   void reject(
       Response.Rejected rejection,
       boolean needsLogin,
       int bytes,
       Function<Response, byte[]> encoder);
 
-  /// The address at which the logged-in account gets the file with this id. Empty without a login,
-  /// or if no server has a web port. Does not block.
+  /// Returns the URL from which the signed-in account can download the given file, or empty if the
+  /// client is unauthenticated or no server has a web port. Does not block.
   Optional<String> fileLink(String file);
 
-  /// The cluster time, ms since the epoch. Compare the times of messages and events with this,
-  /// never with the local clock. It may trail the newest message by the delay of a heartbeat. Does
-  /// not block.
+  /// Returns the cluster time in ms since the epoch. Compare the times of messages and events with
+  /// this value, never with the local clock. It may lag behind the newest message by one heartbeat
+  /// interval. Does not block.
   long clusterTime();
 
-  /// The client sends no more: waits a bounded time for the open requests, then closes the
-  /// connection.
+  /// Signals the end of the client's input. Waits a bounded time for the requests in flight, then
+  /// closes the connection.
   void end();
 
-  /// Ends like `end`, for a client that broke the protocol's rules. `last` is sent at the end.
+  /// Ends the session like [#end] after a protocol violation, and sends `last` as the final frame.
   void endWithError(Response.Rejected last, Function<Response, byte[]> encoder);
 
-  /// The server needs the memory of this connection and closes it. Returns the last bytes to send.
+  /// Called when the server closes this connection to reclaim its memory. Returns the final bytes
+  /// to send.
   byte[] onEvicted();
 
-  /// The connection is closed. The last call.
+  /// Called once the connection is closed. No other call follows.
   ///
-  /// @param reason for the log
+  /// @param reason the text for the log
   void onClosed(String reason);
 }

@@ -2,24 +2,24 @@ package holdfast.api.service;
 
 import java.time.Duration;
 
-/// The connection to one client: a bounded queue of bytes to send, and the memory that the
-/// connection holds. For any thread; only `awaitBelow` blocks.
+/// The connection to one client: a bounded send queue, and the memory that the connection holds.
+/// Thread-safe; only [#awaitBelow] blocks.
 public interface ClientChannel {
-  /// The client's address and port, for logs.
+  /// Returns the client's address and port, for logging.
   String remote();
 
-  /// The client's address, by which limits count.
+  /// Returns the client's address in the form that per-address limits use as their key.
   String origin();
 
-  /// Whether the client uses TLS.
+  /// Returns whether the client uses TLS.
   boolean isEncrypted();
 
-  /// Queues a whole frame for the next `flush`. Returns false if the queue would exceed its bound
-  /// or the connection is closing: then nothing of the frame is sent.
+  /// Queues a whole frame for the next [#flush]. Returns false, and sends no part of the frame, if
+  /// the queue would exceed its limit or the connection is closing.
   boolean send(byte[] frame);
 
-  /// Like `send`, for a frame that the caller can drop or send later. Also returns false while
-  /// memory is short and the connection has its share.
+  /// Queues a frame that the caller can drop or send later. Unlike [#send], it also returns false
+  /// if memory is low and the connection has used up its quota.
   default boolean offer(byte[] frame) {
     return send(frame);
   }
@@ -27,47 +27,49 @@ public interface ClientChannel {
   /// Starts writing the queued frames, on another thread.
   void flush();
 
-  /// Waits until at most `bytes` are queued, for senders that pace themselves by the receiver.
-  /// Returns false if the time passed or the connection closed first.
+  /// Waits until at most `bytes` are queued, which applies back-pressure to the sender. Returns
+  /// false if the timeout elapsed or the connection closed first.
   ///
   /// @throws InterruptedException if the waiting thread was interrupted
   boolean awaitBelow(long bytes, Duration timeout) throws InterruptedException;
 
-  /// Whether it is closed or closing: nothing more can be sent, and what is read is of no interest.
+  /// Returns whether the connection is closed or closing. If so, nothing more can be sent, and
+  /// further input should be ignored.
   boolean isClosed();
 
-  /// Sends what waits and one more frame, which is sent whatever the bound, and then closes, so
-  /// that the last frame arrives. Takes at most `timeout` to send and the same again to read what
-  /// still comes. Returns at once.
+  /// Closes the connection gracefully, without blocking. The queued frames are sent, followed by
+  /// `last`, which may exceed the queue's limit. Remaining input is then drained, so that a TCP
+  /// reset cannot destroy the last frame. Sending and draining may each take up to `timeout`.
   void closeAfterFlush(byte[] last, Duration timeout);
 
-  /// Closes like `closeAfterFlush`, for a receiver that takes too little: what waits is thrown
-  /// away, so that the last frame is the next one it gets.
+  /// Closes the connection like [#closeAfterFlush], but discards the queued frames, so that a slow
+  /// client receives `last` next.
   void discardAndClose(byte[] last, Duration timeout);
 
-  /// Closes the connection from now on when nothing has come for this long: the client has promised
-  /// to send something more often.
+  /// Closes the connection whenever it has received nothing for `timeout`. Use it only if the
+  /// client has promised to send more often than that.
   void setIdleTimeout(Duration timeout);
 
-  /// Closes at once; what waits is lost.
+  /// Closes the connection immediately, and discards the queued frames.
   void close();
 
-  /// The memory that this connection holds.
+  /// Returns the memory accounting of this connection.
   Memory memory();
 
-  /// The memory of one connection, in the budget that all connections share. Those that have not
-  /// signed in get less, and are closed first.
+  /// One connection's part of the memory budget that all connections share. Unauthenticated
+  /// connections have a lower limit, and are evicted first.
   interface Memory {
-    /// Holds `bytes` more; below 0: fewer.
+    /// Adds `bytes` to the memory in use. A negative value releases memory.
     void add(long bytes);
 
-    /// Whether the connection may hold `bytes` of one kind.
+    /// Returns whether one of the connection's queues may grow to `bytes`. It may exceed the
+    /// connection's quota only while the server has memory to spare.
     boolean allows(long bytes);
 
-    /// The client has signed in or proved a secret. What the connections of one user hold is
-    /// counted together.
+    /// Records that the client has signed in or proved that it knows a secret. All connections of
+    /// one user share a quota.
     ///
-    /// @param user the id of the account; 0 for operators and servers
+    /// @param user the id of the account, or 0 for operators and servers
     void markAuthenticated(long user);
 
     boolean isAuthenticated();

@@ -1,29 +1,30 @@
 package holdfast.api.service;
 
-/// What a session asks of the protocol of its connection. Any thread calls it, often the replica
-/// thread, so it must not block.
+/// The callbacks through which a session uses the wire protocol of its connection. They may run on
+/// any thread, often the replica thread, so they must not block.
 public interface ClientProtocol {
-  /// Encodes an event, with `SharedEvent.in` if other clients get the same bytes. Empty: this
-  /// client is not told.
+  /// Encodes an event, or returns an empty array if this client should not receive it. Use
+  /// [SharedEvent#encode] if other clients get the same bytes.
   byte[] event(SharedEvent event);
 
-  /// Encodes what concerns no request, such as the end of a login or the reason for closing.
+  /// Encodes an error that belongs to no request, such as a revoked login or the reason for closing
+  /// the connection.
   byte[] notice(Response.Rejected notice);
 
-  /// Whether the client is told who comes and goes in its rooms (of moderate size), and not only
-  /// among those with whom it has a direct conversation. Always the same for a connection.
+  /// Returns whether the client receives presence events for the members of its rooms (except large
+  /// ones), in addition to those for its direct conversations. The value must not change.
   default boolean seesPresenceInRooms() {
     return false;
   }
 
-  /// Whether the client has asked to be told when this account comes or goes. Only asked if
-  /// `seesPresenceInRooms`.
+  /// Returns whether the client has subscribed to the presence of this account. Called only if
+  /// [#seesPresenceInRooms] is true.
   default boolean watches(String username) {
     return false;
   }
 
-  /// Whether the client can sign in with its token after its connection has ended. If not, a
-  /// guest's account is deleted then. Always the same for a connection.
+  /// Returns whether the client can sign in again with its token after a disconnect. If it cannot,
+  /// a guest's account is deleted when the connection closes. The value must not change.
   default boolean keepsToken() {
     return true;
   }

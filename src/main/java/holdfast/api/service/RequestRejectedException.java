@@ -4,7 +4,8 @@ import holdfast.api.ErrorCode;
 import holdfast.chat.model.Outcome;
 import java.util.OptionalLong;
 
-/// Thrown where a request is refused. This is an expected outcome, so it has no stack trace.
+/// Thrown to reject a request. A rejection is an expected outcome, so this exception has no stack
+/// trace.
 public final class RequestRejectedException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -21,7 +22,7 @@ public final class RequestRejectedException extends Exception {
     this.retryAfterMs = retryAfterMs;
   }
 
-  /// The refusal of a write by the chat's rules.
+  /// Returns the exception for a write that the state machine has rejected.
   public static RequestRejectedException of(Outcome.Rejected rejected) {
     return new RequestRejectedException(
         ErrorCode.valueOf(rejected.code().name()), rejected.message());
@@ -29,14 +30,14 @@ public final class RequestRejectedException extends Exception {
 
   public static RequestRejectedException shuttingDown() {
     return new RequestRejectedException(
-        ErrorCode.SHUTTING_DOWN, "this server is stopping; repeat the request at another server");
+        ErrorCode.SHUTTING_DOWN, "this server is stopping; retry the request on another server");
   }
 
   public ErrorCode code() {
     return code;
   }
 
-  /// What the client is told.
+  /// Returns the response to send to the client.
   public Response.Rejected response() {
     return new Response.Rejected(
         code,
@@ -44,8 +45,8 @@ public final class RequestRejectedException extends Exception {
         retryAfterMs < 0 ? OptionalLong.empty() : OptionalLong.of(retryAfterMs));
   }
 
-  /// Whether the refusal depends on something being absent or outdated. A server that may lag must
-  /// confirm a read index before it sends such a refusal (PROTOCOL, Any server).
+  /// Returns whether stale data on this server could have caused the rejection. The server must
+  /// then wait for a read index before it sends the rejection (see "Any server" in PROTOCOL).
   public boolean mayBeCausedByLag() {
     return switch (code) {
       case NO_SUCH_USER,

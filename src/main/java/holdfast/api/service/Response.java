@@ -4,15 +4,16 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import java.util.OptionalLong;
 
-/// The answer to a request.
+/// The response to a request.
 public sealed interface Response {
-  /// It was done.
+  /// The request succeeded.
   record Ok(OkPayload payload) implements Response {}
 
-  /// It was refused. Also tells a client what concerns no request, such as the end of its login.
+  /// The request was rejected. Also used for errors that belong to no request, such as a revoked
+  /// login.
   ///
-  /// @param message a sentence for people
-  /// @param retryAfterMs when to repeat the request, if the service knows
+  /// @param message a human-readable explanation
+  /// @param retryAfterMs how long the client should wait before it retries, if that is known
   record Rejected(ErrorCode code, String message, OptionalLong retryAfterMs) implements Response {
     public Rejected(ErrorCode code, String message) {
       this(code, message, OptionalLong.empty());

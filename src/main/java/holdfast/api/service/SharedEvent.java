@@ -9,7 +9,7 @@ public final class SharedEvent {
   private final ServerEvent event;
   private final Map<Format, byte[]> frames = new HashMap<>();
 
-  /// Encodes events. Formats that are equal write the same bytes.
+  /// An encoding of events. Equal formats must produce the same bytes.
   public interface Format {
     byte[] encode(ServerEvent event);
   }
@@ -22,7 +22,7 @@ public final class SharedEvent {
     return event;
   }
 
-  /// The event in this format.
+  /// Returns the event encoded in `format`. The result is cached.
   public byte[] encode(Format format) {
     return frames.computeIfAbsent(format, one -> one.encode(event));
   }

@@ -1,9 +1,9 @@
-/// The chat service as protocols use it. The JSON protocol (`gateway.json`) is its first user.
+/// The interface between the chat service and its wire protocols, such as `gateway.json`.
 ///
-/// A protocol is a class for one connection. It opens a [ChatSession] on the connection's
-/// [ClientChannel], makes a [holdfast.api.ClientRequest] of what the client sends, and encodes what
-/// the session gives it: an [Answer] for each request, events, and notices. Everything else is the
-/// same for all protocols: rules, order, limits, back-pressure, and memory.
+/// A protocol has one object per connection. That object opens a [ChatSession] on the connection's
+/// [ClientChannel], parses the input into [holdfast.api.ClientRequest]s, and encodes the session's
+/// output: one [Response] per request, events, and notices. Rules, ordering, limits, back-pressure
+/// and memory accounting are the same for all protocols.
 ///
 /// Start with [ChatSession].
 package holdfast.api.service;

@@ -2,13 +2,13 @@ package holdfast.chat.dedup;
 
 import holdfast.chat.model.Digest;
 
-/// A hash index from a request's key to the place of the newest request with that key in the ring.
-/// It uses open addressing, in segments chosen by the key's upper bits. Each segment doubles on its
-/// own when half full, so that no command waits long for growth and no large array becomes garbage.
-/// Each entry also has a few more bits of the key (the tag), which avoids most reads of the ring
-/// for other keys.
+/// A hash index from a request's key to the ring slot of the newest request with that key. It uses
+/// open addressing, and is split into segments by the key's upper bits. Each segment doubles
+/// independently when it is half full, so no command waits long for a resize, and no large array
+/// becomes garbage. Each entry also stores a few more bits of the key (the tag), which avoids most
+/// reads of the ring on collisions.
 final class KeyIndex {
-  /// No request has this key.
+  /// The slot that is returned if no request matches.
   static final int NONE = -1;
 
   private static final int SEGMENT_BITS = 8;
@@ -16,14 +16,14 @@ final class KeyIndex {
 
   private static final int TAG_MASK = Integer.MAX_VALUE & ~RequestRing.SLOT_MAX;
 
-  /// Moves the key's bits from the 33rd on to the position of the tag. Neither the segment nor the
-  /// home position depends on them.
+  /// Shifts the key's bits from bit 32 upwards to the position of the tag. Neither the segment nor
+  /// the home position depends on those bits.
   private static final int TAG_SHIFT = Integer.SIZE - Integer.numberOfTrailingZeros(TAG_MASK);
 
   private final RequestRing ring;
 
-  /// An entry is the place, above it the tag of its key, and the top bit, which is set to
-  /// distinguish it from 0, a free entry.
+  /// Each entry holds a slot in its low bits, and the key's tag above them. Its top bit is set,
+  /// because 0 marks a free entry.
   private final int[][] segments = new int[1 << SEGMENT_BITS][SEGMENT_CAPACITY_MIN];
 
   private final int[] used = new int[1 << SEGMENT_BITS];
@@ -32,14 +32,15 @@ final class KeyIndex {
     this.ring = ring;
   }
 
-  /// The place of the newest request with `key`, or `NONE`.
+  /// Returns the slot of the newest request with `key`, or `NONE`.
   int slotOf(Digest key) {
     int[] segment = segments[segmentOf(key.low())];
     int entry = segment[positionOf(segment, key)];
     return entry == 0 ? NONE : slotIn(entry);
   }
 
-  /// Records that the newest request with `key` is at `slot`. The ring must have it already.
+  /// Records that the newest request with `key` is in `slot`. The request must already be in the
+  /// ring.
   void put(Digest key, int slot) {
     int number = segmentOf(key.low());
     if (2 * (used[number] + 1) > segments[number].length) {
@@ -53,9 +54,9 @@ final class KeyIndex {
     segment[position] = entry(slot, key.low());
   }
 
-  /// Indexes all requests of the ring; the index must be empty. Requests are sorted by segment
-  /// first: each segment is allocated with its final size and fits into the processor's cache.
-  /// Inserting millions of requests in log order would mostly wait for memory.
+  /// Indexes all requests in the ring; the index must be empty. The requests are sorted by segment
+  /// first, so that each segment is allocated at its final size and filled while it is in the CPU
+  /// cache. Inserting millions of requests in log order would be dominated by cache misses.
   void fill() {
     int[] ends = new int[segments.length];
     ring.forEachSlot(slot -> ends[segmentOf(ring.keyLow(slot))]++);
@@ -76,8 +77,8 @@ final class KeyIndex {
       slots[at] = slot;
       keysLow[at] = keyLow;
     });
-    // The lower half of the key at each position, so that the ring is read only if that half is
-    // equal.
+    // Holds the low half of the key at each position, so that the ring is read only if that half
+    // matches.
     long[] lowAt = new long[longest];
     int at = 0;
     for (int number = 0; number < segments.length; number++) {
@@ -103,8 +104,8 @@ final class KeyIndex {
     lowAt[position] = keyLow;
   }
 
-  /// Removes the request at `slot`, which the ring still has. A newer request with the same key
-  /// stays.
+  /// Removes the entry for the request in `slot`, which must still be in the ring. An entry for a
+  /// newer request with the same key is kept.
   void remove(int slot) {
     int number = segmentOf(ring.keyLow(slot));
     int[] segment = segments[number];
@@ -120,7 +121,7 @@ final class KeyIndex {
     }
   }
 
-  /// The position of the key in its segment, or the free position where it belongs.
+  /// Returns the key's position in its segment, or the free position at which it would be inserted.
   private int positionOf(int[] segment, Digest key) {
     int mask = segment.length - 1;
     int tag = tagOf(key.low());
@@ -133,7 +134,7 @@ final class KeyIndex {
     return position;
   }
 
-  /// Frees a position and closes the gap, so that every key can still be reached from its home
+  /// Frees a position by backward-shift deletion, so that every key remains reachable from its home
   /// position.
   private void vacate(int[] segment, int position) {
     int mask = segment.length - 1;

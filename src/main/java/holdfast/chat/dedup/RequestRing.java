@@ -6,29 +6,31 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 
-/// The remembered requests in log order, 32 bytes each. They are stored in chunks that are
-/// allocated as the ring grows and reused as it turns, so that no large array is copied or becomes
-/// garbage. A request keeps its place, which names its chunk and the offset there.
+/// A ring buffer of deduplication entries in log order, 32 bytes each. Entries are stored in chunks
+/// that are allocated as the ring grows and reused once they are empty, so no large array is copied
+/// or becomes garbage. An entry is addressed by its slot, which encodes its chunk and its offset,
+/// and never changes.
 final class RequestRing {
-  /// Places run from 0 to this and then start again at 0. That is four times the number of requests
-  /// that can be kept.
+  /// The largest slot, after which slots wrap around to 0. The range is far larger than the number
+  /// of entries that can be kept.
   static final int SLOT_MAX = (1 << 26) - 1;
 
   private static final int CHUNK_BITS = 12;
   private static final int CHUNK_REQUESTS = 1 << CHUNK_BITS;
 
-  /// The longs of one request: id and time, key (2), payload.
+  /// The number of longs per entry: one for id and time, two for the key, and one for the payload's
+  /// digest.
   private static final int LONGS = 4;
 
   /// The chunks in use, indexed by the low bits of their numbers; doubled when full.
   private Chunk[] chunks = new Chunk[4];
 
-  /// The numbers of the chunks with the oldest request and with the newest one.
+  /// The numbers of the chunks that hold the oldest and the newest entry.
   private long firstChunk;
 
   private long lastChunk;
 
-  /// The offset of the oldest request in its chunk.
+  /// The offset of the oldest entry in its chunk.
   private int firstOffset;
 
   private int size;
@@ -36,9 +38,9 @@ final class RequestRing {
   /// At most one emptied chunk, for reuse.
   private final ArrayDeque<Chunk> spare = new ArrayDeque<>(1);
 
-  /// Requests whose ids and times differ from the first one's by less than 2^32. Ids jump when a
-  /// last survivor founds a timeline, and times after months of silence; such a request starts a
-  /// new chunk.
+  /// A block of entries whose ids and times are stored as 32-bit deltas from those of its first
+  /// entry. An entry whose delta does not fit starts a new chunk. That happens when a new timeline
+  /// starts, or after weeks without requests.
   private static final class Chunk {
     private final long[] numbers = new long[LONGS * CHUNK_REQUESTS];
     private long firstId;
@@ -62,7 +64,7 @@ final class RequestRing {
     return size;
   }
 
-  /// The number of requests with an id greater than `id`.
+  /// Returns the number of entries with an id greater than `id`.
   int countAfter(long id) {
     int found = 0;
     for (long number = lastChunk; number >= firstChunk; number--) {
@@ -82,7 +84,7 @@ final class RequestRing {
     return found;
   }
 
-  /// The place of the oldest request with an id greater than `id`, or `KeyIndex.NONE`.
+  /// Returns the slot of the oldest entry with an id greater than `id`, or `KeyIndex.NONE`.
   int firstAfter(long id) {
     int found = KeyIndex.NONE;
     for (long number = lastChunk; number >= firstChunk; number--) {
@@ -106,19 +108,19 @@ final class RequestRing {
     return (int) (chunk << CHUNK_BITS) + offset & SLOT_MAX;
   }
 
-  /// The place of the oldest request; the ring must not be empty.
+  /// Returns the slot of the oldest entry. The ring must not be empty.
   int first() {
-    Check.that(size > 0, "no request is remembered");
+    Check.that(size > 0, "the ring is empty");
     return slot(firstChunk, firstOffset);
   }
 
-  /// The place of the newest request; the ring must not be empty.
+  /// Returns the slot of the newest entry. The ring must not be empty.
   int newest() {
-    Check.that(size > 0, "no request is remembered");
+    Check.that(size > 0, "the ring is empty");
     return slot(lastChunk, last().count - 1);
   }
 
-  /// Passes the place of each request to `action`, oldest first.
+  /// Passes the slot of each entry to `action`, oldest first.
   void forEachSlot(IntConsumer action) {
     for (long number = firstChunk; number <= lastChunk; number++) {
       int count = chunks[(int) number & (chunks.length - 1)].count;
@@ -128,7 +130,7 @@ final class RequestRing {
     }
   }
 
-  /// Adds the newest request and returns its place.
+  /// Appends an entry and returns its slot.
   int add(DedupEntry request) {
     if (!last().canHold(request.id(), request.time()) && last().count > 0) {
       addChunk();
@@ -151,7 +153,7 @@ final class RequestRing {
   private void addChunk() {
     if (lastChunk - firstChunk + 1 == chunks.length) {
       Chunk[] more = new Chunk[2 * chunks.length];
-      Check.that(more.length <= (SLOT_MAX >>> CHUNK_BITS) + 1, "%d requests are too many", size);
+      Check.that(more.length <= (SLOT_MAX >>> CHUNK_BITS) + 1, "too many requests: %d", size);
       for (long number = firstChunk; number <= lastChunk; number++) {
         more[(int) number & (more.length - 1)] = chunks[(int) number & (chunks.length - 1)];
       }
@@ -163,7 +165,7 @@ final class RequestRing {
   }
 
   void removeFirst() {
-    Check.that(size > 0, "no request is remembered");
+    Check.that(size > 0, "the ring is empty");
     Chunk chunk = chunks[(int) firstChunk & (chunks.length - 1)];
     size--;
     firstOffset++;

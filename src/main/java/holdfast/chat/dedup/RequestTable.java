@@ -6,22 +6,22 @@ import holdfast.util.Check;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A look-up table of remembered requests: a ring of the newest ones in log order, and an index by
-/// key. The answers depend only on the requests of the log and on the time that the caller passes
-/// in. So they are the same on every server, and after the table was rebuilt from the newest rows.
+/// The deduplication table: a ring of the newest requests in log order, and an index by key.
+/// Results depend only on the requests in the log and on the time that the caller passes in. They
+/// are therefore the same on every server, and after the table is rebuilt from the database.
 ///
-/// Both parts are arrays of numbers, none of them large: two million requests take about 80 MiB,
-/// and growing is fast.
+/// Both parts consist of small primitive arrays. Two million requests take about 80 MiB, and
+/// growing is fast.
 public final class RequestTable {
-  /// The maximum number of old requests that one addition removes. After a quiet day millions
-  /// expire at once, and a command must not wait for all of them.
+  /// The maximum number of expired requests that one insertion evicts. After an idle day, millions
+  /// may expire at once, and a command must not wait until all of them are evicted.
   private static final int EVICTIONS_PER_ADD_MAX = 64;
 
-  /// The share of the table for requests made while a member is outside. The rest is for those made
-  /// shortly before that was known.
+  /// The fraction of the table that is available for requests made while a member is outside. The
+  /// rest is reserved for requests made shortly before that was detected.
   private static final double FROZEN_FRACTION_MAX = 0.75;
 
-  /// A remembered request's command id, and whether its content was the same.
+  /// A match: the id of the earlier command, and whether its content was the same.
   public record Hit(long id, boolean samePayload) {}
 
   private final long ageMs;
@@ -30,8 +30,8 @@ public final class RequestTable {
   private final KeyIndex index = new KeyIndex(ring);
   private DedupFreeze freeze = DedupFreeze.NONE;
 
-  /// The id of the newest request that is not in the ring any more; 0: all are. Those in the ring
-  /// that are too old are forgotten as well.
+  /// The id of the newest request that is no longer in the ring, or 0 if there is none. Expired
+  /// requests that are still in the ring also count as forgotten.
   private long newestEvictedId;
 
   public RequestTable(ChatLimits limits) {
@@ -39,7 +39,7 @@ public final class RequestTable {
     capacity = limits.requestsKept();
   }
 
-  /// Sets which requests must not be forgotten.
+  /// Sets the freeze, which suspends expiry.
   public void setFreeze(DedupFreeze newFreeze) {
     freeze = newFreeze;
   }
@@ -49,8 +49,8 @@ public final class RequestTable {
     return freeze.outside() && ring.countAfter(freeze.id()) >= FROZEN_FRACTION_MAX * capacity;
   }
 
-  /// Finds the request remembered under `key`, as of `now`. Only 64 bits of the payload's digest
-  /// are compared.
+  /// Finds the request with this key, unless it has expired by `now`. Only 64 bits of the payload's
+  /// digest are compared.
   public Optional<Hit> find(Digest key, Digest payload, long now) {
     int slot = index.slotOf(key);
     return slot == KeyIndex.NONE || isExpired(slot, now)
@@ -58,8 +58,8 @@ public final class RequestTable {
         : Optional.of(new Hit(ring.id(slot), ring.hasPayload(slot, payload)));
   }
 
-  /// Returns whether every request with an id above `id` is remembered as of `now`: one that is not
-  /// found was not applied after the command `id`.
+  /// Returns whether the table still has every request with an id above `id` at `now`. If so, a
+  /// request that is not found was not applied after the command `id`.
   public boolean hasAllAfter(long id, long now) {
     if (id < newestEvictedId) {
       return false;
@@ -71,23 +71,24 @@ public final class RequestTable {
     return next == KeyIndex.NONE || !isExpired(next, now);
   }
 
-  /// Passes requests in log order to a table.
+  /// Supplies the requests with which a table is filled.
   public interface Source {
     /// Passes the newest requests to `into`, oldest first. Returns the id of the request before
-    /// them; 0 if there is none.
+    /// them, or 0 if there is none.
     long read(Consumer<DedupEntry> into);
   }
 
-  /// Adds all requests that `source` passes to an empty table. Three times as fast as adding them
-  /// one by one.
+  /// Fills an empty table from `source`. This is three times as fast as adding the requests one by
+  /// one.
   public void fill(Source source) {
-    Check.that(ring.size() == 0, "%d requests are remembered already", ring.size());
+    Check.that(ring.size() == 0, "the table already has %d requests", ring.size());
     newestEvictedId = source.read(this::append);
-    Check.that(ring.size() <= capacity, "%d requests are more than can be kept", ring.size());
+    Check.that(ring.size() <= capacity, "%d requests exceed the table's capacity", ring.size());
     index.fill();
   }
 
-  /// Adds `request`, the newest one. An earlier one with the same key must have been forgotten.
+  /// Adds `request` as the newest entry. Any earlier request with the same key must have expired or
+  /// been evicted.
   public void add(DedupEntry request) {
     if (ring.size() == capacity) {
       evictOldest();
@@ -101,13 +102,13 @@ public final class RequestTable {
     index.put(request.key(), append(request));
   }
 
-  /// Appends the newest request to the ring, without indexing its key, and returns its place.
+  /// Appends a request to the ring without indexing its key, and returns its slot.
   private int append(DedupEntry request) {
     if (ring.size() > 0) {
       int newest = ring.newest();
       Check.that(
           request.id() > ring.id(newest) && request.time() >= ring.time(newest),
-          "request %d at %d is remembered after %d at %d",
+          "requests out of order: id %d at time %d follows id %d at time %d",
           request.id(),
           request.time(),
           ring.id(newest),
@@ -116,7 +117,8 @@ public final class RequestTable {
     return ring.add(request);
   }
 
-  /// The number of requests in memory, including forgotten ones that are not removed yet.
+  /// Returns the number of requests in memory, including expired ones that have not been evicted
+  /// yet.
   int size() {
     return ring.size();
   }

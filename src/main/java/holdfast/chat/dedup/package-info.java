@@ -1,10 +1,10 @@
-/// The memory of past requests. It makes a repeated request return its first outcome instead of
-/// being applied twice. Start with [RequestTable].
+/// Request deduplication: a retried request returns its original outcome instead of being applied
+/// twice. Start with [RequestTable].
 ///
-/// Requests are forgotten by command time and by counts, both of which follow from the log, so that
-/// every server forgets the same ones. While a member without a vote may still bring writes of its
-/// own, nothing is forgotten ([DedupFreeze]).
+/// Entries are evicted by command time and by count. Both follow from the log, so every server
+/// evicts the same entries. Expiry is suspended while a member without a vote may still return with
+/// writes of its own ([DedupFreeze]).
 ///
-/// The tables are arrays of numbers, 40 bytes for a request: two million objects would cost the
-/// garbage collector a long pause.
+/// The tables are primitive arrays with 40 bytes per request, because two million objects would
+/// cause long garbage collection pauses.
 package holdfast.chat.dedup;

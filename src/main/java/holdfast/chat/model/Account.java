@@ -4,19 +4,22 @@ import java.util.Optional;
 
 /// A user account.
 ///
-/// @param id the id of its REGISTER
-/// @param username folded to lower case, never assigned again; a guest's name is free after its end
-/// @param passwordHash Argon2id string, or `SSO_PASSWORD_HASH`; empty if deleted, and for a guest
-/// @param generation raised to invalidate all tokens, each of which carries the generation it was
-///   made in; never above the id of the command that raised it
-/// @param created time of the REGISTER
-/// @param lastSeen when its last connection closed, or `created`
-/// @param deleted when the account was deleted; 0: it is not
-/// @param disabled when an operator disabled the account; 0: it is not
-/// @param reset when an operator set the password, which is then good only for choosing another one
-///   (`ChatLimits.ONE_TIME_PASSWORD_MS`); 0: it is the user's own
-/// @param uninvited whether neither an operator nor an invitation has let the user in
-/// @param identity the identity for single sign-on; an account has either this or a password
+/// @param id the id of the command that created it
+/// @param username in lower case; it is never reused, except that a guest's name is released when
+///   the guest leaves
+/// @param passwordHash an Argon2id string, or `SSO_PASSWORD_HASH`; empty for a guest or a deleted
+///   account
+/// @param generation increased to revoke all tokens, since each token carries the generation in
+///   which it was issued; never greater than the id of the command that increased it
+/// @param created when it was created
+/// @param lastSeen when its last connection closed, initially `created`
+/// @param deleted when it was deleted, or 0 if it is not deleted
+/// @param disabled when it was disabled, or 0 if it is enabled
+/// @param reset when an operator set a one-time password (see `ChatLimits.ONE_TIME_PASSWORD_MS`),
+///   or 0 if the user chose the password
+/// @param uninvited whether the user signed up without being admitted by an operator or an
+///   invitation
+/// @param identity the identity for single sign-on; an account has either an identity or a password
 public record Account(
     long id,
     String username,
@@ -29,24 +32,26 @@ public record Account(
     long reset,
     boolean uninvited,
     Optional<Identity> identity) {
-  /// Separates the name of a guest who has left from what makes it unique. In no other name.
+  /// Separates a former guest's name from the suffix that makes it unique. No other name contains
+  /// this character.
   private static final char FORMER_GUEST_SEPARATOR = '~';
 
-  /// The provider does not report whom it has disabled, so single sign-on is repeated this often.
+  /// The maximum lifetime of a token for single sign-on. The provider does not report disabled
+  /// users, so users must sign in there again periodically.
   public static final long SSO_TOKEN_LIFETIME_MS_MAX = 14 * ChatLimits.DAY_MS;
 
   /// The password hash of an account with an identity. No password matches it. It is not empty, so
   /// such an account never counts as a guest.
   public static final String SSO_PASSWORD_HASH = "*";
 
-  /// The password hash of an imported account, and the beginning of its `claimHash`.
+  /// The password hash of an imported account, and the prefix of every `claimHash`.
   public static final String UNCLAIMED = "?";
 
   /// The `reset` of a revoked one-time password: a time so early that the password has expired.
   public static final long RESET_REVOKED = 1;
 
-  /// What the user of a disabled account is told.
-  public static final String DISABLED = "this account is disabled; ask whoever runs the servers";
+  /// The error message for a user whose account is disabled.
+  public static final String DISABLED = "this account is disabled; contact an administrator";
 
   public static final String NOT_ADMINISTRATOR = "only an administrator or an operator can do that";
 
@@ -54,13 +59,13 @@ public record Account(
       "that account is an administrator; only an operator can manage it";
 
   public static final String NO_PASSWORD =
-      "this is a guest, who has no password; guests choose one by signing up";
+      "this is a guest account, which has no password; a guest can set one by signing up";
 
-  /// What the user of an account is told whose one-time password is too old.
+  /// The error message for an expired one-time password.
   public static final String RESET_EXPIRED =
       "this one-time password has expired; ask for a new one";
 
-  /// An account that operators have not touched.
+  /// Creates an enabled, invited account without a one-time password or an identity.
   public Account(
       long id,
       String username,
@@ -83,7 +88,7 @@ public record Account(
         Optional.empty());
   }
 
-  /// An account that is not deleted.
+  /// Creates an enabled, invited account that is not deleted.
   public Account(
       long id, String username, String passwordHash, long generation, long created, long lastSeen) {
     this(id, username, passwordHash, generation, created, lastSeen, 0);
@@ -93,50 +98,53 @@ public record Account(
     return deleted > 0;
   }
 
-  /// Whether the user has entered without a password. The account is deleted when they leave.
+  /// Returns whether the user signed in as a guest, without a password. Such an account is deleted
+  /// when the user leaves.
   public boolean isGuest() {
     return passwordHash.isEmpty() && !isDeleted();
   }
 
-  /// Whether the user signs in through single sign-on, and has no password.
+  /// Returns whether the user signs in through single sign-on, and has no password.
   public boolean isSso() {
     return identity.isPresent();
   }
 
-  /// The lifetime of this account's login tokens, given the setting `token.lifetime`.
+  /// Returns the lifetime of this account's login tokens, given the setting `token.lifetime`.
   public long tokenLifetimeMs(long configuredMs) {
     return isSso() ? Math.min(configuredMs, SSO_TOKEN_LIFETIME_MS_MAX) : configuredMs;
   }
 
-  /// Whether the account is in use by a registered person, or waits for one.
+  /// Returns whether the account belongs to a registered or imported user: it is not deleted, a
+  /// guest or a bot.
   public boolean isPerson() {
     return !isDeleted() && !isGuest() && !username.endsWith(Webhook.SUFFIX);
   }
 
-  /// Whether the account was imported, and its person has not chosen a password yet.
+  /// Returns whether the account was imported and its user has not chosen a password yet.
   public boolean isUnclaimed() {
     return passwordHash.startsWith(UNCLAIMED);
   }
 
-  /// Returns the password hash for the code of a claim link. The code is random, so a fast hash
-  /// protects it.
+  /// Returns the password hash for the code of a claim link. The code is random, so a fast hash is
+  /// sufficient.
   public static String claimHash(String code) {
     Digest digest = Digest.of(Digest.bytesOf("claim"), Digest.bytesOf(code));
     return UNCLAIMED + Long.toHexString(digest.high()) + "-" + Long.toHexString(digest.low());
   }
 
-  /// The name that a guest's account has from its end on, like `anna~3f`: `username` is free again,
-  /// and nobody is taken for the author of the guest's messages.
+  /// Returns the name that a guest's account gets when it is deleted, such as `anna~3f`. This
+  /// releases the username, and keeps its next owner from being mistaken for the author of the
+  /// guest's messages.
   public String nameAfterLeaving() {
     return username + FORMER_GUEST_SEPARATOR + Long.toString(id, Character.MAX_RADIX);
   }
 
-  /// Whether it was a guest's, who has left.
+  /// Returns whether the account belonged to a guest who has left.
   public boolean isFormerGuest() {
     return username.indexOf(FORMER_GUEST_SEPARATOR) >= 0;
   }
 
-  /// The name that an account had while it was used.
+  /// Returns the username without the suffix that [#nameAfterLeaving] adds.
   public static String originalName(String username) {
     int end = username.indexOf(FORMER_GUEST_SEPARATOR);
     return end < 0 ? username : username.substring(0, end);
@@ -146,12 +154,12 @@ public record Account(
     return disabled > 0;
   }
 
-  /// Whether the password is an operator's, and the user has to choose another one.
+  /// Returns whether the account has a one-time password, which the user must replace.
   public boolean isReset() {
     return reset > 0;
   }
 
-  /// Whether the password is an operator's and too old to be used at `time`.
+  /// Returns whether the account has a one-time password that has expired by `time`.
   public boolean isResetExpired(long time) {
     return isReset()
         && time - reset
@@ -160,8 +168,8 @@ public record Account(
                 : ChatLimits.ONE_TIME_PASSWORD_MS);
   }
 
-  /// Distinguishes this password or identity from the account's earlier and later ones. Commands
-  /// contain it, so it must not depend on the schema version.
+  /// Returns a digest that distinguishes the current password or identity from earlier and later
+  /// ones. Commands contain it, so it must not depend on the schema version.
   public Digest passwordDigest() {
     return Digest.of(Digest.bytesOf(identity.map(Identity::credential).orElse(passwordHash)));
   }

@@ -1,22 +1,22 @@
 package holdfast.chat.model;
 
-/// An entry in the replicated record of what operators and administrators have done.
+/// An entry in the replicated audit log of operators' and administrators' actions.
 ///
 /// @param id the id of the command
-/// @param by the administrator's account; 0: an operator
-/// @param account the account that was changed; 0: none
-/// @param room the room that was changed; 0: none
-/// @param detail depends on the kind; never a secret
+/// @param by the administrator's account, or 0 for an operator
+/// @param account the affected account, or 0 if there is none
+/// @param room the affected room, or 0 if there is none
+/// @param detail depends on the kind, and never contains a secret
 public record AdminAction(
     long id, long time, long by, Kind kind, long account, long room, String detail) {
-  /// The number of newest actions that are kept at any age, not counting permanent ones. Before
-  /// command version 3, no others were kept.
+  /// The number of most recent actions that are kept regardless of their age, not counting
+  /// permanent ones. Before command version 3, all older actions were deleted.
   public static final int NEWEST_KEPT = 10_000;
 
   /// Every action is kept at least this long.
   public static final long RETENTION_MS = 366 * ChatLimits.DAY_MS;
 
-  /// Rows store the names, so these must not change.
+  /// The kinds of action. Their names are stored in the database, and must not change.
   public enum Kind {
     CREATE_ACCOUNT,
     RESET_PASSWORD,
@@ -39,8 +39,8 @@ public record AdminAction(
     RESUME_WRITES
   }
 
-  /// Whether this action is kept for ever. An administrator who resets a password can enter the
-  /// account, and must not be able to hide that from its owner.
+  /// Returns whether this action is never deleted. An administrator who resets a password can sign
+  /// in to the account, and must not be able to hide that from its owner.
   public boolean isPermanent() {
     return kind == Kind.RESET_PASSWORD && by != 0;
   }

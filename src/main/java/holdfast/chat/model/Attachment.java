@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A file of a message.
+/// A file attached to a message.
 ///
-/// @param name as the sender calls it; has no control characters
+/// @param name the sender's name for the file, without control characters
 /// @param type the media type, detected from the first bytes
-/// @param preview a small version of a picture
-/// @param width with `height`: of a picture in pixels, as the sender says; 0: unknown
+/// @param preview the thumbnail of an image
+/// @param width an image's width in pixels as reported by the sender, or 0 if it is unknown (like
+///   `height`)
 /// @param removed whether an operator or administrator has deleted the content and the preview
 public record Attachment(
     StoredFile content,
@@ -24,7 +25,7 @@ public record Attachment(
     @JsonInclude(NON_DEFAULT) boolean removed) {
   public static final String SENT_ALREADY = "a file can be sent only once; upload it again";
 
-  /// A file that is not removed.
+  /// Creates an attachment that has not been removed.
   public Attachment(
       StoredFile content,
       String name,
@@ -35,22 +36,23 @@ public record Attachment(
     this(content, name, type, preview, width, height, false);
   }
 
-  /// The content and the preview; nothing once they are removed.
+  /// Returns the content and the preview, or nothing if they have been removed.
   public Stream<StoredFile> stored() {
     return removed ? Stream.empty() : sent();
   }
 
-  /// The content and the preview, even if they are removed.
+  /// Returns the content and the preview, even if they have been removed.
   public Stream<StoredFile> sent() {
     return Stream.concat(Stream.of(content), preview.stream());
   }
 
-  /// The bytes that the content and the preview take on a disk.
+  /// Returns the disk space that the content and the preview use.
   public long storedBytes() {
     return stored().mapToLong(StoredFile::size).sum();
   }
 
-  /// Marks those `attachments` as removed whose content has one of the `ids`.
+  /// Returns a copy of `attachments` in which those with one of the given content ids are marked as
+  /// removed.
   public static List<Attachment> markRemoved(List<Attachment> attachments, List<String> ids) {
     return attachments.stream()
         .map(file -> ids.contains(file.content.id()) ? file.asRemoved() : file)
@@ -61,7 +63,7 @@ public record Attachment(
     return new Attachment(content, name, type, preview, width, height, true);
   }
 
-  /// The contents and previews of all `attachments`.
+  /// Returns the contents and previews of all `attachments` that have not been removed.
   public static List<StoredFile> stored(List<Attachment> attachments) {
     return attachments.stream().flatMap(Attachment::stored).toList();
   }

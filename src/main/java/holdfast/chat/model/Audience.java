@@ -6,11 +6,11 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
-/// The accounts that a message for a room should notify, as decided by the server that took it.
-/// Membership and the limit on `all` are checked when the command is applied.
+/// The accounts that a room message should notify, as determined by the server that accepted it.
+/// Membership and the rate limit on `all` are checked when the command is applied.
 ///
-/// @param accounts ascending
-/// @param all whether it addresses every member
+/// @param accounts the account ids, in ascending order
+/// @param all whether the message mentions all members
 public record Audience(
     @JsonInclude(NON_EMPTY) List<Long> accounts, @JsonInclude(NON_DEFAULT) boolean all) {
   public Audience {

@@ -2,9 +2,9 @@ package holdfast.chat.model;
 
 import holdfast.util.Check;
 
-/// The id of a conversation. For a direct one: the two accounts, lower id first (equal: notes to
-/// oneself). For a room: `low` is 0 and `high` the room's id. It consists of ids that never change,
-/// so it needs no row and no look-up of its own.
+/// The id of a conversation. For a direct conversation, it consists of the two account ids, lower
+/// id first; they are equal for notes to oneself. For a room, `low` is 0 and `high` is the room's
+/// id. These ids never change, so a conversation needs no row of its own.
 public record ConversationId(long low, long high) implements Comparable<ConversationId> {
   public ConversationId {
     Check.that(low >= 0 && high > 0 && low <= high, "conversation (%d, %d)", low, high);
@@ -24,17 +24,17 @@ public record ConversationId(long low, long high) implements Comparable<Conversa
   }
 
   public long roomId() {
-    Check.that(isRoom(), "%s is no room", this);
+    Check.that(isRoom(), "%s is not a room", this);
     return high;
   }
 
-  /// The other account of a direct conversation (`account` itself, for notes to oneself).
+  /// Returns the other account of a direct conversation, or `account` itself for notes to oneself.
   public long other(long account) {
     Check.that(!isRoom() && (account == low || account == high), "%d is not in %s", account, this);
     return account == low ? high : low;
   }
 
-  /// Whether this is a direct conversation of `account`.
+  /// Returns whether this is a direct conversation of `account`.
   public boolean isDirectOf(long account) {
     return low != 0 && (low == account || high == account);
   }

@@ -7,11 +7,12 @@ import java.security.NoSuchAlgorithmException;
 public record Digest(long high, long low) {
   public static final int BYTES = 16;
 
-  /// One instance for each thread: creating or cloning one costs more than a short digest.
+  /// One instance per thread, because creating or cloning one costs more than computing a short
+  /// digest.
   private static final ThreadLocal<MessageDigest> SHA = ThreadLocal.withInitial(Digest::sha256);
 
-  /// The digest of `parts`. Each is preceded by its length, so that ("ab","c") and ("a","bc")
-  /// differ.
+  /// Returns the digest of `parts`. Each part is prefixed with its length, so that ("ab","c") and
+  /// ("a","bc") differ.
   public static Digest of(byte[]... parts) {
     int length = 0;
     for (byte[] part : parts) {
@@ -24,7 +25,7 @@ public record Digest(long high, long low) {
     return fromBytes(all.digest(SHA.get()));
   }
 
-  /// Reads the first 16 bytes.
+  /// Returns the digest that consists of the first 16 bytes.
   public static Digest fromBytes(byte[] bytes) {
     return new Digest(readLong(bytes, 0), readLong(bytes, Long.BYTES));
   }
@@ -33,12 +34,13 @@ public record Digest(long high, long low) {
     return new DigestInput(BYTES).put(high).put(low).toBytes();
   }
 
-  /// The eight bytes of the number, big-endian.
+  /// Returns the eight bytes of the number, big-endian.
   public static byte[] bytesOf(long value) {
     return new DigestInput(Long.BYTES).put(value).toBytes();
   }
 
-  /// The text as UTF-16 units of two bytes. Unlike UTF-8 this keeps unpaired surrogates distinct.
+  /// Returns the text as big-endian UTF-16. Unlike UTF-8, this encoding keeps unpaired surrogates
+  /// distinct.
   public static byte[] bytesOf(String text) {
     byte[] bytes = new byte[2 * text.length()];
     for (int i = 0; i < text.length(); i++) {

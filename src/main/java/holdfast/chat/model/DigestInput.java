@@ -3,7 +3,7 @@ package holdfast.chat.model;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
-/// A buffer for the input of a digest: big-endian numbers and bytes.
+/// A buffer that collects the input of a digest. Numbers are written big-endian.
 public final class DigestInput {
   private final byte[] bytes;
   private int size;

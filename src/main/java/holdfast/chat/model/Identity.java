@@ -2,16 +2,16 @@ package holdfast.chat.model;
 
 import java.util.Optional;
 
-/// A person as an OpenID provider identifies them. Only this pair is unique and stable: names and
+/// A user as identified by an OpenID provider. Only this pair is unique and stable; names and
 /// e-mail addresses are not (OpenID Connect Core, §5.7).
 ///
 /// @param issuer the provider's URL, which contains no space
-/// @param subject the provider's id of the person
+/// @param subject the provider's id for the user
 public record Identity(String issuer, String subject) {
-  /// Starts every [#credential].
+  /// The prefix of every [#credential].
   private static final String CREDENTIAL_PREFIX = "oidc ";
 
-  /// Parses the result of [#text]. Empty for an empty text.
+  /// Parses the result of [#text]. Returns empty for an empty string.
   public static Optional<Identity> ofText(String text) {
     int space = text.indexOf(' ');
     return space < 0
@@ -19,7 +19,7 @@ public record Identity(String issuer, String subject) {
         : Optional.of(new Identity(text.substring(0, space), text.substring(space + 1)));
   }
 
-  /// Parses the result of [#credential]. Empty for a password hash.
+  /// Parses the result of [#credential]. Returns empty for a password hash.
   public static Optional<Identity> ofCredential(String credential) {
     return credential.startsWith(CREDENTIAL_PREFIX)
         ? ofText(credential.substring(CREDENTIAL_PREFIX.length()))
@@ -31,8 +31,8 @@ public record Identity(String issuer, String subject) {
     return issuer + " " + subject;
   }
 
-  /// Returns what `Account.passwordDigest` covers. Before schema version 3, an account stores it in
-  /// place of a password hash.
+  /// Returns the string that `Account.passwordDigest` hashes. Before schema version 3, an account
+  /// stores it in place of a password hash.
   public String credential() {
     return CREDENTIAL_PREFIX + text();
   }

@@ -2,26 +2,26 @@ package holdfast.chat.model;
 
 import java.util.Optional;
 
-/// Records which account or conversation an entry of an export has become. Items are kept after the
-/// import, so that repeating it changes nothing.
+/// Maps an entry of an export to the account or conversation that it was imported as. Items are
+/// kept after the import, which makes the import idempotent.
 ///
 /// @param id identifies the entry, and differs between exports
 /// @param source identifies the export
-/// @param account 0 for a conversation
-/// @param locked whether the conversation is being imported, and takes no other writes
+/// @param account the account's id, or 0 for a conversation
+/// @param locked whether the conversation is still being imported, and rejects other writes
 public record ImportItem(
     long id, long source, long account, Optional<ConversationId> conversation, boolean locked) {
-  /// The item of an account.
+  /// Returns the item of an account.
   public static ImportItem of(long id, long source, long account) {
     return new ImportItem(id, source, account, Optional.empty(), false);
   }
 
-  /// The item of a conversation whose import begins.
+  /// Returns the locked item of a conversation whose import is starting.
   public static ImportItem of(long id, long source, ConversationId conversation) {
     return new ImportItem(id, source, 0, Optional.of(conversation), true);
   }
 
-  /// This item after its import has ended.
+  /// Returns an unlocked copy of this item.
   public ImportItem unlocked() {
     return new ImportItem(id, source, account, conversation, false);
   }

@@ -3,44 +3,46 @@ package holdfast.chat.model;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/// A secret word with which new people register, and enter a room. Only its digest is stored.
+/// A secret code that lets a user sign up and join a room. Only its digest is stored.
 ///
-/// @param room the room that its users enter; 0: none
-/// @param by the room's owner or the administrator who made it; 0: an operator, or an administrator
-///   before command version 3
+/// @param room the room that its users join, or 0 if there is none
+/// @param by the room owner or administrator who created it; 0 for an operator, and for an
+///   administrator before command version 3
 /// @param uses how many more accounts may use it
-/// @param until the time when it ends, in milliseconds since the epoch
-/// @param made the id of the command that made it: members removed later cannot use it
+/// @param until when it expires, in ms since the epoch
+/// @param made the id of the command that created it; members who are kicked after that cannot use
+///   it
 public record InviteCode(Digest code, long room, long by, long uses, long until, long made) {
-  /// The most accounts that one code is for.
+  /// The maximum number of uses of one code.
   public static final int USES_MAX = 1_000;
 
   public static final int DAYS_MAX = 365;
   public static final long DAYS_DEFAULT = 7;
 
   public static final String NOT_VALID =
-      "that invite code is not valid, or no longer; check it, or ask for a new one";
+      "that invite code is invalid or has expired; check it, or ask for a new one";
 
   private static final String ID_PREFIX = "id-";
   private static final Pattern ID_PATTERN = Pattern.compile(ID_PREFIX + "[0-9a-f]{16}");
 
-  /// The digest of the word.
+  /// Returns the digest under which a code is stored.
   public static Digest digest(String code) {
     return Digest.of(Digest.bytesOf("invite code"), Digest.bytesOf(code));
   }
 
-  /// The name of a code for those who may end it but do not know the word: the first half of its
-  /// digest.
+  /// Returns the first half of the digest, which identifies the code to users who may revoke it but
+  /// do not know it.
   public String id() {
     return idOf(code.high());
   }
 
-  /// The id of the code whose digest begins so.
+  /// Returns the id of the code whose digest has this first half.
   public static String idOf(long high) {
     return ID_PREFIX + HexFormat.of().toHexDigits(high);
   }
 
-  /// The digest of a code that is to end, given by its word or by its id.
+  /// Returns the digest that a command uses to revoke a code. If only the id is given, the second
+  /// half is 0.
   public static Digest digestToRevoke(String codeOrId) {
     return isId(codeOrId) ? new Digest(digestHighOf(codeOrId), 0) : digest(codeOrId);
   }
@@ -49,17 +51,17 @@ public record InviteCode(Digest code, long room, long by, long uses, long until,
     return ID_PATTERN.matcher(text).matches();
   }
 
-  /// The first half of the digest, from an id.
+  /// Returns the first half of the digest that an id encodes.
   public static long digestHighOf(String id) {
     return HexFormat.fromHexDigitsToLong(id, ID_PREFIX.length(), id.length());
   }
 
-  /// Whether an operator or an administrator made it.
+  /// Returns whether an operator or an administrator created this code.
   public boolean isOfficial() {
     return by == 0 || room == 0;
   }
 
-  /// This code after one more use.
+  /// Returns a copy with one use fewer.
   public InviteCode used() {
     return new InviteCode(code, room, by, uses - 1, until, made);
   }

@@ -2,16 +2,18 @@ package holdfast.chat.model;
 
 import java.util.Optional;
 
-/// A login by password on one device, with all later logins by its token. Servers log it after the
-/// fact, so a new one may be missing: only its end is decisive.
+/// A sign-in on one device, which includes all later logins with its token. Servers log a session
+/// only after it has started, so a missing row does not make a token invalid; only an `ended` row
+/// does.
 ///
-/// @param id random, part of the token; unique for the account
-/// @param client the program's name, as HELLO gave it
-/// @param begin when the password was given, ms since the epoch
-/// @param lastSeen when its last connection closed, or `begin`; up to an hour late
-/// @param ended its token is void
-/// @param asker the session whose ticket began this one; 0: none
-/// @param subscription where its device gets push notifications; it ends with the session
+/// @param id a random number that is part of the token, and unique within the account
+/// @param client the name of the client program, from HELLO
+/// @param begin when the user signed in, in ms since the epoch
+/// @param lastSeen when its last connection closed, initially `begin`; may be up to an hour out of
+///   date
+/// @param ended whether its token has been revoked
+/// @param asker the session whose ticket started this one, or 0 if there is none
+/// @param subscription the device's push subscription, which is removed when the session ends
 public record LoginSession(
     long account,
     long id,
@@ -21,7 +23,7 @@ public record LoginSession(
     boolean ended,
     long asker,
     Optional<Subscription> subscription) {
-  /// How old `lastSeen` must be before it is set again: connections that come and go cause no
+  /// The minimum interval between updates of `lastSeen`, so that frequent reconnects cause no
   /// writes.
   private static final long LAST_SEEN_INTERVAL_MS = 3_600_000;
 
@@ -33,8 +35,8 @@ public record LoginSession(
     return time - lastSeen > LAST_SEEN_INTERVAL_MS;
   }
 
-  /// Servers that hear of a new session at the same time all log it: the second finds nothing new,
-  /// or the name that the first one did not know.
+  /// Returns a copy that was seen at `time`. Several servers may log the same new session; later
+  /// commands then only fill in a missing client name.
   public LoginSession seenAt(long time, String client) {
     return new LoginSession(
         account,

@@ -5,15 +5,16 @@ import java.util.Optional;
 
 /// A stored message in its current state, after edits and deletion.
 ///
-/// @param id the id of the SEND; rows are in log order
-/// @param seq its number in the conversation, from 1 without gaps
-/// @param time that of the command, which never decreases along the log; people see `sentAt`
-/// @param replyTo the id of the answered message
+/// @param id the id of the SEND, so rows are in log order
+/// @param seq its sequence number in the conversation, which starts at 1 and has no gaps
+/// @param time the command's time, which never decreases along the log; users see [#sentAt] instead
+/// @param replyTo the id of the message that it replies to
 /// @param replyToSeq that message's seq
-/// @param request identifies a repeat of the SEND
-/// @param edited time of the last EDIT; 0: never edited
+/// @param request the key that identifies a retry of the SEND
+/// @param edited the time of the last EDIT, or 0 if there was none
 /// @param deleted whether only a tombstone without text and files is left
-/// @param originalTime when an imported message was sent; 0 if its request id has that (`sentAt`)
+/// @param originalTime when an imported message was originally sent, or 0 if its request id holds
+///   that time
 /// @param broadcast whether a reply is also shown outside its thread
 public record Message(
     long id,
@@ -31,31 +32,32 @@ public record Message(
     List<Attachment> files,
     long originalTime,
     boolean broadcast) {
-  /// Begins the request id of an imported message. Clients cannot send a tab in a request id.
+  /// The prefix of an imported message's request id. Clients cannot send a tab in a request id, so
+  /// they cannot forge it.
   public static final String IMPORTED_ID_PREFIX = "import\t";
 
-  /// In the order of their numbers on disk, which must not change.
+  /// The kinds of message. Their ordinals are stored in the database, so the order must not change.
   public enum Kind {
     PLAIN,
-    /// No program may answer it, so that two of them never answer each other.
+    /// Bots must not reply to it, which prevents loops between bots.
     NOTICE,
     /// It mentions all members of the room: `@all`.
     TO_ALL,
     /// A webhook's notice that mentions all members of the room.
     NOTICE_TO_ALL;
 
-    /// Whether programs must not answer the message.
+    /// Returns whether bots must not reply to the message.
     public boolean isNotice() {
       return this == NOTICE || this == NOTICE_TO_ALL;
     }
 
-    /// Whether the message mentions all members of its room.
+    /// Returns whether the message mentions all members of its room.
     public boolean isToAll() {
       return this == TO_ALL || this == NOTICE_TO_ALL;
     }
   }
 
-  /// A message without an original time that is no broadcast.
+  /// Creates a message that has no original time and is not a broadcast.
   public Message(
       long id,
       ConversationId conversation,
@@ -88,14 +90,14 @@ public record Message(
         false);
   }
 
-  /// The text, followed by the names of the files.
+  /// Returns the text that searches match: the message's text followed by the names of its files.
   public static String searchedText(String text, List<Attachment> files) {
     return files.stream().map(Attachment::name).reduce(text, (all, name) -> all + "\n" + name);
   }
 
   /// Returns the request id for an imported message.
   ///
-  /// @param nonce makes the id unique; has no tab
+  /// @param nonce makes the id unique; must not contain a tab
   public static String importedRequestId(String nonce) {
     return IMPORTED_ID_PREFIX + nonce;
   }
@@ -106,17 +108,17 @@ public record Message(
     return importedRequestId(originalTime + "\t" + nonce);
   }
 
-  /// Whether the message was sent in another chat.
+  /// Returns whether the message was imported from another chat system.
   public boolean isImported() {
     return request.requestId().startsWith(IMPORTED_ID_PREFIX);
   }
 
-  /// The time at which the message was sent, here or in another chat.
+  /// Returns when the message was sent. For an imported message, this is its original time.
   public long sentAt() {
     return sentAt(request.requestId(), time, originalTime);
   }
 
-  /// Returns the `sentAt` of a row. A damaged request id yields `time`.
+  /// Computes [#sentAt()] from the columns of a row. Returns `time` if the request id is corrupt.
   public static long sentAt(String requestId, long time, long originalTime) {
     if (!requestId.startsWith(IMPORTED_ID_PREFIX)) {
       return time;
@@ -131,7 +133,7 @@ public record Message(
     }
   }
 
-  /// This message with a new text, edited at `time`.
+  /// Returns a copy with a new text, edited at `time`.
   public Message withText(String newText, long time) {
     return new Message(
         id,
@@ -151,7 +153,7 @@ public record Message(
         broadcast);
   }
 
-  /// This message with other descriptions of its files.
+  /// Returns a copy with other attachments.
   public Message withFiles(List<Attachment> newFiles) {
     return new Message(
         id,
@@ -171,7 +173,8 @@ public record Message(
         broadcast);
   }
 
-  /// This reply, also shown outside its thread. It can be stored from command version 3 on.
+  /// Returns a copy of this reply that is also shown outside its thread. Storing it requires
+  /// command version 3.
   public Message asBroadcast() {
     return new Message(
         id,
@@ -191,7 +194,7 @@ public record Message(
         true);
   }
 
-  /// The tombstone of this message.
+  /// Returns the tombstone that replaces this message when it is deleted.
   public Message asTombstone() {
     return new Message(
         id,
@@ -211,7 +214,7 @@ public record Message(
         broadcast);
   }
 
-  /// An account's emoji on a message.
+  /// An account's emoji reaction to a message.
   ///
   /// @param id the id of the REACT that added it
   /// @param message the message's id

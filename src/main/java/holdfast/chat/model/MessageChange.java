@@ -1,13 +1,13 @@
 package holdfast.chat.model;
 
-/// A change of one message, recorded for clients that were offline or have a copy of the message.
+/// A change to one message, recorded so that offline clients can catch up.
 ///
 /// @param id the id of the command
 /// @param part numbers the rows of one command from 0
 /// @param message the message's id
-/// @param account who did it
-/// @param detail the emoji of a reaction; the reason of a deletion, in its first row; the ids of
-///   removed files, separated by spaces; otherwise empty
+/// @param account the account that made the change
+/// @param detail the emoji of a reaction, the reason for a deletion (in its first row only), or the
+///   space-separated ids of removed files; otherwise empty
 public record MessageChange(
     long id,
     int part,
@@ -20,7 +20,7 @@ public record MessageChange(
   public enum Kind {
     EDITED,
     DELETED,
-    /// Hidden from the account only.
+    /// The message is hidden only from the account that made the change.
     HIDDEN,
     REACTED,
     UNREACTED,

@@ -1,8 +1,9 @@
 package holdfast.chat.model;
 
-/// The result of a command. A repeat returns the first outcome, with the first command's id.
+/// The result of a command. A duplicate returns the outcome of the original command, including its
+/// id.
 public sealed interface Outcome {
-  /// The command's id; clients see it as `index`.
+  /// Returns the command's id, which clients see as `index`.
   long id();
 
   /// The command was applied.
@@ -11,6 +12,7 @@ public sealed interface Outcome {
   /// A message was stored.
   record Sent(long id, ConversationId conversation, long seq, long time) implements Outcome {}
 
-  /// The command changed nothing. `message` says in one sentence why and what to do.
+  /// The command was rejected and changed nothing. `message` explains why, and what the user can
+  /// do. It is stored with the request, but no checksum covers it.
   record Rejected(long id, RejectionCode code, String message) implements Outcome {}
 }

@@ -4,44 +4,44 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Who may make an account. An operator sets it; it is part of the replicated state, so that all
-/// servers agree and none has to be restarted.
+/// Who may create an account. This setting is part of the replicated state, so all servers agree on
+/// it, and changing it needs no restart.
 public enum Registration {
-  /// Everybody, and who wants to look around first enters as a guest, without a password.
+  /// Anyone may sign up, or sign in as a guest without a password.
   GUESTS,
-  /// Everybody.
+  /// Anyone may sign up.
   OPEN,
-  /// Anybody with an invite code.
+  /// Signing up requires an invite code.
   INVITE,
-  /// Operators only.
+  /// Only operators and administrators can create accounts.
   CLOSED;
 
-  /// The preference of account 0, which stands for the cluster, that has it.
+  /// The name of the preference that stores this setting. It belongs to account 0, which represents
+  /// the cluster.
   public static final String PREFERENCE = "registration";
 
-  public static final String IS_CLOSED =
-      "nobody can sign up here; ask whoever runs the servers for an account";
+  public static final String IS_CLOSED = "sign-up is closed; ask an administrator for an account";
 
   public static final String NO_GUESTS =
-      "guests cannot enter here; sign up, or ask whoever runs the servers to allow guests"
+      "guest access is disabled; sign up, or ask an administrator to allow guests"
           + " (`registration guests`)";
 
   public static final String NEEDS_CODE =
-      "accounts here need an invitation; ask a member, or whoever runs the servers, for an invite code";
+      "signing up requires an invitation; ask a member or an administrator for an invite code";
 
-  /// The name in requests and settings.
+  /// Returns the name that requests and settings use.
   @JsonValue
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Who may sign up, for operators; no whole sentence.
+  /// Returns a description for operators, without an initial capital or a final period.
   public String description() {
     return switch (this) {
-      case GUESTS -> "everybody can sign up, or enter as a guest";
+      case GUESTS -> "everybody can sign up, or sign in as a guest";
       case OPEN -> "everybody can sign up";
-      case INVITE -> "only people with an invite code can sign up; `user invite` makes one";
-      case CLOSED -> "nobody can sign up; `user create` makes an account";
+      case INVITE -> "only people with an invite code can sign up; `user invite` creates one";
+      case CLOSED -> "nobody can sign up; `user create` creates an account";
     };
   }
 
@@ -54,7 +54,7 @@ public enum Registration {
     return Optional.empty();
   }
 
-  /// The cluster's choice, from that preference.
+  /// Parses the value of [#PREFERENCE]. The default is `OPEN`.
   public static Registration ofPreference(Optional<String> value) {
     return value.flatMap(Registration::of).orElse(OPEN);
   }

@@ -1,6 +1,7 @@
 package holdfast.chat.model;
 
-/// Why a command of the log changed nothing. The names equal the protocol's error codes.
+/// The reason why the state machine rejected a command. The names are the protocol's error codes.
+/// They are stored and hashed, and must not change.
 public enum RejectionCode {
   BAD_REQUEST,
   FORGOTTEN,

@@ -6,20 +6,20 @@ import java.util.Optional;
 
 /// A room's title, and who may post in it.
 ///
-/// @param title in any script, and not unique; empty: none
+/// @param title free text that need not be unique, or an empty string if there is no title
 public record RoomOptions(String title, Posting posting) {
   /// The options of a room for which none were set.
   public static final RoomOptions DEFAULT = new RoomOptions("", Posting.MEMBERS);
 
-  /// Who may send and edit messages. Rows store the names, so these must not change.
+  /// Who may send and edit messages. The names are stored in the database, and must not change.
   public enum Posting {
     MEMBERS,
-    /// A read-only room: moderators, owners and webhooks post, and all members react.
+    /// A read-only room: only moderators, owners and webhooks can post, but all members can react.
     MODERATORS,
     /// An archived room. It stays open even without members, so its messages are never purged.
     NOBODY;
 
-    /// The name in the protocol.
+    /// Returns the name in the protocol.
     public String text() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -30,7 +30,7 @@ public record RoomOptions(String title, Posting posting) {
     }
   }
 
-  /// Whether nobody may post.
+  /// Returns whether the room is archived, so that no one may post.
   public boolean isArchived() {
     return posting == Posting.NOBODY;
   }

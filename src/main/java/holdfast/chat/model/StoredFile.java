@@ -4,12 +4,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The identity of an uploaded file. Its bytes are stored beside the log, on every server.
+/// Identifies an uploaded file. Its content is stored outside the log, on every server.
 ///
-/// @param id 128 random bits, hex, chosen by the client
-/// @param account the uploader, who alone may send it
+/// @param id 128 random bits in hexadecimal, chosen by the client
+/// @param account the uploader, which is the only account that may attach the file
 /// @param size in bytes
-/// @param sha256 of the content, hex; verifies every copy
+/// @param sha256 the checksum of the content in hexadecimal, which verifies every copy
 public record StoredFile(String id, long account, long size, String sha256) {
   public static final long BYTES_MAX = 100L << 20;
 
@@ -24,10 +24,10 @@ public record StoredFile(String id, long account, long size, String sha256) {
   private static final Pattern KEY =
       Pattern.compile("(" + ID + ")-([0-9]{1,18})-([0-9]{1,9})-(" + SHA_256 + ")");
 
-  /// Validates the fields: they come from other servers and end up in a path.
+  /// Validates the fields, because they come from other servers and become part of a path.
   public StoredFile {
     if (!isId(id) || size < 1 || size > BYTES_MAX || !SHA_256.matcher(sha256).matches()) {
-      throw new IllegalArgumentException("invalid id, size or SHA-256 of a file");
+      throw new IllegalArgumentException("a file has an invalid id, size or SHA-256");
     }
   }
 
@@ -35,12 +35,12 @@ public record StoredFile(String id, long account, long size, String sha256) {
     return ID.matcher(text).matches();
   }
 
-  /// All fields as one word, which is also the file's name on disk.
+  /// Returns all fields as one string, which is also the file's name on disk.
   public String key() {
     return id + "-" + account + "-" + size + "-" + sha256;
   }
 
-  /// Parses a `key`; empty for any other text.
+  /// Parses the result of [#key]. Returns empty if the text is malformed.
   public static Optional<StoredFile> ofKey(String key) {
     Matcher parts = KEY.matcher(key);
     if (!parts.matches()) {
@@ -52,7 +52,7 @@ public record StoredFile(String id, long account, long size, String sha256) {
         .map(size -> new StoredFile(parts.group(1), account, size, parts.group(4)));
   }
 
-  /// The bytes that a file of `size` counts against quotas.
+  /// Returns the number of bytes that a file of this size counts against quotas.
   public static long charge(long size) {
     return Math.max(size, CHARGE_BYTES_MIN);
   }

@@ -4,9 +4,9 @@ import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The timelines in a state's history: the id of the first command applied in each, ascending.
-/// Everything before the first of them belongs to timeline (0,0). They tell whether an id belongs
-/// to this history, or to one that was lost when a later timeline replaced it.
+/// The timelines in a state's history, given as the id of the first command applied in each, in
+/// ascending order. All earlier commands belong to timeline (0,0). This list determines whether an
+/// id belongs to this history, or to a branch that was lost when a later timeline replaced it.
 public record Timelines(List<Long> firstIds) {
   /// A history with only the first timeline.
   public static final Timelines FIRST = new Timelines(List.of());
@@ -16,7 +16,7 @@ public record Timelines(List<Long> firstIds) {
     for (int i = 1; i < firstIds.size(); i++) {
       Check.that(
           follows(firstIds.get(i), firstIds.get(i - 1)),
-          "timeline of %d after that of %d",
+          "timelines out of order: id %d follows id %d",
           firstIds.get(i),
           firstIds.get(i - 1));
     }
@@ -27,21 +27,21 @@ public record Timelines(List<Long> firstIds) {
         && EntryId.indexOf(id) > EntryId.indexOf(before);
   }
 
-  /// The timeline of the last applied command, as packed by `EntryId`.
+  /// Returns the timeline of the last applied command, as packed by [EntryId].
   public long latest() {
     return firstIds.isEmpty() ? 0 : EntryId.timelineOf(firstIds.getLast());
   }
 
-  /// This history, continued in the timeline of `firstId`, its first command.
+  /// Returns this history extended by the timeline whose first command is `firstId`.
   public Timelines with(long firstId) {
     List<Long> more = new ArrayList<>(firstIds);
     more.add(firstId);
     return new Timelines(more);
   }
 
-  /// Returns whether the command `id` was never part of this history and never will be, because
-  /// another timeline covers its index. An id of a later timeline may still be applied here. 0 is
-  /// no command's id and is not lost.
+  /// Returns whether the command `id` is not part of this history and never will be, because
+  /// another timeline covers its index. An id of a later timeline is not lost, since it may still
+  /// be applied here. Neither is 0, which identifies no command.
   public boolean isLost(long id) {
     long timeline = EntryId.timelineOf(id);
     return id != 0 && timeline <= latest() && timeline != timelineAt(EntryId.indexOf(id));
@@ -53,9 +53,10 @@ public record Timelines(List<Long> firstIds) {
     return EntryId.timelineOf(id) > latest();
   }
 
-  /// The log index that must be applied before this history covers the effect of the command `id`.
-  /// Normally that is its own index. If it is lost, it is the index of the first command of the
-  /// timeline that replaced its own. If it is of a later timeline, `Long.MAX_VALUE`.
+  /// Returns the log index that must be applied before this history reflects the command `id`.
+  /// Normally that is the command's own index. For a lost command, it is the index at which this
+  /// history left the command's timeline. For a command of a later timeline, it is
+  /// `Long.MAX_VALUE`.
   public long indexOf(long id) {
     if (isAhead(id)) {
       return Long.MAX_VALUE;
@@ -73,8 +74,8 @@ public record Timelines(List<Long> firstIds) {
     throw new IllegalArgumentException("id %d is not lost".formatted(id));
   }
 
-  /// The id of the command at `index` in this history, provided that no other timeline begins
-  /// before it.
+  /// Returns the id that the command at `index` has in this history, assuming that no new timeline
+  /// starts before that index.
   public long idAt(long index) {
     return EntryId.inTimeline(timelineAt(index), index);
   }

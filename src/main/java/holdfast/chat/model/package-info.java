@@ -1,2 +1,3 @@
-/// The values of the chat: accounts, rooms, members, messages, ids, and the outcome of a command.
+/// The value types of the chat: accounts, rooms, members, messages, ids, and the outcome of a
+/// command.
 package holdfast.chat.model;

@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads what operators and administrators see: accounts, and the record of their actions.
+/// The queries for operators and administrators: the list of accounts, and the audit log.
 public final class AdminReads {
   /// Selects the rows of `admin_action` for which `AdminAction.isPermanent` holds.
   static final String PERMANENT = "(kind = 'RESET_PASSWORD' AND by <> 0)";
@@ -18,17 +18,18 @@ public final class AdminReads {
 
   private final Sqlite main;
 
-  /// An account with its real name, even if it is disabled.
+  /// An account with its real name, which is included even if the account is disabled.
   public record AccountRow(Account account, Optional<String> name, boolean administrator) {}
 
   public AdminReads(Sqlite main) {
     this.main = main;
   }
 
-  /// Returns existing accounts, ordered by name.
+  /// Returns the accounts that are not deleted, ordered by name.
   ///
-  /// @param pattern of names, in which `*` matches any text
-  /// @param folded a part of the account's name or real name (see `Profile.folded`); empty: any
+  /// @param pattern a username pattern, in which `*` matches any text
+  /// @param folded a substring of the username or real name (see `Profile.folded`), or an empty
+  ///   string to match all accounts
   public Page<AccountRow> accounts(
       String pattern, String folded, Optional<String> after, int limit) {
     Page<Account> page = new ListReads(main).accounts(pattern, folded, after, limit);

@@ -8,8 +8,8 @@ import holdfast.util.Check;
 import java.util.List;
 import java.util.Optional;
 
-/// The `state` row, which changes with the applied commands and is written once per transaction.
-/// Also the timelines: founding a cluster or a timeline adds one.
+/// The in-memory copy of the `state` row and the `timeline` table. They change as commands are
+/// applied, and are written once per transaction.
 public final class AppliedState {
   private record Values(
       long appliedIndex,
@@ -25,7 +25,7 @@ public final class AppliedState {
     }
   }
 
-  /// What the cluster was founded with; `clusterId` is empty before.
+  /// The values that are set when the cluster is bootstrapped. Until then, `clusterId` is empty.
   ///
   /// @param keySalt see `Store.keySalt`
   private record ClusterIdentity(String clusterId, byte[] tokenKey, String keySalt) {}
@@ -64,7 +64,7 @@ public final class AppliedState {
     return values.appliedIndex;
   }
 
-  /// The applied index of the last committed transaction.
+  /// Returns the applied index as of the last committed transaction.
   public long committedIndex() {
     return committed.appliedIndex;
   }
@@ -101,7 +101,7 @@ public final class AppliedState {
     return timelines;
   }
 
-  /// Whether the open transaction adds a timeline that readers do not know yet.
+  /// Returns whether the open transaction adds a timeline, which readers cannot see yet.
   public boolean addsTimeline() {
     return !timelines.equals(committedTimelines);
   }
@@ -109,7 +109,7 @@ public final class AppliedState {
   public void setApplied(long index, long id, byte[] runningDigest) {
     Check.that(
         index >= values.appliedIndex && id >= values.appliedId,
-        "applied %d (%d) after %d (%d)",
+        "applied index went backwards: %d (id %d) after %d (id %d)",
         index,
         id,
         values.appliedIndex,
@@ -126,12 +126,13 @@ public final class AppliedState {
   }
 
   void setTime(long time) {
-    Check.that(time >= values.time, "time %d after %d", time, values.time);
+    Check.that(time >= values.time, "time went backwards: %d after %d", time, values.time);
     values = values.with(time, values.identity, values.freeze, values.commandVersion);
   }
 
   void setClusterIdentity(String clusterId, byte[] tokenKey) {
-    Check.that(clusterId().isEmpty(), "already founded as %s", values.identity.clusterId);
+    Check.that(
+        clusterId().isEmpty(), "already bootstrapped as cluster %s", values.identity.clusterId);
     values =
         values.with(
             values.time,

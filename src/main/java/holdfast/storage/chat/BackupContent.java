@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/// Reads everything that people can read from a backup of any version, thread by thread. The backup
-/// has no indexes and is never changed, so temporary tables take their place.
+/// Reads the user-visible content of a backup of any version, one message thread at a time. A
+/// backup has no indexes and is never modified, so temporary tables serve as indexes.
 public final class BackupContent implements AutoCloseable {
   private static final int CACHE_KIB = 16 << 10;
 
@@ -43,7 +43,7 @@ public final class BackupContent implements AutoCloseable {
 
   /// Opens a backup.
   ///
-  /// @throws StoreException if the file is none
+  /// @throws StoreException if the file is not a backup
   public static BackupContent open(Path file) throws IOException, StoreException {
     if (Schema.MAIN.versionInHeader(file).isEmpty()) {
       throw StoreException.refused(file + " is not a backup of this or an earlier version");
@@ -51,13 +51,13 @@ public final class BackupContent implements AutoCloseable {
     return new BackupContent(Sqlite.openUntouched(file, CACHE_KIB));
   }
 
-  /// All accounts, by name.
+  /// Returns all accounts, ordered by name.
   public List<Account> accounts() {
     return main.query("SELECT " + ChatRows.ACCOUNT_COLUMNS + " FROM account ORDER BY username")
         .list(ChatRows::readAccount);
   }
 
-  /// The real name; empty if there is none.
+  /// Returns the account's real name, or an empty string if it has none.
   public String realName(long account) {
     return main.query("SELECT name FROM profile WHERE account = ?")
         .with(account)
@@ -65,7 +65,7 @@ public final class BackupContent implements AutoCloseable {
         .orElse("");
   }
 
-  /// The avatar, a JPEG in base64; empty if there is none.
+  /// Returns the account's avatar as a JPEG in base64, or an empty string if it has none.
   public String avatar(long account) {
     return main.query("SELECT face FROM profile WHERE account = ?")
         .with(account)
@@ -73,7 +73,8 @@ public final class BackupContent implements AutoCloseable {
         .orElse("");
   }
 
-  /// Whether a message names an account that does not exist, as it may in a salvaged database.
+  /// Returns whether any message refers to a missing account, which can happen in a salvaged
+  /// database.
   public boolean lacksAccounts() {
     return main.number(
             "WITH known AS (SELECT id FROM account) SELECT EXISTS (SELECT 1 FROM message"
@@ -81,7 +82,7 @@ public final class BackupContent implements AutoCloseable {
         > 0;
   }
 
-  /// The open rooms, by name.
+  /// Returns the open rooms, ordered by name.
   public List<Room> rooms() {
     return main.query(
             "SELECT " + ChatRows.ROOM_COLUMNS + " FROM room WHERE closed = 0 ORDER BY name")
@@ -92,7 +93,7 @@ public final class BackupContent implements AutoCloseable {
     return hasRoomOptions ? rows.roomOptions(room) : RoomOptions.DEFAULT;
   }
 
-  /// The memberships of an account, by the names of their rooms.
+  /// Returns the memberships of an account, ordered by room name.
   public List<RoomMember> memberships(long account) {
     return main.query(
             "SELECT room, account, role, joined FROM room_member JOIN room ON id = room WHERE account = ? ORDER BY name")
@@ -100,14 +101,14 @@ public final class BackupContent implements AutoCloseable {
         .list(ChatRows::readMember);
   }
 
-  /// The direct conversations of which at least one account exists.
+  /// Returns the direct conversations in which at least one account is not deleted.
   public List<ConversationId> directs() {
     return main.query(
             "SELECT DISTINCT low, high FROM root WHERE low > 0 AND EXISTS (SELECT 1 FROM account WHERE id IN (low, high) AND deleted = 0)")
         .list(row -> new ConversationId(row.getLong(1), row.getLong(2)));
   }
 
-  /// The ids of the messages that answer none, oldest first.
+  /// Returns the ids of the messages that are not replies, oldest first.
   public long[] roots(ConversationId conversation) {
     LongStream.Builder ids = LongStream.builder();
     main.query("SELECT id FROM root WHERE low = ? AND high = ? ORDER BY id")
@@ -119,7 +120,7 @@ public final class BackupContent implements AutoCloseable {
     return ids.build().toArray();
   }
 
-  /// The ids of a thread's replies that are not deleted, oldest first.
+  /// Returns the ids of a thread's replies that are not deleted, oldest first.
   public List<Long> replies(long root) {
     return main.query("SELECT id FROM answer WHERE root = ? AND deleted = 0 ORDER BY id")
         .with(root)
@@ -130,7 +131,7 @@ public final class BackupContent implements AutoCloseable {
     return rows.message(id).orElseThrow();
   }
 
-  /// The reactions to a message, oldest first.
+  /// Returns the reactions to a message, oldest first.
   public List<Message.Reaction> reactions(long message) {
     return new MessageRows(main).reactions(message);
   }

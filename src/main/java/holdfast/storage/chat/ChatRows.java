@@ -27,11 +27,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Look-ups of chat rows by key through one connection, and the conversion of rows and
-/// enumerations.
+/// Looks up chat rows by key on one connection, and maps rows to model objects.
 public final class ChatRows {
-  /// The columns that `readAccount` reads. Naming them would fail before the migration that adds
-  /// one, and SQLite expands the asterisk anew when the schema has changed.
+  /// The columns that `readAccount` reads. An explicit list would fail before the migration that
+  /// adds a column, whereas SQLite expands the asterisk again after a schema change.
   static final String ACCOUNT_COLUMNS = "*";
 
   static final String ROOM_COLUMNS = "id, name, topic, private, closed, pins";
@@ -45,14 +44,15 @@ public final class ChatRows {
 
   private static final String WEBHOOKS = "SELECT high, low, room, account, by, used FROM webhook";
 
-  /// The columns that `readMessage` reads: see `ACCOUNT_COLUMNS`. The query must select no others.
+  /// The columns that `readMessage` reads; see `ACCOUNT_COLUMNS`. The query must not select any
+  /// other column.
   static final String MESSAGE_COLUMNS = "*";
 
   // The number of columns before schema version 3.
   private static final int ACCOUNT_COLUMNS_BEFORE_3 = 10;
   private static final int MESSAGE_COLUMNS_BEFORE_3 = 16;
 
-  /// In the order of their numbers on disk, which must not change.
+  /// The roles, indexed by their codes in the database. The order must not change.
   private static final List<RoomRole> ROLES =
       List.of(RoomRole.MEMBER, RoomRole.MODERATOR, RoomRole.OWNER);
 
@@ -62,8 +62,9 @@ public final class ChatRows {
 
   private static final String MEMBER_COLUMNS = "room, account, role, joined";
 
-  /// Requires a row `m` of `room_member` both in the table and in its index by account. SQLite
-  /// reads only one of them, where one wrong bit would make a stranger a member.
+  /// An SQL condition that requires the `room_member` row `m` to be in both of the table's indexes.
+  /// SQLite normally reads only one of them, and a single flipped bit there could give a non-member
+  /// access to a room.
   private static final String IN_TABLE_AND_INDEX =
       """
        AND EXISTS (SELECT 1 FROM room_member INDEXED BY sqlite_autoindex_room_member_1
@@ -84,7 +85,8 @@ public final class ChatRows {
         .first(ChatRows::readAccount);
   }
 
-  /// The subquery makes SQLite read the name from the row, and not from the index.
+  /// Returns the account with this name. The subquery makes SQLite read the name from the row
+  /// instead of the index, so that the two can be compared.
   public Optional<Account> accountNamed(String username) {
     return main.query(
             "SELECT "
@@ -108,8 +110,8 @@ public final class ChatRows {
         .orElse(RoomOptions.DEFAULT);
   }
 
-  /// Compares the row, too: one wrong bit in the index must not sign a person in as another. Must
-  /// be called in a transaction.
+  /// Returns the account with this identity. The row is verified, because a flipped bit in the
+  /// index must not sign a user in to another account. Must be called in a transaction.
   public Optional<Account> accountOf(Identity identity) {
     String select = "SELECT id FROM account INDEXED BY account_by_identity WHERE ";
     PreparedQuery query =
@@ -139,7 +141,8 @@ public final class ChatRows {
         .filter(found -> requireName(found.name(), name));
   }
 
-  /// Returns true, or fails: a message for one name must not go to another.
+  /// Returns true if the names are equal, and otherwise throws, because a corrupt index must not
+  /// send a message to the wrong recipient.
   private boolean requireName(String found, String expected) {
     if (!expected.equals(found)) {
       throw new DiskFailedException(
@@ -155,7 +158,8 @@ public final class ChatRows {
         .first(ChatRows::readMember);
   }
 
-  /// As `member`, for deciding what an account may read.
+  /// Returns a member like [#member], but verifies it against both indexes. Use this for access
+  /// checks.
   public Optional<RoomMember> verifiedMember(long roomId, long accountId) {
     return main.query(
             "SELECT "
@@ -170,7 +174,7 @@ public final class ChatRows {
     return new ArrayList<>(joined(accountId).keySet());
   }
 
-  /// The rooms of an account, ascending, each with the id of the command by which it joined.
+  /// Maps each room of an account to the id of the command by which the account joined it.
   SortedMap<Long, Long> joined(long accountId) {
     SortedMap<Long, Long> rooms = new TreeMap<>();
     main.query("SELECT room, joined FROM room_member m WHERE account = ?" + IN_TABLE_AND_INDEX)
@@ -182,7 +186,7 @@ public final class ChatRows {
     return rooms;
   }
 
-  /// The login sessions of an account that have not ended, the last used first.
+  /// Returns the login sessions of an account that have not ended, most recently used first.
   public List<LoginSession> sessions(long accountId) {
     return main.query(SESSIONS + " AND ended = 0 ORDER BY last_seen DESC, id")
         .with(accountId)
@@ -306,7 +310,7 @@ public final class ChatRows {
         isMigrated && row.getBoolean(18));
   }
 
-  /// The number of a role on disk; higher roles have higher numbers.
+  /// Returns the code of a role in the database. Higher roles have higher codes.
   static int codeOf(RoomRole role) {
     return ROLES.indexOf(role);
   }

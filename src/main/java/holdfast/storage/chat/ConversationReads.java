@@ -15,11 +15,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-/// Reads ordered by conversation. Ids and read positions come from the index, in one snapshot with
-/// the messages. The time of a read is proportional to its result; for lists of an account's
-/// conversations, to the number of these.
+/// The queries for a conversation's messages, and for an account's list of conversations. Ids and
+/// read positions come from the conversation index, in the same snapshot as the messages. A read
+/// takes time proportional to its result or, for the list, to the account's number of
+/// conversations.
 public final class ConversationReads {
-  /// The cost of searching timelines at which a page of conversations ends early.
+  /// A page of conversations ends early once its timeline searches have exceeded this cost.
   private static final int PAGE_COST_MAX = 10 * TimelineReads.COST_MAX;
 
   private final Sqlite main;
@@ -94,8 +95,8 @@ public final class ConversationReads {
         .isPresent();
   }
 
-  /// A room that was closed, or an account that was deleted, and the conversations that nobody can
-  /// read since.
+  /// The closing of a room or the deletion of an account, with the conversations that no account
+  /// can read as a result.
   public record Ended(long time, long id, List<ConversationId> conversations) {
     public static final Ended NONE = new Ended(0, 0, List.of());
   }
@@ -104,8 +105,8 @@ public final class ConversationReads {
     return messages.at(conversation, seq);
   }
 
-  /// See `Reads.history`. Seqs have no gaps, so the page's seqs are known at once, except for
-  /// messages that the account has hidden.
+  /// See `Reads.history`. Seqs have no gaps, so the page's seqs can be computed directly, apart
+  /// from skipping the messages that the account has hidden.
   public Page<ShownMessage> history(
       long account,
       ConversationId conversation,
@@ -129,7 +130,7 @@ public final class ConversationReads {
                 limit);
     Page<Message> page = stored(conversation, seqs.items());
     List<Message> found = page.items();
-    // Nobody can continue after an empty page.
+    // An empty page must not report `more`, because the client would have no seq to continue from.
     return new Page<>(
         threads.shown(forward ? found : found.reversed()),
         !found.isEmpty() && (seqs.more() || page.more()));
@@ -163,10 +164,11 @@ public final class ConversationReads {
 
   /// A page of a timeline.
   ///
-  /// @param next the seq beyond which the timeline continues, if the page is empty and has `more`
+  /// @param next the seq from which to continue; present only if the page is empty and has `more`
   public record TimelinePage(Page<ShownMessage> messages, Optional<Long> next) {}
 
-  /// The messages with these seqs, which must exist and ascend or descend, up to `Page.TEXTS_MAX`.
+  /// Returns the messages with these seqs, until their texts exceed `Page.TEXTS_MAX`. The seqs must
+  /// exist, and be sorted in either direction.
   private Page<Message> stored(ConversationId conversation, List<Long> seqs) {
     List<Message> found = new ArrayList<>();
     if (seqs.isEmpty()) {
@@ -186,8 +188,8 @@ public final class ConversationReads {
     return new Page<>(found, false);
   }
 
-  /// The ids of the messages `from` to `to`, which must exist; 0 for those that a damaged index
-  /// lacks.
+  /// Returns the ids of the messages with seqs `from` to `to`, which must exist. The id is 0 where
+  /// a corrupt index lacks the entry.
   private List<Long> ids(ConversationId conversation, long from, long to) {
     List<Long> ids = index.ids(conversation, from, to);
     return ids.size() == Math.max(0, to - from + 1)
@@ -195,8 +197,8 @@ public final class ConversationReads {
         : LongStream.rangeClosed(from, to).mapToObj(seq -> idOf(conversation, seq)).toList();
   }
 
-  /// A conversation in the list. `sortKey` determines its order: the id of its last message or, for
-  /// a room without messages, of the command by which the account joined. No two are equal.
+  /// A conversation in the list. `sortKey` is unique: it is the id of the last message or, for a
+  /// room without messages, of the command by which the account joined.
   private record Entry(ConversationId conversation, long sortKey, long lastSeq, long readSeq) {
     long unread() {
       return Math.max(0, lastSeq - readSeq);
@@ -268,7 +270,8 @@ public final class ConversationReads {
         tail.flatMap(TimelineReads.Tail::unsearched));
   }
 
-  /// The index after `after`; 0 if the account has left it since, so that nothing is missed.
+  /// Returns the list index that follows `after`. If the account has since left that conversation,
+  /// returns 0, so that nothing is skipped.
   private static int indexAfter(List<Entry> entries, ConversationId after) {
     for (int i = 0; i < entries.size(); i++) {
       if (entries.get(i).conversation().equals(after)) {
@@ -289,11 +292,12 @@ public final class ConversationReads {
     return new Unread(messages, conversations);
   }
 
-  /// A conversation with a message whose id is at least `from`, and its newest message.
+  /// A conversation that has a message with an id of at least `from`. `head` is its newest message.
   record UpdatedConversation(ConversationId conversation, IndexRows.Head head, long from) {}
 
-  /// The account's direct conversations and `rooms` that have a message with an id of at least
-  /// `from`; of a room, also of at least the id that `rooms` has for it.
+  /// Returns those of the account's direct conversations and `rooms` that have a message with an id
+  /// of at least `from`. `rooms` maps each room to the id at which the account joined; older
+  /// messages do not count.
   List<UpdatedConversation> updatedSince(long account, Map<Long, Long> rooms, long from) {
     List<UpdatedConversation> updated = new ArrayList<>();
     rooms.forEach((room, joined) -> {
@@ -312,8 +316,8 @@ public final class ConversationReads {
     return updated;
   }
 
-  /// The ids of the first `max` wanted messages of these conversations, up to the id `to`. Messages
-  /// of other conversations cost nothing.
+  /// Returns the ids of the first `max` new messages in these conversations, up to the id `to`. The
+  /// cost does not depend on the messages of other conversations.
   SortedSet<Long> firstMessages(List<UpdatedConversation> conversations, long to, int max) {
     SortedSet<Long> found = new TreeSet<>();
     for (UpdatedConversation updated : conversations) {
@@ -339,9 +343,9 @@ public final class ConversationReads {
     }
   }
 
-  /// The seq of the conversation's first message with an id of at least `from`; the last message
-  /// must have one. Searches from the end in growing steps, because usually few messages were
-  /// missed.
+  /// Returns the seq of the conversation's first message with an id of at least `from`, which must
+  /// exist. Uses an exponential search from the end, because a client has usually missed only a few
+  /// messages.
   private long firstSeqFrom(ConversationId conversation, IndexRows.Head head, long from) {
     long later = head.lastSeq();
     long earlier = later - 1;
@@ -371,12 +375,13 @@ public final class ConversationReads {
     return ids.getFirst();
   }
 
-  /// All conversations of an account, in no particular order.
+  /// Returns all conversations of an account, in no particular order.
   private List<Entry> entries(long account) {
     List<Entry> entries = new ArrayList<>();
     rows.joined(account)
         .forEach((room, joined) -> entries.add(entry(account, ConversationId.room(room), joined)));
-    // These would count as unread until their import ends.
+    // Conversations that are being imported are omitted, because their messages would count as
+    // unread.
     List<ConversationId> locked = new ImportRows(main).lockedDirects(account);
     for (ConversationId direct : index.directs(account, Integer.MAX_VALUE)) {
       if (!locked.contains(direct)) {
@@ -392,14 +397,16 @@ public final class ConversationReads {
         conversation, head.lastId(), head.lastSeq(), index.readSeq(account, conversation));
   }
 
-  /// A conversation in the list of an account's conversations.
+  /// An entry in an account's list of conversations.
   ///
-  /// @param readSeq at most `lastSeq`
-  /// @param peerReadSeq the same of the other account; empty: a room
-  /// @param mentions unread messages of a room that mention the account, counted up to a limit
-  /// @param last the newest message that the account has not hidden; with a filter, of the timeline
-  /// @param unreadSeqs with a filter: the timeline's newest unread messages, ascending
-  /// @param unsearchedSeq up to which there may be others, if the search for them reached its limit
+  /// @param readSeq the account's read position, at most `lastSeq`
+  /// @param peerReadSeq the other account's read position; empty for a room
+  /// @param mentions the number of unread room messages that mention the account, up to a limit
+  /// @param last the newest message that the account has not hidden; with a filter, the newest one
+  ///   in the timeline
+  /// @param unreadSeqs with a filter, the timeline's newest unread messages, in ascending order
+  /// @param unsearchedSeq present if the search for unread messages reached its limit; there may be
+  ///   more up to this seq
   public record ConversationRow(
       ConversationId conversation,
       long lastSeq,
@@ -413,10 +420,10 @@ public final class ConversationReads {
   /// The number of unread messages of an account, and of conversations with unread messages.
   public record Unread(long messages, long conversations) {}
 
-  /// A message with everything that is shown beside it.
+  /// A message with the data that clients display with it.
   ///
   /// @param reactions oldest first
-  /// @param notified the members that it notified by name, ascending
+  /// @param notified the members that it notified individually, in ascending order
   /// @param root the seq of its thread's root, if it is a reply
   /// @param thread present if it is a root with replies
   public record ShownMessage(

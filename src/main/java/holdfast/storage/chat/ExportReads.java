@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Finds everything that an account wrote or received, by reading all messages in log order: no
-/// index has them by their sender.
+/// Finds all messages that an account sent or received. It scans all messages in log order, because
+/// there is no index by sender.
 public final class ExportReads {
-  /// The number of messages looked at in one call, which limits its time.
+  /// The maximum number of messages that one call scans, which bounds its duration.
   private static final int STEP_ROWS = 8_192;
 
   private final Sqlite main;
@@ -61,8 +61,8 @@ public final class ExportReads {
     return !conversation.isRoom() || rooms.contains(conversation.roomId());
   }
 
-  /// The account's own message in a room that it has left: it may not see who reacted or replied
-  /// since.
+  /// Strips other accounts' reactions and the thread summary from the account's own message. The
+  /// account has left the room, so it must not see later activity.
   private static ShownMessage withOwnReactions(ShownMessage shown, long account) {
     return new ShownMessage(
         shown.message(),
@@ -72,10 +72,10 @@ public final class ExportReads {
         Optional.empty());
   }
 
-  /// Some messages of an account, in log order.
+  /// A page of an account's messages, in log order.
   ///
-  /// @param lastId the position up to which messages were looked at
-  /// @param more whether there are messages after it; they need not be the account's
+  /// @param lastId the id up to which messages were scanned
+  /// @param more whether the scan must continue; the remaining messages need not be the account's
   public record ExportPage(List<ShownMessage> messages, long lastId, boolean more) {
     public ExportPage {
       messages = List.copyOf(messages);

@@ -13,25 +13,26 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
-/// The files of messages, through one connection. The column `message.files` describes them, and is
-/// cleared with the text. The table `file` finds them by id and by sender. Its rows stay after the
-/// deletion, so that no id is sent twice: deleting a message never has to spare another's file.
+/// Reads and writes the file attachments of messages on one connection. The column `message.files`
+/// describes them, and is cleared when the message is deleted. The table `file` indexes them by id
+/// and by sender. Its rows are never deleted, so no id can be attached twice, and a file never
+/// belongs to more than one message.
 public final class FileRows {
   private final Sqlite main;
 
-  /// A file that was sent.
+  /// A file that was attached to a message.
   ///
-  /// @param message the id of its message
-  /// @param live empty if the message is deleted, the file is removed, or the row is damaged
+  /// @param message the id of that message
+  /// @param live empty if the message is deleted, the file is removed, or the row is corrupt
   public record SentFile(String id, long message, Optional<StoredFile> live) {}
 
-  /// What an account's files count against its quotas, in bytes.
+  /// The bytes that count against an account's file quotas.
   ///
-  /// @param stored of messages that exist
-  /// @param recent sent since a given time, deleted or not
+  /// @param stored the files of its existing messages
+  /// @param recent the files that it has sent since a given time, including deleted ones
   public record Usage(long stored, long recent) {}
 
-  /// A file that takes space, with the id, sender and time of its message.
+  /// A file that still uses disk space, with the id, sender and time of its message.
   public record LiveFile(long message, long account, long time, Attachment file) {}
 
   public FileRows(Sqlite main) {
@@ -49,12 +50,12 @@ public final class FileRows {
     }
   }
 
-  /// Whether a message has or had the file.
+  /// Returns whether the file has ever been attached to a message.
   public boolean isSent(String id) {
     return main.query("SELECT EXISTS (SELECT 1 FROM file WHERE file = ?)").set(1, id).number() != 0;
   }
 
-  /// The message that the file was sent with; a tombstone if it is deleted.
+  /// Returns the message to which the file was attached, which is a tombstone if it was deleted.
   public Optional<Message> message(String id) {
     return main.query(
             "SELECT "
@@ -64,7 +65,7 @@ public final class FileRows {
         .first(ChatRows::readMessage);
   }
 
-  /// Up to `limit` files whose ids begin with `prefix` and follow `after`, ordered by id.
+  /// Returns up to `limit` files whose ids begin with `prefix` and follow `after`, ordered by id.
   public List<SentFile> page(String prefix, String after, int limit) {
     return main.query(
             """
@@ -85,8 +86,8 @@ public final class FileRows {
         });
   }
 
-  /// Whether a file was removed, or its message deleted or purged. A file is deleted on this
-  /// answer, so no single wrong bit can make it true.
+  /// Returns whether a file was removed, or its message deleted or purged. The caller deletes the
+  /// file's content if so, and therefore no single flipped bit may make the result true.
   public boolean isDeleted(SentFile sent) {
     return isMessageDeleted(sent)
         || message(sent.id()).stream()
@@ -96,7 +97,9 @@ public final class FileRows {
             .anyMatch(file -> file.id().equals(sent.id()));
   }
 
-  /// The table must confirm its index, and a deletion must have left its marks.
+  /// Returns whether the file's message is deleted or purged. Requires redundant evidence: the
+  /// `file` row must match its index entry, and the message must have a complete tombstone or, if
+  /// purged, a DELETED change.
   private boolean isMessageDeleted(SentFile sent) {
     // kind 1: DELETED, see MessageRows.
     return main.query(
@@ -113,8 +116,8 @@ public final class FileRows {
         != 0;
   }
 
-  /// Those of `files` that a message names. Reads all messages with files, and so does not rely on
-  /// the index by id.
+  /// Returns those of `files` that a message refers to. Scans all messages with files, so it does
+  /// not depend on the index by file id.
   public Set<StoredFile> referenced(Set<StoredFile> files) {
     Set<StoredFile> referenced = new HashSet<>();
     main.query("SELECT files FROM message WHERE id IN (SELECT id FROM file)")
@@ -127,12 +130,13 @@ public final class FileRows {
     return referenced;
   }
 
-  /// The first two characters of the ids of all files.
+  /// Returns the distinct two-character prefixes of all file ids.
   public List<String> prefixes() {
     return main.query("SELECT DISTINCT substr(file, 1, 2) FROM file").list(row -> row.getString(1));
   }
 
-  /// The first two characters of the ids of files that were sent or deleted after the command `id`.
+  /// Returns the distinct two-character id prefixes of the files that were sent or deleted after
+  /// the command `id`.
   public List<String> prefixesChangedAfter(long id) {
     // kind 1: DELETED, 5: FILES_REMOVED; see MessageRows.
     return main.query(
@@ -164,7 +168,7 @@ public final class FileRows {
     return new Usage(stored.sum(), recent);
   }
 
-  /// The files of an imported message count against no account's share.
+  /// Returns whether the message was imported. Its files then count against no account's quota.
   private boolean isImported(long message) {
     return main.query("SELECT count(*) FROM message WHERE id = ? AND " + ImportRows.NOT_IMPORTED)
             .with(message)
@@ -172,11 +176,11 @@ public final class FileRows {
         == 0;
   }
 
-  /// Visits the files that take space, newest first, while `visitor` returns true.
+  /// Visits the files that still use disk space, newest first, until `visitor` returns false.
   ///
-  /// @param account only those of this sender
-  /// @param beforeId only those of messages with a lower id
-  /// @param beforeTime only those sent earlier
+  /// @param account if present, selects the files of this sender
+  /// @param beforeId selects the files of messages with a lower id
+  /// @param beforeTime selects the files sent before this time
   public void visitLive(
       OptionalLong account, long beforeId, long beforeTime, Predicate<LiveFile> visitor) {
     main.query(
@@ -197,8 +201,8 @@ public final class FileRows {
         });
   }
 
-  /// Whether writes of another timeline may still be logged again at the time `now`, or were only
-  /// recently (survivor rule 8). Their files have no row yet.
+  /// Returns whether writes from another timeline may still be replayed at `now`, or were replayed
+  /// only recently (survivor rule 8). The files of such writes may have no row yet.
   public boolean mayReplay(long now) {
     return main.query("SELECT held_id <> 0 OR held_until > ? FROM state").with(now).number() != 0;
   }

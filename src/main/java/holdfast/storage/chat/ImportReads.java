@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The reads of an import, in one snapshot.
+/// The queries that an import needs. They all read the same snapshot.
 public final class ImportReads {
-  /// A page of `messages` ends with the one that exceeds this many characters and reactions.
+  /// A page of [#messages] ends once its total of characters and reactions exceeds this.
   private static final int PAGE_WEIGHT_MAX = 256 << 10;
 
   private final Sqlite main;
@@ -33,7 +33,7 @@ public final class ImportReads {
     this.items = new ImportRows(main);
   }
 
-  /// Look-ups of accounts and rooms in the same snapshot.
+  /// Returns the look-ups of accounts and rooms, which read the same snapshot.
   public ChatRows rows() {
     return rows;
   }
@@ -43,7 +43,7 @@ public final class ImportReads {
     return items.page(source, after, limit);
   }
 
-  /// Who may sign up.
+  /// Returns who may sign up.
   public Registration registration() {
     return Registration.ofPreference(
         main.query("SELECT value FROM preference WHERE account = 0 AND name = ?")
@@ -51,7 +51,7 @@ public final class ImportReads {
             .first(row -> row.getString(1)));
   }
 
-  /// The version up to which commands may be logged.
+  /// Returns the newest command version that may be logged.
   public long commandVersion() {
     return main.number("SELECT command_version FROM state");
   }
@@ -63,7 +63,7 @@ public final class ImportReads {
         .list(row -> row.getLong(1));
   }
 
-  /// Returns the conversation that an item has become.
+  /// Returns the conversation that an item was imported as.
   public Optional<ConversationId> conversation(long item) {
     return items.item(item).flatMap(ImportItem::conversation);
   }
@@ -88,7 +88,7 @@ public final class ImportReads {
         : username(conversation.low()) + " " + username(conversation.high());
   }
 
-  /// Returns the number of a room's members; 0 for a direct conversation.
+  /// Returns the number of a room's members, or 0 for a direct conversation.
   public int members(ConversationId conversation) {
     return conversation.isRoom()
         ? (int)
@@ -96,7 +96,8 @@ public final class ImportReads {
         : 0;
   }
 
-  /// Returns the first messages from `after` (exclusive) to `last`; none if they may be purged.
+  /// Returns the first page of the messages with seqs above `after`, up to `last`. Returns none if
+  /// the conversation has ended, because its messages may have been purged.
   public List<Reacted> messages(ConversationId conversation, long after, long last) {
     List<Reacted> found = new ArrayList<>();
     if (ConversationIndex.hasEnded(main, conversation.low(), conversation.high())) {

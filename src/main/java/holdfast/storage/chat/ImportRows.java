@@ -9,9 +9,9 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-/// The items of imports, through one connection.
+/// Reads and writes the table `import_item` on one connection.
 public final class ImportRows {
-  /// An SQL condition for a row of `message` that was not imported.
+  /// An SQL condition that selects the rows of `message` that were not imported.
   public static final String NOT_IMPORTED =
       "request_id NOT GLOB '" + Message.IMPORTED_ID_PREFIX + "*'";
 

@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Lists ordered by name, from the main file.
+/// The queries for lists in the main database, such as users, rooms, members and bans.
 public final class ListReads {
   /// Sorts after every possible name.
   private static final String AFTER_ALL_NAMES = Character.toString(Character.MAX_CODE_POINT);
@@ -25,16 +25,16 @@ public final class ListReads {
 
   private static final Pattern STARS = Pattern.compile("\\*+");
 
-  /// Selects announcements that have not ended.
+  /// An SQL condition that selects the announcements that have not expired.
   static final String ANNOUNCEMENT_ACTIVE = "(until = 0 OR until > (SELECT time FROM state))";
 
   private static final String HAS_REAL_NAME =
       "id IN (SELECT account FROM profile WHERE instr(folded, ?6) > 0)";
 
-  /// The maximum number of invitations in one answer.
+  /// The maximum number of invitations in one response.
   private static final int INVITATIONS_MAX = 50;
 
-  /// A profile as others see it.
+  /// A profile as other users see it.
   public record ProfileRow(
       String username, Optional<String> name, Optional<String> faceId, Optional<String> face) {}
 
@@ -44,7 +44,7 @@ public final class ListReads {
     this.main = main;
   }
 
-  /// Selects what `InviteRules.valid` lets in.
+  /// Returns a query for the codes that `InviteRules.valid` accepts.
   private static String inviteCodes(String condition) {
     return """
     SELECT c.high, r.name, c.uses, c.until, a.username FROM invite_code c
@@ -75,7 +75,7 @@ public final class ListReads {
     return Page.cut(found, limit);
   }
 
-  /// The names of the rooms that an account is invited to, the newest rooms first.
+  /// Returns the names of the rooms that an account is invited to, newest room first.
   public List<String> invitations(long account) {
     return main.query(
             "SELECT r.name FROM invitation i CROSS JOIN room r ON r.id = i.room"
@@ -132,7 +132,9 @@ public final class ListReads {
     return accounts("instr(username, ?6) > 0 OR " + HAS_REAL_NAME, pattern, folded, after, limit);
   }
 
-  /// @param match the condition for accounts that match `folded`, which is parameter 6
+  /// Returns a page of accounts.
+  ///
+  /// @param match the SQL condition for accounts that match `folded`, which is bound as parameter 6
   private Page<Account> accounts(
       String match, String pattern, String folded, Optional<String> after, int limit) {
     if (matchesNothing(pattern)) {
@@ -200,8 +202,8 @@ public final class ListReads {
 
   /// See `Reads.members`.
   public Page<MemberRow> members(long room, Optional<String> afterUsername, int limit) {
-    // Looks up the names of the room's members, not the other way round: a room has far fewer
-    // members than there are accounts.
+    // The join starts from the room's members, because a room has far fewer members than there are
+    // accounts.
     List<MemberRow> found =
         main.query(
                 "SELECT a.id, a.username, m.role, a.password_hash = '' FROM room_member m CROSS JOIN account a ON a.id = m.account"
@@ -218,7 +220,8 @@ public final class ListReads {
     return Page.cut(found, limit);
   }
 
-  /// The text before the pattern's first star limits the part of the name index that is read.
+  /// Binds parameters 1 to 5 of a query by name. The text before the pattern's first `*` narrows
+  /// the range of the index scan.
   private static void setNames(
       PreparedQuery query, String pattern, Optional<String> after, int limit) {
     int star = pattern.indexOf('*');
@@ -231,28 +234,28 @@ public final class ListReads {
         .set(5, limit + 1);
   }
 
-  /// Whether the pattern is longer than any name, not counting its stars. SQLite limits the length
-  /// of patterns.
+  /// Returns whether the pattern, without its wildcards, is longer than any name. Such a pattern
+  /// could exceed SQLite's limit on pattern length.
   private static boolean matchesNothing(String pattern) {
     return pattern.chars().filter(c -> c != '*').count() > NAME_CHARS_MAX;
   }
 
-  /// Converts the pattern to SQLite's GLOB syntax, in which only the star stays special.
+  /// Converts the pattern to SQLite's GLOB syntax, escaping every special character except `*`.
   private static String globOf(String pattern) {
     return STARS.matcher(pattern).replaceAll("*").replace("[", "[[]").replace("?", "[?]");
   }
 
-  /// An account that is banned from a room, with the names of both accounts.
+  /// A ban from a room.
   ///
-  /// @param by the name of the account that banned it
-  /// @param time when, in milliseconds since the epoch
+  /// @param by the name of the account that imposed the ban
+  /// @param time when it was imposed, in ms since the epoch
   public record BanRow(String username, String by, long time) {}
 
-  /// An invite code as listed.
+  /// An entry in the list of invite codes.
   ///
   /// @param id see `InviteCode.id`
-  /// @param room the name of its room; empty: none
-  /// @param by the name of the owner who made it; empty: an operator
+  /// @param room the name of its room, if it has one
+  /// @param by the name of the account that created it; empty for an operator
   public record InviteCodeRow(
       String id, Optional<String> room, long uses, long until, Optional<String> by) {}
 
@@ -261,7 +264,6 @@ public final class ListReads {
   /// @param guest see `Account.isGuest`
   public record MemberRow(long account, String username, RoomRole role, boolean guest) {}
 
-  /// A room in the list of rooms: its number of members, and whether the asking account is a member
-  /// or invited.
+  /// An entry in the list of rooms. `member` and `invited` refer to the requesting account.
   public record RoomRow(Room room, long members, boolean member, boolean invited) {}
 }

@@ -16,9 +16,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Lists the messages that notified one account in its rooms, since it joined them. The rows of
-/// `mention` and `message_flag` only name candidates: each message is verified, and so is the
-/// account's right to read it now.
+/// Lists the messages that have notified one account in its rooms since it joined them. The rows of
+/// `mention` and `message_flag` only supply candidates: each message is verified, and so is the
+/// account's current access to it.
 public final class MentionReads {
   private final Sqlite main;
   private final long account;
@@ -27,16 +27,16 @@ public final class MentionReads {
   private final VerifiedMessages messages;
   private final ThreadReads threads;
 
-  /// A page of the list, newest messages first.
+  /// A page of the list, newest message first.
   ///
-  /// @param unseen the ids of all messages of the list that have that flag, on any page
-  /// @param untracked the ids of this page's messages for which the account got no flag, because
-  ///   they mention all members of a large room
-  /// @param next the id below which the list continues; empty at its end
+  /// @param unseen the ids of the messages with an `UNSEEN` flag, on all pages
+  /// @param untracked the ids of this page's messages that set no flag, because they mention all
+  ///   members of a large room
+  /// @param next the id below which the list continues; empty on the last page
   public record MentionPage(
       List<ShownMessage> messages, Set<Long> unseen, Set<Long> untracked, OptionalLong next) {}
 
-  /// `main` and `index` must be in the same snapshot.
+  /// Creates a reader. `main` and `index` must read the same snapshot.
   public MentionReads(Sqlite main, IndexRows index, long account) {
     this.main = main;
     this.account = account;
@@ -86,7 +86,8 @@ public final class MentionReads {
         > MessageFlag.FLAGGED_MEMBERS_MAX;
   }
 
-  /// Returns the highest `count` ids below `before` that mention the account or a whole room of it.
+  /// Returns the highest `count` ids below `before` of messages that mention the account, or all
+  /// members of one of its rooms.
   private NavigableSet<Long> newest(long before, int count) {
     NavigableSet<Long> ids = new TreeSet<>();
     joined.forEach((room, since) -> {
@@ -112,7 +113,7 @@ public final class MentionReads {
   }
 
   /// Returns the message unless it is deleted, hidden, the account's own, from a blocked account,
-  /// or of a room that the account has left since.
+  /// or in a room that the account has since left.
   private Optional<Message> listed(long id) {
     return messages
         .withId(id)

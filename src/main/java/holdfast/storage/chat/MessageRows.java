@@ -16,14 +16,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Reads the changes, reactions, mentions and flags of messages through one connection.
+/// Reads the changes, reactions, mentions and flags of messages on one connection.
 final class MessageRows {
   static final String CHANGE_COLUMNS = "id, part, kind, message, low, high, seq, account, emoji";
 
   /// The maximum number of mentions counted in one conversation.
   static final int MENTIONS_MAX = 1_000;
 
-  /// In the order of their numbers on disk, which must not change. The schema uses 2 for HIDDEN.
+  /// The kinds of change, indexed by their codes in the database. The order must not change; the
+  /// schema and several queries hard-code these codes.
   static final List<MessageChange.Kind> KINDS =
       List.of(
           MessageChange.Kind.EDITED,
@@ -65,14 +66,14 @@ final class MessageRows {
         != 0;
   }
 
-  /// The seqs from `first` to `last` that the account has hidden.
+  /// Returns the seqs from `first` to `last` that the account has hidden.
   List<Long> hidden(long account, ConversationId conversation, long first, long last) {
     return main.query("SELECT seq" + HIDDEN_IN_CONVERSATION + " AND seq BETWEEN ?4 AND ?5")
         .with(account, conversation.low(), conversation.high(), first, last)
         .list(row -> row.getLong(1));
   }
 
-  /// Whether the account has hidden any message.
+  /// Returns whether the account has hidden any message.
   boolean hidesAny(long account) {
     return main.query("SELECT EXISTS (SELECT 1" + HIDDEN + ")").with(account).number() != 0;
   }
@@ -84,7 +85,7 @@ final class MessageRows {
             .number();
   }
 
-  /// The seqs from `from` up to `last` that the account has not hidden, ascending.
+  /// Returns the seqs from `from` up to `last` that the account has not hidden.
   Page<Long> visibleAscending(
       long account, ConversationId conversation, long from, long last, int limit) {
     VisibleSeqs visible = new VisibleSeqs(from, last, 1, limit + 1);
@@ -94,7 +95,7 @@ final class MessageRows {
     return visible.page();
   }
 
-  /// The seqs from `from` down to 1 that the account has not hidden, descending.
+  /// Returns the seqs from `from` down to 1 that the account has not hidden.
   Page<Long> visibleDescending(long account, ConversationId conversation, long from, int limit) {
     VisibleSeqs visible = new VisibleSeqs(from, 1, -1, limit + 1);
     main.query("SELECT seq" + HIDDEN_IN_CONVERSATION + " AND seq <= ?4 ORDER BY seq DESC")
@@ -103,7 +104,8 @@ final class MessageRows {
     return visible.page();
   }
 
-  /// Collects the seqs between hidden ones, up to one more than the page needs.
+  /// Collects the seqs that are not hidden. It takes one more than the page needs, to find out
+  /// whether more follow.
   private static final class VisibleSeqs {
     private final List<Long> seqs = new ArrayList<>();
     private final long last;
@@ -118,7 +120,7 @@ final class MessageRows {
       this.wanted = wanted;
     }
 
-    /// Adds the seqs before the next hidden one. Returns whether more are needed.
+    /// Adds the seqs up to `hidden`, and skips that one. Returns whether more are needed.
     boolean advancePast(long hidden) {
       takeUntil(hidden);
       next = next == hidden ? hidden + step : next;
@@ -142,7 +144,7 @@ final class MessageRows {
     return main.query(REACTIONS + "= ? ORDER BY id").with(message).list(MessageRows::readReaction);
   }
 
-  /// The reactions to messages, by message id.
+  /// Returns the reactions to the messages, keyed by message id.
   Map<Long, List<Reaction>> reactions(List<Message> messages) {
     Map<Long, List<Reaction>> found = new HashMap<>();
     main.query(REACTIONS + "IN (SELECT value FROM json_each(?)) ORDER BY message, id")
@@ -154,7 +156,8 @@ final class MessageRows {
     return found;
   }
 
-  /// The members that a message notified by name, ascending; none once it is deleted.
+  /// Returns the members that a message notified individually, in ascending order, or none if it is
+  /// deleted.
   List<Long> notified(Message message) {
     boolean mayNotify =
         message.replyTo().isPresent() || message.edited() > 0 || Mentions.mayBeIn(message.text());
@@ -167,7 +170,7 @@ final class MessageRows {
         .list(row -> row.getLong(1));
   }
 
-  /// The number of a flag on disk.
+  /// Returns the code of a flag in the database.
   static int codeOf(MessageFlag flag) {
     return FLAGS.indexOf(flag);
   }
@@ -180,7 +183,7 @@ final class MessageRows {
         > 0;
   }
 
-  /// The ids of the messages on which the account has the flag.
+  /// Returns the ids of the messages on which the account has the flag.
   List<Long> flagged(long account, MessageFlag flag) {
     return main.query("SELECT message FROM message_flag WHERE account = ? AND flag = ?")
         .with(account, codeOf(flag))
@@ -191,10 +194,10 @@ final class MessageRows {
     return new Reaction(row.getLong(1), row.getLong(2), row.getString(3), row.getLong(4));
   }
 
-  /// The number of messages of the room after `seq` that mention the account, without deleted and
-  /// hidden ones, counted up to a limit.
+  /// Counts the room's messages after `seq` that mention the account, up to `MENTIONS_MAX`. Deleted
+  /// and hidden messages are excluded.
   long mentionsAfter(long account, ConversationId room, long seq) {
-    Check.that(room.isRoom(), "mentions are of rooms");
+    Check.that(room.isRoom(), "only rooms have mentions");
     return main.query(
             "SELECT count(*) FROM (SELECT DISTINCT id, seq FROM mention WHERE account IN (?1, "
                 + ChatState.ALL_MEMBERS

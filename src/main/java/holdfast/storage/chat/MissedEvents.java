@@ -5,13 +5,12 @@ import java.util.List;
 
 /// The events that an account missed while it was offline.
 public sealed interface MissedEvents {
-  /// The part of a position after all events of its command.
+  /// The part number of a position that follows all events of its command.
   int WHOLE_COMMAND = Integer.MAX_VALUE;
 
-  /// Events in log order. One call reads a limited range of the log, so a page may have few events
-  /// or none and still have `more`. Continue from (`lastId`, `lastPart`).
-  ///
-  /// @param lastId with `lastPart`, the position up to which the log was searched
+  /// A page of events in log order. One call scans a limited range of the log, so a page may have
+  /// few events or none and still have `more`. The next call continues after (`lastId`,
+  /// `lastPart`), the last position that was scanned.
   record Page(List<ChatEvent> events, long lastId, int lastPart, boolean more)
       implements MissedEvents {
     public Page {
@@ -19,7 +18,7 @@ public sealed interface MissedEvents {
     }
   }
 
-  /// The position is of another timeline or ahead of this server, or too much has happened since:
-  /// the client must reload.
+  /// The client cannot catch up and must reload: its position belongs to another timeline, is ahead
+  /// of this server, or is too far behind.
   record TooOld() implements MissedEvents {}
 }

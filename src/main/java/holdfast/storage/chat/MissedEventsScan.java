@@ -18,29 +18,31 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedCollection;
 
-/// Finds the events that an account missed by reading a range of log-ordered rows again. SQL
-/// excludes most rows of others, `EventFilter` the rest.
+/// Reconstructs the events that an account missed, by scanning a range of the tables that are in
+/// log order. The SQL excludes most rows that the account may not see, and `EventFilter` excludes
+/// the rest.
 ///
-/// Messages are the most frequent rows. If the account has few conversations with new ones, they
-/// are found through the index instead, so that others' messages cost nothing.
+/// Most rows are messages. If only a few of the account's conversations have new ones, they are
+/// found through the conversation index instead, so that other accounts' messages cost nothing.
 public final class MissedEventsScan {
-  /// The request of the same command has the time.
+  /// Room events store no time, so it is read from the `request` row of the same command.
   private static final String ROOM_EVENTS =
       "SELECT id, part, room, change, account, by, detail,"
           + " (SELECT time FROM request WHERE request.id = room_event.id) FROM room_event";
 
-  /// The maximum range of ids searched in one call, which limits its time. The caller continues
-  /// where it ended.
+  /// The maximum range of ids that one call scans, which bounds its duration. The caller continues
+  /// from the end of that range.
   static final long SCAN_IDS_MAX = 65_536;
 
-  /// Rows read in addition to those asked for, because some will be filtered out.
+  /// The number of rows that are read beyond the requested limit, because some will be filtered
+  /// out.
   private static final int ROWS_EXTRA = 16;
 
-  /// More than the maximum number of events of one command, so that a limited read has at least one
-  /// whole command.
+  /// Exceeds the maximum number of message changes of one command, so that a limited query returns
+  /// at least one complete command.
   private static final int PARTS_MAX = 80;
 
-  /// Characters of all texts of one call, which limits its memory: a text more is read at most.
+  /// One call stops reading texts once they exceed this many characters, which bounds its memory.
   private static final int TEXTS_MAX = 64 << 10;
 
   private final Sqlite main;
@@ -160,7 +162,7 @@ public final class MissedEventsScan {
     }
   }
 
-  /// The event for its rows, with the present state of its messages.
+  /// Returns the event that these rows represent, using the current state of their messages.
   private Optional<ChatEvent> eventOf(List<MessageChange> command) {
     MessageChange first = command.getFirst();
     if (!messages.isConfirmed(first.conversation(), first.seq(), first.message())) {
@@ -284,7 +286,7 @@ public final class MissedEventsScan {
     range.events.addAll(found);
   }
 
-  /// The account's rooms, as a parameter for SQL.
+  /// Returns the ids of the account's rooms as a JSON array, for use as an SQL parameter.
   private static String rooms(EventFilter filter) {
     return filter.joined().keySet().toString();
   }
@@ -302,7 +304,7 @@ public final class MissedEventsScan {
         row.getLong(8));
   }
 
-  /// The range of the log that one call reads, with the events found in it.
+  /// The range of the log that one call scans, with the events found in it.
   private static final class ScanRange {
     private final long from;
     private final int fromPart;
@@ -315,17 +317,17 @@ public final class MissedEventsScan {
       this.to = to;
     }
 
-    /// The first id after the position, for rows with only one part.
+    /// Returns the first id to scan in tables that have only one event per command.
     long fromWhole() {
       return fromPart < 0 ? from : from + 1;
     }
 
-    /// The first id that may have parts after the position.
+    /// Returns the first id that may still have events after the start position.
     long fromUnfinished() {
       return fromPart == MissedEvents.WHOLE_COMMAND ? from + 1 : from;
     }
 
-    /// Limits the range, because one kind of row was read no further than `id`.
+    /// Ends the range at `id`, because one of the tables was read only up to there.
     void limitTo(long id) {
       to = Math.min(to, id);
     }

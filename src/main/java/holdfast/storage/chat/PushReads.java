@@ -5,20 +5,19 @@ import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 
-/// Finds the accounts with a push subscription that new messages are meant for: the receiver of a
-/// direct message, those who are mentioned, and those who want all messages of a room's timeline.
+/// Finds the accounts that should get a push notification for new messages. These are the
+/// subscribed accounts that receive a direct message, are mentioned, or have asked to be notified
+/// of every message in a room's timeline.
 public final class PushReads {
-  /// Messages that one call looks at.
+  /// The maximum number of messages that one call scans.
   private static final int SLICE_MESSAGES_MAX = 1_000;
 
-  /// Messages that `lastBefore` goes back.
+  /// The maximum number of messages that [#lastBefore] scans backwards.
   private static final int LOOKBACK_MESSAGES_MAX = 10_000;
 
   private final Sqlite main;
 
-  /// An account that a message is meant for.
-  ///
-  /// @param time of the message
+  /// An account to notify of a message. `time` is the message's time.
   public record Receiver(
       long account, long message, ConversationId conversation, long seq, long time) {}
 
@@ -29,7 +28,7 @@ public final class PushReads {
     this.main = main;
   }
 
-  /// Looks at the next messages after the id `after`, at most up to `upTo`.
+  /// Returns the receivers of the next messages after the id `after`, up to at most `upTo`.
   public Slice after(long after, long upTo) {
     if (main.query("SELECT EXISTS (SELECT 1 FROM login_session WHERE push_endpoint <> '')").number()
         == 0) {
@@ -53,9 +52,9 @@ public final class PushReads {
     return new Slice(found, end);
   }
 
-  /// `newest`: a notification replaces the one before it in its conversation, so only the last
-  /// message of each sender counts. CROSS JOIN fixes the order of the loops: the members of a room
-  /// are listed only for `@all`.
+  /// Returns the SQL for [#after]. A notification replaces the previous one of its conversation, so
+  /// `newest` keeps only each sender's last message. CROSS JOIN fixes the join order, so that a
+  /// room's members are enumerated only for `@all`.
   private String receiversQuery() {
     return """
     WITH newest AS MATERIALIZED (
@@ -84,7 +83,9 @@ public final class PushReads {
         .formatted(ImportRows.NOT_IMPORTED, ReplyIndex.broadcastColumn(main));
   }
 
-  /// An id up to `upTo` after which the messages since `time` follow, or the newest of them.
+  /// Returns the id that precedes the first message sent at or after `time`. Considers only the
+  /// newest `LOOKBACK_MESSAGES_MAX` messages up to `upTo`, and returns `upTo` if none is recent
+  /// enough.
   public long lastBefore(long time, long upTo) {
     return main.query(
             "SELECT coalesce(min(id) - 1, ?1) FROM (SELECT id, time FROM message WHERE id <= ?1"

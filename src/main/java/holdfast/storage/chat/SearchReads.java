@@ -19,31 +19,32 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/// Searches messages, newest first. Messages that are not in the full-text index yet are read row
-/// by row; for older ones the index is asked about one range of ids after another. Every match is
-/// checked in the message's present state, so false matches of the index do no harm. The work is
-/// limited; a search that reaches a limit returns where to continue.
+/// Searches messages, newest first. Messages that are not in the full-text index yet are scanned
+/// row by row. For older ones, the index is queried one range of ids at a time. Every hit is
+/// verified against the message's current state, so false positives from the index are harmless.
+/// The work per page is bounded; a search that reaches a limit returns the position from which to
+/// continue.
 public final class SearchReads {
-  /// The maximum number of messages checked for one page.
+  /// The maximum number of messages that are examined for one page.
   static final int EXAMINED_MAX = 2_000;
 
-  /// The maximum number of ids outside the index that one page covers.
+  /// The maximum range of ids that one page scans without the index.
   static final long SCAN_IDS_MAX = 16_384;
 
-  /// After this time a page starts no further range.
+  /// The time after which a page ends early.
   static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /// The first range of ids that the index is asked about. It limits the work for words that are in
-  /// most messages; the following ranges grow.
+  /// The size of the first range of ids for which the index is queried. It bounds the work for very
+  /// common words; later ranges grow.
   static final long FIRST_RANGE_IDS = 32_768;
 
   private static final int RANGE_GROWTH = 2;
 
-  /// The maximum number of ids in one answer of the index.
+  /// The maximum number of ids that one query of the index returns.
   private static final int BATCH = 128;
 
-  /// The maximum number of edited messages whose new words are not in the index yet. Others are
-  /// found once they are indexed.
+  /// The maximum number of edited messages that are examined because their new text is not indexed
+  /// yet. Any others are found once they are indexed.
   private static final int EDITED_MAX = 1_000;
 
   private static final String SCAN =
@@ -72,15 +73,15 @@ public final class SearchReads {
     threads = new ThreadReads(main, conversations);
   }
 
-  /// The id up to which the full-text index has all messages.
+  /// Returns the id up to which the full-text index has all messages.
   public static long searchedId(Sqlite index) {
     return index.query("SELECT id FROM searched").number();
   }
 
-  /// See `Reads.search`. Needs a transaction of each file.
+  /// See `Reads.search`. Both databases must have an open transaction.
   ///
-  /// @param searched the `searchedId`, read before the transaction of the main file began, so that
-  ///   this has everything that the index refers to
+  /// @param searched the result of [#searchedId], read before the main database's transaction
+  ///   began, so that this transaction sees every message that the index refers to
   public SearchPage search(
       long searched,
       long account,
@@ -117,20 +118,22 @@ public final class SearchReads {
     private final int limit;
     private final boolean hides;
 
-    /// The account that `query.from` names, or 0 if there is none; empty without that filter.
+    /// The sender that `query.from` selects, or 0 if no account has that name. Empty if the query
+    /// has no such filter.
     private final Optional<Long> sender;
 
     private final long deadline = System.nanoTime() + NANOS_MAX;
     private final List<Message> found = new ArrayList<>();
     private int examined;
 
-    /// Characters of the texts of `found`.
+    /// The total length of the texts in `found`.
     private int characters;
 
-    /// Whether this page made progress, which it must on a slow machine, too.
+    /// Whether this page has made progress. Until it has, the deadline is ignored, so a search also
+    /// advances on a slow machine.
     private boolean madeProgress;
 
-    /// Everything from this id on was searched; 0: everything.
+    /// The lowest id that has been searched, or 0 if the search is complete.
     private long reached;
 
     Search(
@@ -148,8 +151,8 @@ public final class SearchReads {
       sender = query.from().map(name -> rows.accountNamed(name).map(Account::id).orElse(0L));
     }
 
-    /// Searches messages with ids above `low` up to `top` without the index. Returns whether to
-    /// continue with older ones.
+    /// Scans the messages with ids above `low`, up to `top`, without the index. Returns whether to
+    /// continue with older messages.
     boolean scan(long low, long top) {
       long newest = Math.max(low, newestUpTo(top));
       long end = Math.max(low, newest - SCAN_IDS_MAX);
@@ -164,7 +167,7 @@ public final class SearchReads {
         scan.visit(row -> {
           Message message = ChatRows.readMessage(row);
           examine(message);
-          // Asked once: time passes.
+          // Evaluated only once, because the result depends on the clock.
           boolean ends = isFull();
           if (ends) {
             reached = message.id();
@@ -176,7 +179,7 @@ public final class SearchReads {
       return !isFull() && end == low;
     }
 
-    /// Searches with the index up to `top`, and checks the `changed` messages, too.
+    /// Searches the index up to the id `top`, and also examines the `changed` messages.
     void find(String expression, long top, NavigableSet<Long> changed) {
       long high = newestUpTo(top);
       long range = FIRST_RANGE_IDS;
@@ -213,8 +216,8 @@ public final class SearchReads {
       reached = high == 0 ? 0 : high + 1;
     }
 
-    /// The id of the newest message up to `id`, or 0. Skips the gap between the ids of two
-    /// timelines.
+    /// Returns the id of the newest message up to `id`, or 0 if there is none. This skips the gap
+    /// between the ids of two timelines.
     private long newestUpTo(long id) {
       return main.query("SELECT coalesce(max(id), 0) FROM message WHERE id <= ?").with(id).number();
     }
@@ -257,9 +260,9 @@ public final class SearchReads {
     }
   }
 
-  /// The result of a search, newest messages first.
+  /// A page of search results, newest message first.
   ///
-  /// @param next where to continue: everything from this id on was searched; empty at the end
+  /// @param next the id below which the search continues; empty on the last page
   public record SearchPage(List<ShownMessage> messages, OptionalLong next) {
     public SearchPage {
       messages = List.copyOf(messages);

@@ -45,7 +45,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// The chat tables as the replica thread sees them, including its open transaction.
+/// The SQLite implementation of [ChatState]. It runs on the replica thread, and sees the writes of
+/// that thread's open transaction. The rows that the rules read for every message are cached.
 public final class SqliteChatState implements ChatState {
   private static final String GUESTS =
       "SELECT id FROM account WHERE password_hash = '' AND deleted = 0";
@@ -62,7 +63,7 @@ public final class SqliteChatState implements ChatState {
   private static final int ROOMS_MAX = 4_096;
   private static final int MEMBERS_MAX = 32_768;
 
-  /// The maximum number of accounts for which it is cached whether they block anybody.
+  /// The capacity of the cache that records whether an account has blocked anyone.
   private static final int BLOCKERS_MAX = 16_384;
 
   private final Sqlite main;
@@ -203,7 +204,7 @@ public final class SqliteChatState implements ChatState {
     removeBlocksAgainst(account);
   }
 
-  /// Removes others' blocks of an account.
+  /// Removes other accounts' blocks against this account.
   private void removeBlocksAgainst(long account) {
     main.query("DELETE FROM block WHERE blocked = ?").with(account).update();
   }
@@ -383,7 +384,7 @@ public final class SqliteChatState implements ChatState {
             .set(4, reset));
   }
 
-  /// Removes the rows of a deleted account. Other accounts' blocks of it stay.
+  /// Removes the rows that belong to a deleted account. Other accounts' blocks against it remain.
   private void removeAllOf(long account) {
     setAdministrator(account, false);
     removeInviteCodesOf(account);
@@ -561,7 +562,7 @@ public final class SqliteChatState implements ChatState {
     removeAllFrom(room);
   }
 
-  /// Removes the invitations to a closed room, its invite codes, webhooks and bans.
+  /// Removes the invitations, invite codes, webhooks and bans of a closed room.
   private void removeAllFrom(long room) {
     main.query("DELETE FROM invite_code WHERE room = ?").with(room).update();
     main.query("DELETE FROM webhook WHERE room = ?").with(room).update();
@@ -865,7 +866,7 @@ public final class SqliteChatState implements ChatState {
   @Override
   public void addMessage(Message message) {
     ConversationId conversation = message.conversation();
-    // Only commands of version 3 set these columns, which do not exist before.
+    // Only commands of version 3 set these columns, which older schemas lack.
     PreparedQuery addMessage =
         message.originalTime() != 0 || message.broadcast()
             ? main.query(ADD_MESSAGE_3)
@@ -953,8 +954,9 @@ public final class SqliteChatState implements ChatState {
         .first(row -> row.getLong(1));
   }
 
-  /// Each update of a `message` row also appends a `message_change` row. A copy that is made at the
-  /// same time uses these to find rows that it must copy again.
+  /// Updates the text. For every update of a `message` row, the caller must also append a
+  /// `message_change` row: a concurrent snapshot uses those rows to find the messages that it must
+  /// copy again.
   @Override
   public void editMessage(long message, String text, long edited) {
     updateOneRow(
@@ -985,7 +987,7 @@ public final class SqliteChatState implements ChatState {
     main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
   }
 
-  /// Deletes the row. The caller appends a change of the kind DELETED.
+  /// Deletes the row. The caller must append a change of the kind DELETED.
   @Override
   public void purgeMessage(long message) {
     message(message)
@@ -1090,7 +1092,7 @@ public final class SqliteChatState implements ChatState {
       case Outcome.Done(long _) -> add.set(8, "").set(9, "");
       case Outcome.Rejected(long _, RejectionCode code, String message) ->
           add.set(8, code.name()).set(9, message);
-      case Outcome.Sent sent -> Check.that(false, "%s is remembered by its message", sent);
+      case Outcome.Sent sent -> Check.that(false, "%s needs no request row", sent);
     }
     add.update();
   }
@@ -1127,13 +1129,15 @@ public final class SqliteChatState implements ChatState {
     index.rolledBack();
   }
 
-  /// A statement that changes an account. `assignments` has the parameters from 2 on.
+  /// Returns an UPDATE of an account, and invalidates its cache entry. The parameters in
+  /// `assignments` are numbered from 2.
   private PreparedQuery updateAccount(long account, String assignments) {
     accounts.invalidate(account);
     return main.query("UPDATE account SET " + assignments + " WHERE id = ?1").with(account);
   }
 
-  /// A statement that changes a room. `assignments` has the parameters from 2 on.
+  /// Returns an UPDATE of a room, and invalidates its cache entry. The parameters in `assignments`
+  /// are numbered from 2.
   private PreparedQuery updateRoom(long room, String assignments) {
     rooms.invalidate(room);
     return main.query("UPDATE room SET " + assignments + " WHERE id = ?1").with(room);
@@ -1144,17 +1148,18 @@ public final class SqliteChatState implements ChatState {
   }
 
   private static void updateOneRow(PreparedQuery query) {
-    Check.that(query.update() == 1, "the row to change is missing");
+    Check.that(query.update() == 1, "the row to update is missing");
   }
 
-  /// An LRU cache of rows by key for the replica thread, because rules look up the same accounts
-  /// for every message. The code that changes a row must call `invalidate`, and `clear` after a
-  /// rollback.
+  /// An LRU cache of rows, confined to the replica thread. Code that changes a row must call
+  /// `invalidate`, and a rollback must call `clear`.
   private static final class RowCache<K, V> {
     private final Map<K, Optional<V>> rows;
     private final Function<K, Optional<V>> load;
 
-    /// @param max the maximum number of rows, including those known to be absent
+    /// Creates a cache.
+    ///
+    /// @param max the maximum number of entries, including those that record an absent row
     RowCache(int max, Function<K, Optional<V>> load) {
       this.load = load;
       this.rows =

@@ -15,17 +15,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/// Reads threads through the [ReplyIndex], in one snapshot. The time of a read does not depend on
-/// the messages outside its thread. A reply that the index names is shown only if its own row leads
+/// Reads threads through the [ReplyIndex], in one snapshot. The duration of a read does not depend
+/// on the messages outside its thread. A reply from the index is returned only if its own row leads
 /// to the same root.
 public final class ThreadReads {
-  /// The number of replies up to which a thread's are counted.
+  /// The limit up to which a thread's replies are counted.
   static final int REPLIES_COUNTED_MAX = 1_000;
 
-  /// The number of a thread's latest repliers that are shown and notified.
+  /// The maximum number of a thread's most recent repliers that are shown and notified.
   static final int REPLIERS_MAX = 8;
 
-  /// The number of a thread's newest replies among which the repliers are found.
+  /// Repliers are taken from this many of a thread's newest replies.
   static final int REPLIER_WINDOW = 200;
 
   private final Sqlite main;
@@ -34,25 +34,26 @@ public final class ThreadReads {
   private final MessageRows messageRows;
   private final VerifiedMessages messages;
 
-  /// The replies to a root.
+  /// A summary of a thread's replies.
   ///
   /// @param replies their number, including deleted ones
-  /// @param repliers the latest first
-  /// @param lastSeq of the newest reply
+  /// @param repliers their senders, most recent first
+  /// @param lastSeq the seq of the newest reply
   public record Summary(long replies, List<Long> repliers, long lastSeq) {}
 
   /// A page of a thread.
   ///
   /// @param root empty if the reader has hidden it
-  /// @param replies ascending
-  /// @param canBroadcast whether broadcasts can be stored, which means that all servers know them
+  /// @param replies in ascending order
+  /// @param canBroadcast whether the schema can store broadcasts, which implies that all servers
+  ///   support them
   public record ThreadPage(
       Optional<ShownMessage> root,
       Page<ShownMessage> replies,
       boolean muted,
       boolean canBroadcast) {}
 
-  /// Both must be in the same snapshot.
+  /// Creates a reader. `main` and `index` must read the same snapshot.
   public ThreadReads(Sqlite main, IndexRows index) {
     this.main = main;
     this.index = index;
@@ -61,7 +62,8 @@ public final class ThreadReads {
     messages = new VerifiedMessages(main, index);
   }
 
-  /// Adds to messages their reactions, the accounts that they notified, and their threads.
+  /// Returns the messages together with their reactions, the accounts that they notified, and their
+  /// thread summaries.
   List<ShownMessage> shown(List<Message> found) {
     Map<Long, List<Reaction>> reactions = messageRows.reactions(found);
     return found.stream()
@@ -75,7 +77,7 @@ public final class ThreadReads {
         .toList();
   }
 
-  /// Returns the seq of the root of a reply; empty for any other message.
+  /// Returns the seq of a reply's root, or empty if the message is not a reply.
   Optional<Long> rootSeq(Message message) {
     return message.replyToSeq().map(parent -> replies.rootOf(message.conversation(), parent));
   }
@@ -116,8 +118,8 @@ public final class ThreadReads {
     return reply;
   }
 
-  /// Returns the accounts that a reply to `parent` concerns: the authors of that message and of the
-  /// root, and the latest repliers. Leaves out those who have muted the thread.
+  /// Returns the accounts to notify of a reply to `parent`: the senders of `parent` and of the
+  /// root, and the most recent repliers. Omits those that have muted the thread.
   public List<Long> followers(Message parent) {
     Message root = root(parent).orElse(parent);
     return Stream.concat(Stream.of(parent, root), latestReplies(root).stream())
@@ -127,10 +129,11 @@ public final class ThreadReads {
         .toList();
   }
 
-  /// Whether a message that is meant for `account` still deserves a notification. A reply that is
-  /// only in its thread does until it is seen, wherever the read position is.
+  /// Returns whether `account` should still be notified of a message that is addressed to it. A
+  /// reply that appears only in its thread is unread until it is marked as seen, regardless of the
+  /// read position.
   ///
-  /// @param hasFlags whether the cluster's version sets `UNSEEN` flags
+  /// @param hasFlags whether the cluster's command version sets `UNSEEN` flags
   public boolean isUnread(long account, Message message, boolean hasFlags) {
     boolean isAhead = message.seq() > index.readSeq(account, message.conversation());
     if (!message.conversation().isRoom() || message.replyToSeq().isEmpty()) {

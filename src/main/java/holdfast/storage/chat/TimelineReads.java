@@ -13,23 +13,24 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
 
-/// Finds the seqs of an account's timelines, in one snapshot. A room's timeline leaves out replies
-/// unless they are broadcasts. Any number of those may follow each other, so each search has a
-/// limit. Its cost is counted in seqs that were looked up in the indexes.
+/// Finds the seqs of the messages in an account's timelines, in one snapshot. Here a timeline is
+/// the main view of a conversation: in a room, it omits replies unless they are broadcasts. Any
+/// number of omitted replies may be adjacent, so each search has a cost limit. Cost is measured in
+/// seqs looked up in the indexes.
 public final class TimelineReads {
-  /// The cost at which a search in one conversation stops: about 10 ms.
+  /// The cost at which a search in one conversation stops, which corresponds to about 10 ms.
   static final int COST_MAX = 20_000;
 
-  /// The number of unread messages that are listed per conversation.
+  /// The maximum number of unread messages that are listed per conversation.
   static final int UNREAD_LISTED_MAX = 100;
 
-  /// After this many messages of ignored accounts, the search for the last message ends.
+  /// The search for the last message gives up after this many messages from ignored accounts.
   private static final int IGNORED_LAST_MAX = 100;
 
   /// The cost of reading a message's row.
   private static final int ROW_COST = 10;
 
-  // A search looks at ranges of seqs whose length doubles.
+  // A search examines successive ranges of seqs, doubling their length each time.
   private static final int RANGE_SEQS_MIN = 4;
   private static final int RANGE_SEQS_MAX = 1_024;
 
@@ -40,23 +41,24 @@ public final class TimelineReads {
   private final MessageRows messageRows;
   private long cost;
 
-  /// The preferences that change what an account has not read.
+  /// The preferences that affect which messages count as unread.
   ///
-  /// @param ignored the accounts whose messages it does not see
-  /// @param marks the seq from which it has marked a conversation as unread
+  /// @param ignored the senders whose messages the account does not see
+  /// @param marks for each conversation that the account has marked as unread, the first unread seq
   public record Filter(Set<Long> ignored, Map<ConversationId, Long> marks) {}
 
   /// The end of a timeline, without the messages of ignored accounts.
   ///
   /// @param last the seq of its newest message
-  /// @param unread the seqs of its newest unread messages that are not deleted, ascending
-  /// @param unsearched the seq up to which there may be others, if the search reached its limit
+  /// @param unread the seqs of its newest unread messages that are not deleted, in ascending order
+  /// @param unsearched present if the search reached its limit; there may be more unread messages
+  ///   up to this seq
   record Tail(OptionalLong last, List<Long> unread, Optional<Long> unsearched) {}
 
   /// A part of a timeline.
   ///
-  /// @param seqs the nearest to the start of the search first
-  /// @param end the last seq that the search looked at
+  /// @param seqs in the direction of the search
+  /// @param end the last seq that the search examined
   record Slice(Page<Long> seqs, long end) {}
 
   private record Row(long seq, long sender, boolean deleted) {}
@@ -69,13 +71,13 @@ public final class TimelineReads {
     messageRows = new MessageRows(main);
   }
 
-  /// The cost of all searches so far.
+  /// Returns the total cost of all searches so far.
   long cost() {
     return cost;
   }
 
-  /// Returns up to `limit` seqs, going up or down from `from`. If the search reaches its limit,
-  /// there may be `more` although it has found fewer, or none.
+  /// Returns up to `limit` seqs, going up or down from `from`. If the search reaches its cost
+  /// limit, the result may have `more` even though it has fewer seqs than that, or none.
   Slice slice(ConversationId conversation, long from, boolean forward, int limit) {
     long last = index.lastSeq(conversation);
     long stop = cost + COST_MAX;

@@ -7,20 +7,21 @@ import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 import java.util.Optional;
 
-/// Returns only messages whose row and whose entry in the index of conversations name the same
-/// conversation and seq. One wrong bit in either would show a message to strangers, so every read
-/// of a message passes through here. A disagreement is reported, and the message is left out.
+/// Returns messages only if their row and their entry in the conversation index agree on the
+/// conversation and the seq. A single flipped bit in either could disclose a message to the wrong
+/// users, so every read of a message goes through this class. On a mismatch, it reports corruption
+/// and omits the message.
 public final class VerifiedMessages {
   private final ChatRows rows;
   private final IndexRows index;
 
-  /// Both must be in the same snapshot.
+  /// Creates a reader. `main` and `index` must read the same snapshot.
   public VerifiedMessages(Sqlite main, IndexRows index) {
     this.rows = new ChatRows(main);
     this.index = index;
   }
 
-  /// The message `seq` of a conversation, for which the index has the id `id`.
+  /// Returns the message `seq` of a conversation, given the `id` that the index has for it.
   Optional<Message> indexed(ConversationId conversation, long seq, long id) {
     Optional<Message> message =
         rows.message(id).filter(row -> row.seq() == seq && row.conversation().equals(conversation));
@@ -30,7 +31,8 @@ public final class VerifiedMessages {
     return message;
   }
 
-  /// The message `seq` of a conversation; empty also if there is no such seq.
+  /// Returns the message `seq` of a conversation, or empty if it does not exist or fails
+  /// verification.
   Optional<Message> at(ConversationId conversation, long seq) {
     if (seq < 1 || seq > index.lastSeq(conversation)) {
       return Optional.empty();
@@ -39,17 +41,17 @@ public final class VerifiedMessages {
     return indexed(conversation, seq, ids.isEmpty() ? 0 : ids.getFirst());
   }
 
-  /// The message with an id that was found in another way. Empty also if it is purged.
+  /// Returns the message with this id, or empty if it has been purged or fails verification.
   public Optional<Message> withId(long id) {
     return rows.message(id).filter(this::isConfirmed);
   }
 
-  /// Whether the index confirms the place of a row.
+  /// Returns whether the index confirms the row's conversation and seq.
   public boolean isConfirmed(Message row) {
     return isConfirmed(row.conversation(), row.seq(), row.id());
   }
 
-  /// Whether the index has the id `id` for the message `seq` of a conversation.
+  /// Returns whether the index maps the message `seq` of the conversation to `id`.
   boolean isConfirmed(ConversationId conversation, long seq, long id) {
     boolean agrees = index.ids(conversation, seq, seq).equals(List.of(id));
     if (!agrees) {

@@ -1,6 +1,6 @@
-/// The chat tables: written by the replica thread through [SqliteChatState], read by the reader
-/// threads.
+/// The chat tables. The replica thread writes them through [SqliteChatState], and the reader
+/// threads query them.
 ///
-/// `SqliteChatState.addMessage` writes the row of a message. The queries are in the classes named
-/// `…Reads`, and [MissedEventsScan] finds the events that a client missed.
+/// Start with `SqliteChatState.addMessage`, which writes the row of a message. The queries are in
+/// the classes named `…Reads`, and [MissedEventsScan] finds the events that a client missed.
 package holdfast.storage.chat;
