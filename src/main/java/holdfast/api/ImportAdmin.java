@@ -74,7 +74,7 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Creates an account that nobody can sign in to, or assigns the item to an `existing` one.
+  /// Creates an account that cannot sign in until it is claimed, or maps the item to an `existing` one.
   ///
   /// @param face the avatar of a new account, as in SET_PROFILE
   record ImportAccount(
@@ -193,7 +193,7 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       if (!deleted) {
         Rules.message(text);
       } else if (!text.isEmpty() || edited > 0 || !reactions.isEmpty() || !files.isEmpty()) {
-        throw new InvalidRequestException("a `deleted` message must not have any content");
+        throw new InvalidRequestException("a deleted message must not have any content");
       }
     }
 

@@ -141,7 +141,7 @@ final class Rules {
   // ---- names
 
   static String account(String field, String name) {
-    return named(field, NameSyntax.account(name), "a username");
+    return named(field, NameSyntax.account(name), "a valid username");
   }
 
   /// Checks the name of a new account, which must not be reserved.
@@ -207,7 +207,7 @@ final class Rules {
 
   static void codeId(String field, Optional<String> id) {
     if (id.isPresent() && !InviteCode.isId(id.get())) {
-      throw new InvalidRequestException("`" + field + "` must be the `id` of an invite code");
+      throw new InvalidRequestException("`" + field + "` must be the id of an invite code");
     }
   }
 
@@ -235,7 +235,7 @@ final class Rules {
 
   static void webhookId(String id) {
     if (!WEBHOOK_ID.matcher(id).matches()) {
-      throw invalid("`webhook` must be the `id` of a webhook");
+      throw invalid("`webhook` must be the id of a webhook");
     }
   }
 
@@ -384,7 +384,7 @@ final class Rules {
       Optional<String> token,
       Optional<String> ticket) {
     if (password.isPresent() || token.isPresent() || ticket.isPresent()) {
-      throw invalid("a `guest` signs in with only a `username`");
+      throw invalid("a guest must give only `username`");
     }
     return Optional.of(newAccount("username", username.orElseThrow(() -> missing("username"))));
   }

@@ -25,6 +25,6 @@ public final class SearchToken {
       }
     }
     throw new InvalidRequestException(
-        "`before` is invalid: use the `next` value of the previous page");
+        "`before` is invalid: use `next` from the previous page");
   }
 }

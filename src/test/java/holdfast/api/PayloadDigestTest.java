@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// A request as two versions define it.
+/// Compares the digests of one request as an old and a new version define it.
 public final class PayloadDigestTest {
   /// The request as it was released.
   public interface Old {
@@ -37,14 +37,14 @@ public final class PayloadDigestTest {
   }
 
   @Test
-  void aFieldThatIsAddedLaterAndIsAbsentChangesNoDigest() {
+  void anAddedFieldDoesNotChangeTheDigestWhileItIsAbsent() {
     assertEquals(
         PayloadDigest.ofRecord(new Old.Post("hi", List.of(new Old.Part("a")))),
         digest(Optional.empty(), "", Optional.empty()));
   }
 
   @Test
-  void eachFieldThatIsAddedLaterCountsWhereItIsGiven() {
+  void eachAddedFieldChangesTheDigestWhenItIsSet() {
     Set<Digest> digests =
         new HashSet<>(
             List.of(

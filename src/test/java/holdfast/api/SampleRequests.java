@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Every kind of request with valid fields, plain and with everything that a header can say: the
-/// one list for all tests. A new request belongs here.
+/// A valid sample of every request type, both with a plain header and with all header fields set.
+/// All tests share this list, so add each new request here.
 public final class SampleRequests {
   private static final String CLUSTER = "3fa9c0120123456789abcdef01234567";
 

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The opaque texts that clients hand back, names, and the digest of a request.
+/// Opaque tokens, the syntax of names, and the digests of requests.
 class TokensTest {
   private static final String ONE = "3fa9c0120123456789abcdef01234567";
   private static final String OTHER = "3fa9c0130123456789abcdef01234567";
 
   @Test
-  void cursorsAndIndexesComeBackAsTheyWereGiven() {
+  void cursorsAndIndexesSurviveARoundTrip() {
     for (long id : new long[] {0, 1, 35, 36, 1L << 39, Long.MAX_VALUE}) {
       String index = IndexToken.text(ONE, id);
       assertEquals(Optional.of(id), IndexToken.idIn(ONE, index));
@@ -69,7 +69,7 @@ class TokensTest {
         "i2.3fa9c012.1",
         "\ud800"
       })
-  void aMalformedCursorIsRefused(String text) {
+  void aMalformedCursorIsRejected(String text) {
     InvalidRequestException e =
         assertThrows(InvalidRequestException.class, () -> EventCursor.check(text));
     assertTrue(e.getMessage().contains("`cursor`"));
@@ -89,7 +89,7 @@ class TokensTest {
         "i2.3fa9c012",
         "c2.3fa9c012.1.1"
       })
-  void aMalformedIndexTokenIsRefused(String text) {
+  void aMalformedIndexTokenIsRejected(String text) {
     InvalidRequestException e =
         assertThrows(InvalidRequestException.class, () -> IndexToken.check("min_index", text));
     assertTrue(e.getMessage().contains("`min_index`"));
@@ -104,7 +104,7 @@ class TokensTest {
   }
 
   @Test
-  void namesAreFoldedAndNothingElseIsTaken() {
+  void validNamesAreFoldedAndInvalidOnesRejected() {
     assertEquals(Optional.of("bob"), NameSyntax.account("BoB"));
     assertEquals(Optional.of("0a_.-"), NameSyntax.account("0a_.-"));
     assertEquals(Optional.of("#r"), NameSyntax.room("#R"));
@@ -125,7 +125,7 @@ class TokensTest {
   }
 
   @Test
-  void theSameRequestWrittenAnotherWayHasTheSameDigest() throws FrameException {
+  void equivalentEncodingsOfARequestHaveTheSameDigest() throws FrameException {
     assertEquals(
         digest("{\"type\":\"SEND\",\"id\":1,\"payload\":{\"to\":\"@bob\",\"text\":\"h\\u0069\"}}"),
         digest(
@@ -138,7 +138,8 @@ class TokensTest {
             """
             {"type":"CREATE_ROOM","payload":{"room":"#R","topic":"","private":false}}\
             """));
-    // A password is no part of it: whether a repeat's fits is checked against the account's.
+    // The digest excludes passwords. The password of a retry is verified against the account
+    // instead.
     assertEquals(
         digest(
             """

@@ -39,7 +39,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void aNewPasswordInvalidatesAllTokens() {
+  void aNewPasswordRevokesAllTokens() {
     ApplyResult applied = chat.setPassword(alice, "hash of alice", "new hash");
     assertEquals(new Outcome.Done(3), applied.outcome());
     assertEquals(List.of(new ChatEvent.TokensRevoked(3, 0, alice, 3, false)), applied.events());
@@ -49,7 +49,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void everyInvalidationRaisesTheGeneration() {
+  void everyRevocationIncreasesTheGeneration() {
     List<Long> generations = new ArrayList<>();
     chat.logoutAll(alice);
     generations.add(row(alice).generation());
@@ -65,7 +65,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void aPasswordThatWasChangedInTheMeantimeIsRefused() {
+  void aPasswordThatWasChangedInTheMeantimeIsRejected() {
     chat.setPassword(alice, "hash of alice", "b");
     ApplyResult late = chat.setPassword(alice, "hash of alice", "c");
     assertEquals(RejectionCode.BAD_CREDENTIALS, ChatBench.refusal(late));
@@ -113,7 +113,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void theFirstPersonCreatesGeneralAndLaterOnesAreInIt() {
+  void theFirstUserCreatesGeneralAndLaterUsersJoinIt() {
     ChatBench cluster = new ChatBench();
     signUp(cluster, "alice");
     cluster.register("program");
@@ -138,7 +138,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void writesFromADeletedAccountAreRefused() {
+  void writesFromADeletedAccountAreRejected() {
     chat.delete(alice);
     assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.send(alice, direct, "boo")));
     assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.create(alice, "#den")));
@@ -189,7 +189,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void aBlockedAccountGetsNoTextThroughInAnotherWay() {
+  void aBlockedAccountCannotSendTextIndirectly() {
     long sent = chat.send(alice, direct, "hi").outcome().id();
     long den = chat.create(alice, "#read-this").outcome().id();
     chat.invite(alice, den, bob);
@@ -227,7 +227,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void blockingTwiceAndUnblockingNobodySucceed() {
+  void blockAndUnblockAreIdempotent() {
     chat.block(bob, alice);
     assertEquals(done(4), chat.block(bob, alice));
     assertEquals(done(5), chat.unblock(alice, bob));
@@ -278,7 +278,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void aOneTimePasswordVoidsTokensAndIsReplacedWithinADay() {
+  void aOneTimePasswordRevokesTokensAndMustBeReplacedWithinADay() {
     long alice = chat.account("alice");
     long late = chat.account("late");
     for (long account : List.of(alice, late)) {
@@ -306,7 +306,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void aDisabledAccountWritesNothingUntilItIsEnabled() {
+  void aDisabledAccountCannotWriteUntilItIsEnabled() {
     long alice = chat.account("alice");
     long bob = chat.account("bob");
     byOperator("d", key -> new Command.DisableAccount(chat.now(), key, alice, true));
@@ -324,7 +324,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void twoServersLogANewSessionOnce() {
+  void aSessionThatTwoServersLogIsStoredOnce() {
     long alice = chat.account("alice");
     seen(alice, 0, 7, "");
     chat.pass(1_000);
@@ -372,7 +372,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void aTicketIsGoodForOneClientThatMayRepeatItsRequest() {
+  void aTicketIsValidForOneClientWhichMayRetry() {
     long until = chat.now() + 60_000;
     assertEquals(Optional.empty(), useTicket("of the phone", 0, 7, 6, until));
     assertEquals("phone", chat.state.loginSession(alice, 7).orElseThrow().client());
@@ -385,7 +385,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void endingAnotherDeviceEndsWhatItSignedInButNotTheOneThatAsks() {
+  void endingAnotherSessionEndsItsDescendantsExceptTheRequester() {
     long laptop = 6;
     long phone = 7;
     seen(alice, 0, laptop);
@@ -407,7 +407,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void aTicketIsVoidAfterAMinuteAndWithTheSessionsItComesFrom() {
+  void aTicketExpiresAndIsRevokedWithTheSessionThatRequestedIt() {
     Optional<RejectionCode> refused = Optional.of(RejectionCode.BAD_CREDENTIALS);
     long until = chat.now() + 60_000;
     seen(alice, 0, 6);
@@ -421,7 +421,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void anEndedSessionStaysEndedUntilAllAreVoid() {
+  void anEndedSessionIsKeptUntilAllTokensAreRevoked() {
     long alice = chat.account("alice");
     seen(alice, 0, 7);
     assertEquals(RejectionCode.BAD_REQUEST, ChatBench.refusal(endSession(alice, 8)));
@@ -432,7 +432,7 @@ final class AccountRulesTest {
       chat.pass(1);
       seen(alice, 0, other);
     }
-    // The 64 used last, and the one that must not be forgotten.
+    // The 64 most recently used sessions, plus the ended one, which must not be evicted.
     assertEquals(65, chat.state.loginSessions(alice).size());
     assertTrue(chat.state.loginSession(alice, 7).orElseThrow().ended());
     assertTrue(chat.state.loginSession(alice, 299).isPresent());
@@ -449,7 +449,7 @@ final class AccountRulesTest {
   }
 
   @Test
-  void anAnnouncementIsMadeOnce() {
+  void anAnnouncementIsAppliedOnce() {
     Command announce = TestCommands.announce(chat.now(), ChatBench.request(0, "a", "x"), "soon");
     assertEquals(
         List.of(new ChatEvent.Announced(chat.lastId() + 1, 0, chat.now(), "soon")),

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The checks that hold even if the server that took a request knew an older state.
+/// The checks that must hold even if the server that accepted the request had stale state.
 final class AdministratorRulesTest {
   private final ChatBench bench = new ChatBench();
   private final long anna = bench.account("anna");
@@ -33,7 +33,7 @@ final class AdministratorRulesTest {
   }
 
   @Test
-  void aCommandLoggedAfterADismissalIsRefused() {
+  void aCommandLoggedAfterADismissalIsRejected() {
     bench.apply(new Command.SetAdministrator(bench.now(), bench.own(0), anna, true));
     assertEquals(RejectionCode.FORBIDDEN, refusal(resetBob()));
     Command code =

@@ -14,7 +14,8 @@ import holdfast.chat.model.RoomRole;
 import java.util.List;
 import java.util.Optional;
 
-/// A chat machine for tests. It gives each command the next id, a time and a request id of its own.
+/// A test harness for the state machine. It assigns each command the next id, a time and a unique
+/// request id.
 public final class ChatBench {
   static final long START_MS = 1_000_000;
 
@@ -37,7 +38,7 @@ public final class ChatBench {
     return Digest.of(Digest.bytesOf(content));
   }
 
-  /// A request of `account` with the content `content`.
+  /// Returns the key of a request by `account` with the given content.
   public static RequestKey request(long account, String requestId, String content) {
     return new RequestKey(account, Optional.empty(), requestId, payload(content));
   }
@@ -50,7 +51,7 @@ public final class ChatBench {
     return machine;
   }
 
-  /// The event of a change that was made at `START_MS`.
+  /// Returns the event of a room change at `START_MS`.
   static ChatEvent.RoomChanged changed(
       long id, int part, long room, ChatEvent.RoomChange change, long account, long by) {
     return changed(id, part, room, change, account, by, new RoomChangeDetail.None());
@@ -79,7 +80,7 @@ public final class ChatBench {
     now += ms;
   }
 
-  /// Creates the machine again from the rows, as after a crash.
+  /// Recreates the machine from the stored rows, as after a crash.
   public void restart() {
     machine = new ChatMachine(state, limits);
   }
@@ -135,7 +136,7 @@ public final class ChatBench {
     return apply(new Command.LogoutAll(now, own(account)));
   }
 
-  /// Changes the password with the hash `old` to the one with the hash `hash`.
+  /// Changes the account's password hash from `old` to `hash`.
   ApplyResult setPassword(long account, String old, String hash) {
     return apply(new Command.SetPassword(now, own(account), hash, payload(old)));
   }
@@ -185,7 +186,7 @@ public final class ChatBench {
     return apply(new Command.SetTopic(now, own(by), room, topic));
   }
 
-  /// The refusal's code; fails if the command was not refused.
+  /// Returns the rejection code, and fails if the command was not rejected.
   static RejectionCode refusal(ApplyResult applied) {
     return assertInstanceOf(Outcome.Rejected.class, applied.outcome()).code();
   }

@@ -60,7 +60,7 @@ final class ChatMachineTest {
   }
 
   @Test
-  void aRepeatedRegistrationReturnsTheFirstOutcomeWithAnyHash() {
+  void aDuplicateRegistrationReturnsTheOriginalOutcomeWhateverItsHash() {
     ApplyResult applied =
         chat.apply(
             TestCommands.register(chat.now(), ChatBench.registration("bob", "r"), "a new salt"));
@@ -92,7 +92,7 @@ final class ChatMachineTest {
   }
 
   @Test
-  void aReplyMustAnswerAMessageOfTheSameConversation() {
+  void aReplyMustReferToAMessageOfTheSameConversation() {
     chat.send(alice, ConversationId.direct(alice, alice), "note");
     RequestKey request = ChatBench.request(alice, "x", "y");
     assertEquals(
@@ -106,20 +106,20 @@ final class ChatMachineTest {
   }
 
   @Test
-  void writesOfUnknownAccountsAreRefused() {
+  void writesOfUnknownAccountsAreRejected() {
     assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.send(77, direct, "boo")));
     assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.create(77, "#x")));
   }
 
   @Test
-  void sendToUnknownAccountIsRefused() {
+  void sendToUnknownAccountIsRejected() {
     ConversationId nobody = ConversationId.direct(alice, 77);
     assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.send(alice, nobody, "boo")));
     assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.markRead(alice, nobody, 0)));
   }
 
   @Test
-  void sendToAConversationOfOthersIsRefused() {
+  void sendToAConversationOfOtherAccountsIsRejected() {
     long carol = chat.account("carol");
     assertEquals(RejectionCode.BAD_REQUEST, ChatBench.refusal(chat.send(carol, direct, "boo")));
   }
@@ -134,7 +134,7 @@ final class ChatMachineTest {
   }
 
   @Test
-  void markReadMovesThePositionAndTellsBothParties() {
+  void markReadMovesThePositionAndNotifiesBothParties() {
     chat.send(alice, direct, "one");
     chat.send(alice, direct, "two");
     ApplyResult applied = chat.markRead(bob, direct, 4);
@@ -204,7 +204,7 @@ final class ChatMachineTest {
   }
 
   @Test
-  void commandsForAnUnknownRoomAreRefused() {
+  void commandsForAnUnknownRoomAreRejected() {
     assertEquals(
         RejectionCode.NO_SUCH_ROOM,
         ChatBench.refusal(chat.send(alice, ConversationId.room(9), "a")));
@@ -239,7 +239,7 @@ final class ChatMachineTest {
   }
 
   @Test
-  void joiningAFullRoomIsRefused() {
+  void joiningAFullRoomIsRejected() {
     ChatBench small = new ChatBench(new ChatLimits(1_000, 10, 1, 2));
     long one = small.account("one");
     long two = small.account("two");
@@ -334,7 +334,7 @@ final class ChatMachineTest {
   }
 
   @Test
-  void serversOwnCommandsEmitNoEvents() {
+  void commandsThatServersGenerateEmitNoEvents() {
     assertEquals(
         new ApplyResult(new Outcome.Done(3), false, List.of()), chat.apply(new Command.Noop()));
     chat.apply(TestCommands.bootstrap(chat.now(), "00ff", new byte[32]));

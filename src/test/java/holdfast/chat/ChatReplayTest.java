@@ -31,14 +31,15 @@ final class ChatReplayTest {
   private static final int SEEDS = Cases.of(60);
   private static final int COMMANDS = 300;
 
-  /// In some of these memberships a member is outside, so requests are kept for longer.
+  /// The number of commands during which a member may be outside, so that requests are kept for
+  /// longer.
   private static final int HELD_COMMANDS = 100;
 
   private static final List<RoomRole> ROLES = List.of(RoomRole.values());
   private static final ChatLimits LIMITS = new ChatLimits(400, 60, 4, 3, 2, 2, 2, 2);
 
-  /// One server: rows that a crash can undo, the machine that uses them, and the digest stored with
-  /// them.
+  /// A simulated server: rows that a crash can roll back, the machine that uses them, and the
+  /// digest stored with them.
   private static final class Server {
     private final Journal journal = new Journal();
     private final MemoryChatState state = new MemoryChatState(journal);
@@ -91,7 +92,7 @@ final class ChatReplayTest {
       assertEquals(steady.state.tables(), shaken.state.tables(), "seed " + seed);
       assertArrayEquals(steady.digests.getLast(), shaken.digests.getLast(), "seed " + seed);
       assertFalse(
-          steady.applied.stream().noneMatch(ApplyResult::duplicate), "no repeats, seed " + seed);
+          steady.applied.stream().noneMatch(ApplyResult::duplicate), "no duplicates, seed " + seed);
       assertTrue(
           steady.applied.stream()
               .map(ApplyResult::outcome)
@@ -119,7 +120,7 @@ final class ChatReplayTest {
   }
 
   @Test
-  void theDigestIgnoresTheTextOfRefusals() {
+  void theDigestIgnoresTheTextOfRejections() {
     byte[] command = {1};
     assertArrayEquals(
         digest(1, command, new Outcome.Rejected(1, RejectionCode.LIMIT, "no")),
@@ -151,8 +152,8 @@ final class ChatReplayTest {
     return digest.value();
   }
 
-  /// Random commands of every kind that concern few accounts and rooms, so that they interact. Some
-  /// are repeats, some reuse another request's id.
+  /// Returns random commands of every kind. They concern only a few accounts and rooms, so that
+  /// they interact. Some are duplicates, and some reuse another request's id.
   private static List<Command> randomLog(RandomGenerator random) {
     List<Command> log = new ArrayList<>();
     long time = 0;
@@ -179,7 +180,8 @@ final class ChatReplayTest {
     };
   }
 
-  /// Sometimes the client has not heard of anything for long.
+  /// Returns a request key. Sometimes its `since` is old, as if the client had been offline for a
+  /// long time.
   private static RequestKey request(RandomGenerator random, long account, int number) {
     return new RequestKey(
         account,

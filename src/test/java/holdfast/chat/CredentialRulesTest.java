@@ -14,7 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Which right each credential depends on, and the command version at which that begins.
+/// Tests which permission each credential depends on, and from which command version on.
 final class CredentialRulesTest {
   private static final Digest SIGN_UP_CODE = InviteCode.digest("sign up");
   private static final Digest ROOM_CODE = InviteCode.digest("room");
@@ -35,7 +35,8 @@ final class CredentialRulesTest {
     INVITATION
   }
 
-  /// A revoked one-time password counts as set in 1970.
+  /// Advances the clock by a day, because a revoked one-time password is stored as one that was set
+  /// at the epoch.
   @BeforeEach
   void passTheFirstDay() {
     chat.pass(ChatLimits.DAY_MS);
@@ -102,7 +103,7 @@ final class CredentialRulesTest {
   }
 
   @Test
-  void anotherAccountsLossRevokesNothing() {
+  void credentialsSurviveWhenAnotherAccountLosesItsRole() {
     issueAll(Command.VERSION_1_2);
     done(new Command.SetAdministrator(chat.now(), chat.own(0), anna, false));
     done(new Command.DisableAccount(chat.now(), chat.own(0), anna, true));
@@ -110,7 +111,7 @@ final class CredentialRulesTest {
   }
 
   @Test
-  void anOperatorsLaterResetOutlastsTheAdministrator() {
+  void anOperatorsLaterResetSurvivesTheAdministratorsDismissal() {
     issueAll(Command.VERSION_1_2);
     done(new Command.ResetPassword(chat.now(), chat.own(0), created, "another hash"));
     setAdministrator(false);

@@ -30,7 +30,7 @@ final class DuplicateRequestTest {
   }
 
   @Test
-  void aRepeatedMessageIsNotSentAgain() {
+  void aDuplicateMessageIsNotSentAgain() {
     ApplyResult first = send(alice, "a", "hi");
     chat.pass(5);
     assertEquals(new ApplyResult(first.outcome(), true, List.of()), send(alice, "a", "hi"));
@@ -38,7 +38,7 @@ final class DuplicateRequestTest {
   }
 
   @Test
-  void aRepeatedRefusalStaysEvenIfItsReasonIsGone() {
+  void aDuplicateIsRejectedAgainEvenIfTheCauseIsGone() {
     RequestKey request = ChatBench.request(bob, "j", "join");
     ApplyResult first = chat.apply(new Command.JoinRoom(chat.now(), request, 4));
     assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(first));
@@ -48,7 +48,7 @@ final class DuplicateRequestTest {
   }
 
   @Test
-  void anotherContentUnderTheSameRequestIdIsRefused() {
+  void differentContentUnderTheSameRequestIdIsRejected() {
     send(alice, "a", "hi");
     ApplyResult other = send(alice, "a", "ho");
     assertEquals(RejectionCode.BAD_REQUEST, ChatBench.refusal(other));
@@ -64,7 +64,7 @@ final class DuplicateRequestTest {
   }
 
   @Test
-  void aRepeatedRegistrationIsRecognizedByItsUsername() {
+  void aDuplicateRegistrationIsRecognizedByItsUsername() {
     RequestKey ofAlice = ChatBench.registration("alice", "r");
     assertEquals(
         Optional.of(new EarlierRequest.Duplicate(new Outcome.Done(alice))),
@@ -77,7 +77,7 @@ final class DuplicateRequestTest {
   }
 
   @Test
-  void remembersRequestsBeforeTheyAreProposed() {
+  void aDuplicateIsFoundBeforeItIsProposed() {
     ApplyResult first = send(alice, "a", "hi");
     assertEquals(
         Optional.of(new EarlierRequest.Duplicate(first.outcome())),
@@ -89,7 +89,7 @@ final class DuplicateRequestTest {
   }
 
   @Test
-  void aRequestIsForgottenAfterItsAgeInCommandTime() {
+  void aRequestExpiresByCommandTime() {
     send(alice, "a", "hi");
     chat.pass(AGE_MS);
     assertTrue(send(alice, "a", "hi").duplicate());
@@ -98,7 +98,7 @@ final class DuplicateRequestTest {
   }
 
   @Test
-  void repeatsAndMisusedIdsDoNotCountAsNewerRequests() {
+  void duplicatesAndMisusedIdsDoNotCountAsNewerRequests() {
     send(alice, "a", "hi");
     for (int i = 0; i < 2 * KEPT; i++) {
       send(alice, "a", "ho");
@@ -108,7 +108,7 @@ final class DuplicateRequestTest {
   }
 
   @Test
-  void aRequestIsForgottenAfterTooManyNewerOnesOfAllAccounts() {
+  void aRequestIsEvictedAfterTooManyNewerOnesFromAnyAccount() {
     send(alice, "a", "hi");
     for (int i = 0; i < KEPT - 1; i++) {
       chat.account("user" + i);
@@ -119,7 +119,7 @@ final class DuplicateRequestTest {
   }
 
   @Test
-  void rememberedRequestsSurviveARestart() {
+  void theDedupTableSurvivesARestart() {
     ApplyResult first = send(alice, "a", "hi");
     ApplyResult refused = chat.leave(alice, 99);
     chat.restart();
@@ -144,7 +144,7 @@ final class DuplicateRequestTest {
   }
 
   @Test
-  void aRequestThatMayHaveBeenForgottenIsRefused() {
+  void aRequestThatMayHaveBeenEvictedIsRejected() {
     long known = chat.lastId();
     long first = sendSince(known, "a").outcome().id();
     for (int i = 0; i < KEPT - 1; i++) {
@@ -154,16 +154,16 @@ final class DuplicateRequestTest {
     send(bob, "one more", "ho");
     assertEquals(RejectionCode.FORGOTTEN, ChatBench.refusal(sendSince(known, "a")));
     assertEquals(KEPT + 1, chat.state.lastSeq(direct), "not sent again");
-    // The refusal is an outcome like any other.
+    // The rejection is stored like any other outcome.
     chat.restart();
     assertTrue(sendSince(known, "a").duplicate());
     assertEquals(RejectionCode.FORGOTTEN, ChatBench.refusal(sendSince(known, "never sent before")));
-    // What was forgotten cannot be an attempt that was made later.
+    // A request that was first sent after the evicted ones cannot be a duplicate of them.
     assertTrue(sendSince(first + 2, "b").outcome() instanceof Outcome.Sent);
   }
 
   @Test
-  void aRequestThatMayBeTooOldIsRefused() {
+  void aRequestThatMayHaveExpiredIsRejected() {
     long known = chat.lastId();
     long first = sendSince(known, "a").outcome().id();
     chat.pass(AGE_MS + 1);
@@ -179,7 +179,7 @@ final class DuplicateRequestTest {
   }
 
   @Test
-  void nothingIsRefusedBeforeAnythingIsForgotten() {
+  void nothingIsRejectedBeforeTheFirstEviction() {
     assertTrue(sendSince(0, "a").outcome() instanceof Outcome.Sent);
     chat.restart();
     assertTrue(sendSince(0, "b").outcome() instanceof Outcome.Sent);

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Guests enter, choose a password or leave, and what the next one of the same name finds.
+/// Guests who sign in, choose a password or leave, and the reuse of their names.
 final class GuestRulesTest {
   private final ChatBench chat = new ChatBench();
   private final long bob = chat.account("bob");
@@ -50,7 +50,7 @@ final class GuestRulesTest {
   }
 
   @Test
-  void aGuestDoesNotAlertEverybody() {
+  void aGuestCannotMentionAllMembers() {
     long anna = guest("anna");
     long room = chat.create(anna, "#room").outcome().id();
     long message = chat.send(anna, ConversationId.room(room), "@all").outcome().id();
@@ -74,7 +74,7 @@ final class GuestRulesTest {
   }
 
   @Test
-  void guestsEnterOnlyWhereTheyAreAllowed() {
+  void guestsCanSignInOnlyIfTheyAreAllowed() {
     for (Registration other :
         List.of(Registration.OPEN, Registration.INVITE, Registration.CLOSED)) {
       allow(other);
@@ -98,7 +98,7 @@ final class GuestRulesTest {
   }
 
   @Test
-  void aGuestWhoLeavesIsGoneFromRoomsAndTheNameIsFree() {
+  void aGuestWhoLeavesIsRemovedFromRoomsAndTheNameIsReleased() {
     long room = chat.create(bob, "#team").outcome().id();
     long anna = guest("anna");
     chat.join(anna, room);
@@ -113,14 +113,14 @@ final class GuestRulesTest {
   }
 
   @Test
-  void guestsInviteNobody() {
+  void guestsCannotInvite() {
     long anna = guest("anna");
     long room = chat.create(anna, "#read-this").outcome().id();
     assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.invite(anna, room, bob)));
   }
 
   @Test
-  void theNextOneOfTheSameNameInheritsNothing() {
+  void theNextUserOfTheSameNameInheritsNothing() {
     long room = chat.create(bob, "#team").outcome().id();
     long den = chat.createPrivate(bob, "#den").outcome().id();
     long anna = guest("anna");
@@ -177,7 +177,7 @@ final class GuestRulesTest {
     assertFalse(row(anna).isGuest());
     assertEquals(0, row(anna).generation());
     assertTrue(chat.state.member(room, anna).isPresent());
-    // The primary may have found the guest away before.
+    // The primary may already have proposed the guest's deletion.
     Digest noPassword = ChatBench.payload("");
     ApplyResult late =
         chat.apply(
@@ -188,7 +188,7 @@ final class GuestRulesTest {
   }
 
   @Test
-  void nobodyElseTakesOverAGuest() {
+  void anotherUserCannotTakeOverAGuestAccount() {
     long anna = guest("anna");
     assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(register("anna", bob)));
     assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(register("anna", 0)));
@@ -203,7 +203,7 @@ final class GuestRulesTest {
   }
 
   @Test
-  void guestsDoNotOwnWhatOthersNeed() {
+  void guestsCannotControlRoomsThatOthersDependOn() {
     long anna = guest("anna");
     assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.createPrivate(anna, "#den")));
     long room = chat.create(anna, "#open").outcome().id();
@@ -239,7 +239,7 @@ final class GuestRulesTest {
   }
 
   @Test
-  void aGuestIsInFewerRoomsThanAnAccount() {
+  void guestsHaveALowerRoomLimit() {
     long anna = guest("anna");
     for (int i = 0; i <= RoomRules.GUEST_ROOMS_MAX; i++) {
       Outcome outcome =

@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
-/// Translates every kind of write with all ids raised by 100, and with one id missing.
+/// Translates every kind of write, once with all ids increased by 100, and once with one id
+/// missing.
 final class IdTranslationTest {
   private static final RequestKey OPERATOR = ChatBench.request(0, "admin", "x");
 
@@ -67,9 +68,9 @@ final class IdTranslationTest {
         new Command.CreateAccount(9, OPERATOR, "bob", "hash"));
   }
 
-  /// What the client knew before was in the lost timeline.
+  /// The client's own `since` refers to the lost timeline, so it must be replaced.
   @Test
-  void aWriteMayHaveBeenAppliedSinceTheTimelinesParted() {
+  void sinceBecomesTheLastCommandCommonToBothTimelines() {
     for (Optional<String> name : List.of(Optional.<String>empty(), Optional.of("al"))) {
       RequestKey key = new RequestKey(name.isEmpty() ? 1 : 0, name, "r", DIGEST, Optional.of(7L));
       Command.Write write = new Command.LogoutAll(9, key);
@@ -99,7 +100,7 @@ final class IdTranslationTest {
   }
 
   @Test
-  void decisionsThatMayBeOutdatedAreNotReplayed() {
+  void operatorDecisionsThatMayBeStaleAreNotReplayed() {
     List<Command.Write> writes =
         List.of(
             new Command.ResetPassword(9, OPERATOR, 2, "hash"),

@@ -14,7 +14,7 @@ import holdfast.chat.model.RoomRole;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Who may register, and what an invite code is good for.
+/// The rules for signing up and for invite codes.
 final class InviteRulesTest {
   private static final Digest CODE = InviteCode.digest("kibomu-tasole-refina");
   private static final Digest OTHER = InviteCode.digest("another-one-of-them");
@@ -71,7 +71,7 @@ final class InviteRulesTest {
   }
 
   @Test
-  void registrationIsOpenUntilAnOperatorSaysOtherwise() {
+  void registrationIsOpenUntilAnOperatorChangesIt() {
     assertEquals(Optional.empty(), register("a", Optional.empty()));
     registration(Registration.INVITE);
     assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("b", Optional.empty()));
@@ -86,7 +86,7 @@ final class InviteRulesTest {
   }
 
   @Test
-  void operatorsMakeAccountsWithAOneTimePassword() {
+  void operatorsCreateAccountsWithAOneTimePassword() {
     registration(Registration.CLOSED);
     Command.CreateAccount create =
         new Command.CreateAccount(chat.now(), ChatBench.request(OPERATOR, "c", ""), "new", "hash");
@@ -97,7 +97,7 @@ final class InviteRulesTest {
     assertEquals(Optional.of(RejectionCode.USERNAME_TAKEN), refusal(chat.apply(again)));
   }
 
-  /// A command can mark one conversation as read.
+  /// Joining two rooms is a special case, because a command can add only one read mark.
   @Test
   void signingUpWithARoomsCodeJoinsThatRoomAndGeneral() {
     long general = chat.create(owner, "#general").outcome().id();
@@ -114,7 +114,7 @@ final class InviteRulesTest {
   }
 
   @Test
-  void aCodeWorksAsOftenAsItSaysAndLeadsToItsRoom() {
+  void aCodeJoinsItsRoomUntilItsUsesRunOut() {
     assertEquals(Optional.empty(), set(owner, CODE, room, 2, 7));
     assertEquals(Optional.empty(), register("a", Optional.of(CODE)));
     assertTrue(isMember("a"));
@@ -131,7 +131,7 @@ final class InviteRulesTest {
   }
 
   @Test
-  void onlyOperatorsAndThoseWhomTheyLetInLetOthersIn() {
+  void onlyCodesFromOperatorsOrInvitedUsersMarkAnAccountAsInvited() {
     long maker = chat.account("maker");
     long own = chat.createPrivate(maker, "#own").outcome().id();
     set(maker, CODE, own, 9, 7);
@@ -155,7 +155,7 @@ final class InviteRulesTest {
     chat.kick(owner, room, kicked);
     set(owner, CODE, room, 9, 7);
     assertEquals(
-        Optional.of(RejectionCode.FORBIDDEN), use(kicked, CODE), "the same code, prolonged");
+        Optional.of(RejectionCode.FORBIDDEN), use(kicked, CODE), "the same code, extended");
     assertEquals(Optional.empty(), use(chat.account("other"), CODE));
     set(owner, OTHER, room, 9, 7);
     assertEquals(Optional.empty(), use(kicked, OTHER));
@@ -169,21 +169,21 @@ final class InviteRulesTest {
   }
 
   @Test
-  void aCodeEndsWithItsTimeItsMakersRoleAndItsRoom() {
+  void aCodeIsInvalidAfterItsExpiryItsCreatorsDemotionOrItsRoomsClosing() {
     set(owner, CODE, room, 9, 1);
     chat.pass(DAY_MS - 1);
     assertEquals(Optional.empty(), register("a", Optional.of(CODE)));
     chat.pass(1);
     assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("b", Optional.of(CODE)));
     assertEquals(Optional.empty(), set(owner, OTHER, room, 9, 1));
-    assertEquals(Optional.empty(), chat.state.inviteCode(CODE), "removed when one is made");
+    assertEquals(Optional.empty(), chat.state.inviteCode(CODE), "removed when another code is created");
     assertEquals(Optional.empty(), register("c", Optional.of(OTHER)));
     chat.leave(owner, room);
     assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("d", Optional.of(OTHER)));
   }
 
   @Test
-  void onlyOwnersMakeCodesAndOnlyTheMakerChangesOne() {
+  void onlyOwnersCreateCodesAndOnlyTheCreatorUpdatesOne() {
     long a = chat.account("a");
     assertEquals(Optional.of(RejectionCode.NOT_A_MEMBER), set(a, CODE, room, 1, 7));
     set(owner, CODE, room, 1, 7);
@@ -195,9 +195,9 @@ final class InviteRulesTest {
     assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("b", Optional.of(CODE)));
   }
 
-  /// As listed, where nobody knows the word any more.
+  /// The list of codes has only their ids, because the codes themselves are not stored.
   @Test
-  void ownersEndTheCodesOfTheirRoomByIdAndOperatorsAnyCode() {
+  void ownersRevokeTheCodesOfTheirRoomByIdAndOperatorsAnyCode() {
     Digest byId = new Digest(CODE.high(), 0);
     long other = chat.account("other");
     long elsewhere = chat.create(other, "#elsewhere").outcome().id();
@@ -226,7 +226,7 @@ final class InviteRulesTest {
   }
 
   @Test
-  void aBannedAccountDoesNotReturnByACode() {
+  void aBannedAccountCannotRejoinWithACode() {
     long a = chat.account("a");
     set(owner, CODE, room, 9, 7);
     use(a, CODE);

@@ -3,12 +3,12 @@ package holdfast.chat;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Undoes writes since the last sync, transaction by transaction, like a disk that loses what was
-/// not synced. States that share a journal lose their writes together.
+/// An undo log that simulates a disk which loses unsynced transactions in a crash. States that
+/// share a journal lose their writes together.
 public final class Journal {
   private final List<Runnable> undos = new ArrayList<>();
 
-  /// For each committed transaction that is not synced: the number of undo steps before it.
+  /// For each committed but unsynced transaction, the number of undo steps that precede it.
   private final List<Integer> starts = new ArrayList<>();
 
   private int openFrom;
@@ -18,13 +18,13 @@ public final class Journal {
     undos.add(undo);
   }
 
-  /// Ends the open transaction.
+  /// Commits the open transaction.
   public void commit() {
     starts.add(openFrom);
     openFrom = undos.size();
   }
 
-  /// Takes back the open transaction.
+  /// Rolls back the open transaction.
   public void rollback() {
     while (undos.size() > openFrom) {
       undos.removeLast().run();
@@ -38,7 +38,7 @@ public final class Journal {
     openFrom = 0;
   }
 
-  /// The number of committed transactions that a crash may lose.
+  /// Returns the number of committed transactions that a crash may lose.
   public int unsynced() {
     return starts.size();
   }

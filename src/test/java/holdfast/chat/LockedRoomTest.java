@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A room that is being imported.
+/// The rules for a room that is being imported.
 final class LockedRoomTest {
   private final MemoryChatState state = new MemoryChatState();
   private final ChatMachine machine = new ChatMachine(state, ChatLimits.defaults());
@@ -21,7 +21,7 @@ final class LockedRoomTest {
 
   @ParameterizedTest
   @CsvSource({"2, true", "3, false"})
-  void fromVersion3OnItStaysOpenWhenItsOnlyMemberIsDeleted(int version, boolean isClosed) {
+  void fromVersion3OnALockedRoomStaysOpenWhenItsOnlyMemberIsDeleted(int version, boolean isClosed) {
     done(new Command.Found(1, "c", new byte[32], version));
     long anna = done(TestCommands.register(1, key(0, Optional.of("anna")), "hash"));
     long room =

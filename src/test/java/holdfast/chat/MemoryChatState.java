@@ -26,9 +26,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The chat tables in memory, for tests and the simulation. It checks that each row is consistent
-/// with earlier ones: a command applied twice, a gap in a conversation, or time running backwards
-/// breaks a `Check`. Every change can be undone through the journal.
+/// The chat tables in memory, for tests and the simulation. Each new row is checked against earlier
+/// ones, so a `Check` fails if a command is applied twice, a conversation has a gap, or time goes
+/// backwards. Every change can be undone through the journal.
 public final class MemoryChatState extends MemorySmallRows {
   /// A row of `addMark`.
   public record Mark(long id, long account, ConversationId conversation, long seq) {}
@@ -70,7 +70,8 @@ public final class MemoryChatState extends MemorySmallRows {
     this(new Journal());
   }
 
-  /// A copy of the tables with a journal of its own, `to`. Neither may be in a transaction.
+  /// Returns a copy of the tables that uses the journal `to`. Neither journal may have an open
+  /// transaction.
   public MemoryChatState copy(Journal to) {
     MemoryChatState copy = new MemoryChatState(to);
     copy.time = time;
@@ -99,7 +100,7 @@ public final class MemoryChatState extends MemorySmallRows {
     return copy;
   }
 
-  /// All tables that must be equal on servers that applied the same commands.
+  /// Returns all tables that must be equal on servers that applied the same commands.
   public List<Object> tables() {
     return List.of(
         time,
@@ -121,8 +122,8 @@ public final class MemoryChatState extends MemorySmallRows {
         smallRows());
   }
 
-  /// The number of messages of a room after `seq` that mention `account`, without deleted and
-  /// hidden ones.
+  /// Counts the room's messages after `seq` that mention `account`, excluding deleted and hidden
+  /// ones.
   public long mentionsAfter(long account, ConversationId room, long seq) {
     return mentions.stream()
         .filter(row -> row.account() == account || row.account() == ALL_MEMBERS)
@@ -134,7 +135,8 @@ public final class MemoryChatState extends MemorySmallRows {
         .count();
   }
 
-  /// The members that a message notified by name, ascending; none once it is deleted.
+  /// Returns the members that a message notified individually, in ascending order, or none if it is
+  /// deleted.
   public List<Long> notified(Message message) {
     return mentions.stream()
         .filter(row ->
@@ -153,17 +155,17 @@ public final class MemoryChatState extends MemorySmallRows {
         .orElse(seq);
   }
 
-  /// The changes of messages in log order.
+  /// Returns the changes to messages, in log order.
   public List<MessageChange> changes() {
     return List.copyOf(changes);
   }
 
-  /// The stored messages in log order.
+  /// Returns the stored messages, in log order.
   public List<Message> messages() {
     return List.copyOf(messages);
   }
 
-  /// This state is that of another cluster from now on.
+  /// Changes the cluster id, as a restore does.
   public void restoredAs(String id) {
     clusterId = Optional.of(id);
   }
@@ -192,7 +194,7 @@ public final class MemoryChatState extends MemorySmallRows {
 
   @Override
   public void setClusterIdentity(String id, byte[] key) {
-    Check.that(clusterId.isEmpty(), "cluster %s is founded again as %s", clusterId, id);
+    Check.that(clusterId.isEmpty(), "cluster %s is bootstrapped again as %s", clusterId, id);
     List<Byte> bytes = new ArrayList<>();
     for (byte b : key) {
       bytes.add(b);
@@ -242,7 +244,7 @@ public final class MemoryChatState extends MemorySmallRows {
   @Override
   public void freeName(long account, String newName) {
     Account old = existing(accounts, account);
-    Check.that(old.isDeleted(), "%s is used", old);
+    Check.that(old.isDeleted(), "%s is not deleted", old);
     remove(accountIds, old.username());
     insert(accountIds, newName, account);
     put(
@@ -360,7 +362,7 @@ public final class MemoryChatState extends MemorySmallRows {
     append(announcements, announcement);
   }
 
-  /// The announcements in log order.
+  /// Returns the announcements, in log order.
   public List<ChatEvent.Announced> announcements() {
     return List.copyOf(announcements);
   }
@@ -368,7 +370,7 @@ public final class MemoryChatState extends MemorySmallRows {
   @Override
   public void deleteAccount(long account, long deleted) {
     Account old = active(account);
-    Check.that(roomsOf(account).isEmpty(), "%s goes and is still in rooms", old);
+    Check.that(roomsOf(account).isEmpty(), "%s is deleted while it is still in rooms", old);
     put(
         accounts,
         account,
@@ -641,7 +643,7 @@ public final class MemoryChatState extends MemorySmallRows {
   @Override
   public void addReaction(Reaction reaction) {
     Check.that(
-        !existing(messageById, reaction.message()).deleted(), "%s to a deleted one", reaction);
+        !existing(messageById, reaction.message()).deleted(), "%s refers to a deleted message", reaction);
     Map<Long, Reaction> rows = reactionsTo(reaction.message());
     if (rows.isEmpty()) {
       put(reactions, reaction.message(), rows);
@@ -750,7 +752,8 @@ public final class MemoryChatState extends MemorySmallRows {
     append(requests, request);
   }
 
-  /// Rows are appended in log order: an id below the newest one is of a command applied twice.
+  /// Checks that rows are appended in log order. An id below the newest one means that a command
+  /// was applied twice.
   private void advanceTo(long id) {
     long before = newestId;
     Check.that(id >= before, "a row of command %d after one of %d", id, before);

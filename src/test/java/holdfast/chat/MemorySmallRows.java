@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// The small tables in memory: blocks, preferences, saved, invitations, and the state's timelines.
-/// Also records undo steps for every table.
+/// The small tables in memory, such as blocks, preferences, saved messages, invitations and
+/// timelines. Also provides the helpers that record undo steps for every table.
 public abstract class MemorySmallRows implements ChatState {
   private record Invitation(long room, long account) {}
 
@@ -164,7 +164,7 @@ public abstract class MemorySmallRows implements ChatState {
     removeAll(codes, code -> codes.get(code).room() == room);
   }
 
-  /// The accounts that `account` blocks, ascending.
+  /// Returns the accounts that `account` has blocked, in ascending order.
   public List<Long> blocked(long account) {
     return blocks.keySet().stream()
         .filter(block -> block.account() == account)
@@ -173,7 +173,7 @@ public abstract class MemorySmallRows implements ChatState {
         .toList();
   }
 
-  /// The preferences of `account` by name.
+  /// Returns the preferences of `account`, keyed by name.
   public Map<String, String> preferences(long account) {
     Map<String, String> found = new TreeMap<>();
     preferences.forEach((key, value) -> {
@@ -223,7 +223,7 @@ public abstract class MemorySmallRows implements ChatState {
     }
   }
 
-  /// The messages on which `account` has the flag, ascending.
+  /// Returns the messages on which `account` has the flag, in ascending order.
   public List<Long> flagged(long account, MessageFlag flag) {
     return flags.keySet().stream()
         .filter(row -> row.account() == account && row.flag() == flag)
@@ -260,7 +260,7 @@ public abstract class MemorySmallRows implements ChatState {
     }
   }
 
-  /// The record of actions, oldest first.
+  /// Returns the audit log, oldest action first.
   public List<AdminAction> adminActions() {
     return List.copyOf(actions.values());
   }
@@ -286,7 +286,7 @@ public abstract class MemorySmallRows implements ChatState {
         .forEach(action -> remove(actions, action.id()));
   }
 
-  /// The actions that are neither permanent nor among the newest, oldest first.
+  /// Returns the actions that are neither permanent nor among the newest, oldest first.
   private List<AdminAction> olderActions() {
     if (actions.size() <= AdminAction.NEWEST_KEPT) {
       return List.of();
@@ -514,7 +514,7 @@ public abstract class MemorySmallRows implements ChatState {
     remove(webhooks, secret);
   }
 
-  /// The bans from a room, in the order of the accounts' ids.
+  /// Returns the bans from a room, ordered by account id.
   public List<RoomBan> bans(long room) {
     return bans.values().stream()
         .filter(ban -> ban.room() == room)
@@ -544,7 +544,7 @@ public abstract class MemorySmallRows implements ChatState {
 
   static <K, V> V existing(Map<K, V> table, K key) {
     V value = table.get(key);
-    Check.that(value != null, "nothing has the key %s", key);
+    Check.that(value != null, "no row has the key %s", key);
     return value;
   }
 
@@ -554,7 +554,7 @@ public abstract class MemorySmallRows implements ChatState {
   }
 
   final <K, V> void insert(Map<K, V> table, K key, V value) {
-    Check.that(!table.containsKey(key), "%s: there is one already, %s", value, table.get(key));
+    Check.that(!table.containsKey(key), "%s conflicts with the existing row %s", value, table.get(key));
     put(table, key, value);
   }
 
@@ -573,7 +573,7 @@ public abstract class MemorySmallRows implements ChatState {
     table.keySet().stream().filter(which).toList().forEach(key -> remove(table, key));
   }
 
-  /// The rows that belong to `key`, perhaps none.
+  /// Returns the rows that belong to `key`, which may be none.
   static <K, V> Map<K, V> rowsOf(Map<K, ? extends Map<K, V>> table, K key) {
     Map<K, V> rows = table.get(key);
     return rows == null ? Map.of() : rows;

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Whom a message notifies, with an audience and by the rule of version 1.
+/// Tests which accounts a message notifies, both with an audience and under the rule of command
+/// version 1.
 final class MentionRulesTest {
   private final ChatBench chat = new ChatBench();
   private final long alice = chat.account("alice");
@@ -73,7 +74,7 @@ final class MentionRulesTest {
   }
 
   @Test
-  void namesStillCountWhenAllIsRefused() {
+  void individualMentionsStillCountWhenMentioningAllIsDenied() {
     assertEquals(Message.Kind.TO_ALL, send("one", new Audience(List.of(), true)).kind());
     ChatEvent.MessageSent again = send("two", new Audience(List.of(bob), true));
     assertEquals(Message.Kind.PLAIN, again.kind());
@@ -108,11 +109,11 @@ final class MentionRulesTest {
         "> **@bob**",
         "[@bob] (see above)"
       })
-  void namesBesideCodeAndLinksAreMentions(String text) {
+  void namesNextToCodeAndLinksAreMentions(String text) {
     assertEquals(Set.of("bob"), Mentions.namesInProse(text));
   }
 
-  /// With a scan for each link, a text of this length would take an hour.
+  /// If the text were rescanned for each link, this test would take an hour.
   @Test
   void unclosedLinksAreScannedOnce() {
     assertEquals(Set.of("bob"), Mentions.namesInProse("[](a:".repeat(500_000) + " @bob"));

@@ -205,7 +205,7 @@ final class MessageRulesTest {
   }
 
   @Test
-  void aRepeatChangesNothingAndEmitsNoEvents() {
+  void aDuplicateChangesNothingAndEmitsNoEvents() {
     long message = sent(alice, direct, "one");
     RequestKey key = ChatBench.request(alice, "e-1", "x");
     ApplyResult first = chat.apply(new Command.Edit(chat.now(), key, direct, message, "two"));
@@ -214,7 +214,8 @@ final class MessageRulesTest {
     ApplyResult again = chat.apply(new Command.Edit(chat.now(), key, direct, message, "two"));
     assertEquals(new ApplyResult(first.outcome(), true, List.of()), again);
     assertEquals("three", chat.state.message(message).orElseThrow().text());
-    // A repeat of the SEND returns its outcome even after the message was edited or deleted.
+    // A retry of the SEND returns its original outcome even after the message was edited or
+    // deleted.
     delete(alice, direct, false, message);
     assertEquals(
         Optional.of(new ChatMachine.EarlierRequest.Duplicate(first.outcome())),
@@ -234,7 +235,7 @@ final class MessageRulesTest {
   }
 
   @Test
-  void allMembersAreMentionedOnceAMinute() {
+  void allMembersAreMentionedAtMostOnceAMinute() {
     assertEquals(Message.Kind.TO_ALL, kindOf(sent(alice, room, "@All: lunch?")));
     assertEquals(Message.Kind.PLAIN, kindOf(sent(alice, room, "@here now!")));
     chat.pass(60_000);

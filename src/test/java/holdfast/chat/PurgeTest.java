@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// What a PURGE may delete, whatever it names.
+/// Tests that a PURGE deletes only what the rules allow, whichever messages it lists.
 final class PurgeTest {
   private final ChatBench chat = new ChatBench();
   private final long ann = chat.account("ann");
@@ -24,8 +24,7 @@ final class PurgeTest {
     }
   }
 
-  /// Has everything deleted that may be, and returns how many messages of the conversation are
-  /// left.
+  /// Tries to purge all messages of the conversation, and returns how many remain.
   private long leftAfterPurge(ConversationId conversation) {
     List<Long> all = LongStream.rangeClosed(1, chat.lastId()).boxed().toList();
     chat.apply(new Command.Purge(chat.now(), conversation, all));
@@ -47,7 +46,7 @@ final class PurgeTest {
   }
 
   @Test
-  void aDirectConversationIsKeptWhileOneOfTheTwoHasAnAccount() {
+  void aDirectConversationIsKeptWhileOneOfItsAccountsExists() {
     chat.delete(ann);
     chat.pass(2 * ChatLimits.DAY_MS);
     assertEquals(3, leftAfterPurge(talk));
@@ -62,7 +61,7 @@ final class PurgeTest {
     assertEquals(0, leftAfterPurge(talk));
   }
 
-  /// It may return with writes of its own.
+  /// The member may return with writes that refer to the messages.
   @Test
   void nothingIsDeletedWhileAMemberIsOutside() {
     chat.leave(ann, room);
@@ -75,9 +74,9 @@ final class PurgeTest {
     assertEquals(0, leftAfterPurge(den));
   }
 
-  /// The requests are forgotten, before a restart and after it.
+  /// The requests of purged messages have expired, both before and after a restart.
   @Test
-  void aRepeatOfAPurgedMessageIsNotRemembered() {
+  void aPurgedMessageIsNotInTheDedupTable() {
     long id =
         chat.send(ChatBench.request(bob, "b", "x"), talk, "x", java.util.Optional.empty())
             .outcome()

@@ -2,11 +2,11 @@ package holdfast.chat;
 
 import holdfast.chat.ChatEvent.RoomChange;
 
-/// Makes changes of rooms for tests.
+/// Creates room events for tests.
 public final class RoomEvents {
   private RoomEvents() {}
 
-  /// A change without detail, of which the time is not known.
+  /// Returns a room change that has no detail and the time 0.
   public static ChatEvent.RoomChanged changed(
       long id, int part, long room, RoomChange change, long account, long by) {
     return changed(id, part, room, change, account, by, new RoomChangeDetail.None());

@@ -65,7 +65,7 @@ final class RoomRulesTest {
   }
 
   @Test
-  void invitingTwiceOrAMemberSucceedsWithoutAnEvent() {
+  void invitingAMemberOrInvitingTwiceSucceedsWithoutAnEvent() {
     makeDen();
     chat.invite(owner, DEN, stranger);
     assertQuietlyDone(chat.invite(moderator, DEN, stranger));
@@ -277,7 +277,7 @@ final class RoomRulesTest {
     assertQuietlyDone(setPrivate(owner, false));
     assertDone(chat.join(stranger, DEN));
     assertDone(setPrivate(owner, true));
-    assertTrue(chat.state.member(DEN, stranger).isPresent(), "who is in stays");
+    assertTrue(chat.state.member(DEN, stranger).isPresent(), "existing members stay");
     assertDone(chat.leave(stranger, DEN));
     assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
   }
@@ -287,7 +287,7 @@ final class RoomRulesTest {
   }
 
   @Test
-  void othersAreToldWhySomebodyLeftOrWasKicked() {
+  void theEventCarriesTheReasonForLeavingOrForAKick() {
     makeDen();
     Optional<String> why = Optional.of("BANNED");
     ApplyResult left = chat.apply(new Command.LeaveRoom(chat.now(), chat.own(member), DEN, why));
@@ -322,7 +322,7 @@ final class RoomRulesTest {
   }
 
   @Test
-  void openInvitationsPerRoomAreLimited() {
+  void pendingInvitationsPerRoomAreLimited() {
     ChatBench small = new ChatBench(new ChatLimits(1_000, 10, 5, 5, 1, 1, 1, 1));
     long one = small.account("one");
     long two = small.account("two");
@@ -335,7 +335,7 @@ final class RoomRulesTest {
   }
 
   @Test
-  void groupsOfOthersLeaveAnAccountRoomsOfItsOwn() {
+  void groupsCannotUseUpAnAccountsRoomLimit() {
     ChatBench small = new ChatBench(new ChatLimits(1_000, 10, 5, 4));
     small.apply(new Command.Members(small.now(), false, Command.VERSION_1_1));
     long victim = small.account("victim");
@@ -377,7 +377,7 @@ final class RoomRulesTest {
   }
 
   @Test
-  void aBanCancelsTheInvitationOfAnAccountThatIsNoMember() {
+  void aBanCancelsThePendingInvitation() {
     makeDen();
     chat.invite(owner, DEN, stranger);
     assertQuietlyDone(chat.ban(moderator, DEN, stranger));
@@ -410,7 +410,7 @@ final class RoomRulesTest {
   }
 
   @Test
-  void repeatedRoomCommandsAreAppliedOnce() {
+  void duplicateRoomCommandsAreAppliedOnce() {
     makeDen();
     RequestKey request = ChatBench.request(owner, "k", "kick");
     Command kick = TestCommands.kick(chat.now(), request, DEN, member);

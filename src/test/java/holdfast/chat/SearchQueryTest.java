@@ -104,7 +104,7 @@ final class SearchQueryTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", " ", "\"", "\"\"", "*", "* * *", "!?-", "\u0301", "( ) AND", "\"\"\"\"\""})
-  void textWithoutWordsIsNoQuery(String text) {
+  void textWithoutWordsIsNotAQuery(String text) {
     assertEquals(text.contains("AND"), SearchQuery.parse(text).isPresent());
   }
 
@@ -122,7 +122,7 @@ final class SearchQueryTest {
   }
 
   @Test
-  void aVeryLongWordIsCut() {
+  void aVeryLongWordIsTruncated() {
     String word = "x".repeat(5_000);
     assertEquals(List.of("x".repeat(SearchWords.WORD_MAX)), SearchWords.of(word));
     assertTrue(fits(word, word + "y"));
@@ -130,9 +130,9 @@ final class SearchQueryTest {
     assertEquals(List.of("x".repeat(SearchWords.WORD_MAX - 1)), SearchWords.of(halves));
   }
 
-  /// Normalization sorts them: 8,000 in one message would take a tenth of a second.
+  /// Normalization sorts combining marks, so 8,000 of them in one message would take 100 ms.
   @Test
-  void thirtyMarksInARowAreLookedAt() {
+  void atMostThirtyConsecutiveMarksAreKept() {
     String nukta = "\u093C";
     String virama = "\u094D";
     assertEquals(

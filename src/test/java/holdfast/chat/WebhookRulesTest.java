@@ -27,7 +27,7 @@ final class WebhookRulesTest {
   }
 
   @Test
-  void aRoomHasALimitedNumberOfWebhooksWhichShareTheAccountOfTheirName() {
+  void webhooksPerRoomAreLimitedAndShareAnAccountByName() {
     long account = create("first").outcome().id();
     assertEquals(RejectionCode.BAD_REQUEST, refusal(create("first")));
     for (int i = 1; i < WebhookRules.WEBHOOKS_MAX; i++) {
@@ -39,14 +39,14 @@ final class WebhookRulesTest {
   }
 
   @Test
-  void aWebhookStopsWhileItsMakerIsDisabled() {
+  void aWebhookStopsWhileItsCreatorIsDisabled() {
     long account = create("secret").outcome().id();
     chat.apply(new Command.DisableAccount(chat.now(), chat.own(0), alice, true));
     assertEquals(RejectionCode.BAD_CREDENTIALS, refusal(post(account, "secret")));
   }
 
   @Test
-  void aWebhookDoesNotKeepItsRoomOpenAndEndsWithIt() {
+  void aWebhookDoesNotKeepItsRoomOpenAndIsDeletedWithIt() {
     long account = create("secret").outcome().id();
     chat.leave(alice, room);
     assertEquals(List.of(), chat.state.webhooks(room));

@@ -43,8 +43,8 @@ class ConsoleTextsTest {
         "NOT_A_MEMBER | you are not in #x; JOIN_ROOM first",
         "TIMEOUT | the outcome is unknown; repeat it with the same request_id",
         "BAD_REQUEST | `text` must have 1 to 8192 characters",
-        "BAD_REQUEST | `seqs` must be 1 to 64 seqs",
-        "BAD_REQUEST | `pattern` must be a name, with at most 4 `*` in it",
+        "BAD_REQUEST | `seqs` must be a list of 1 to 64 positive integers",
+        "BAD_REQUEST | `pattern` must be a name, with at most 4 `*` wildcards",
         "BUSY | not done: request_id 7 failed before it on this connection; repeat that one first"
       })
   void refusalsDoNotNameProtocolFields(ErrorCode code, String message) {

@@ -20,8 +20,8 @@ final class ErrorMessagesTest {
           "you are not in #team; JOIN_ROOM first",
           "not signed in; send LOGIN first",
           "wrong username, password or token",
-          "this request_id was used for a request with other content; take a new one",
-          "`seqs` must be 1 to 64 seqs",
+          "this request_id was already used for a request with different content; use a new one",
+          "`seqs` must be a list of 1 to 64 positive integers",
           "`username` must be a name",
           "too many requests; retry after retry_after_ms");
 

@@ -32,11 +32,11 @@ public final class BackupContent implements AutoCloseable {
     main.run("BEGIN");
     main.run("CREATE TEMP TABLE root(low, high, id, PRIMARY KEY (low, high, id)) WITHOUT ROWID");
     main.run("INSERT INTO root SELECT low, high, id FROM message WHERE reply_to = 0");
-    main.run("CREATE TEMP TABLE answer(id INTEGER PRIMARY KEY, root INTEGER, deleted INTEGER)");
-    main.run("CREATE INDEX temp.answer_by_root ON answer(root, id)");
+    main.run("CREATE TEMP TABLE reply(id INTEGER PRIMARY KEY, root INTEGER, deleted INTEGER)");
+    main.run("CREATE INDEX temp.reply_by_root ON reply(root, id)");
     PreparedQuery add =
         main.query(
-            "INSERT INTO answer SELECT ?1, coalesce((SELECT root FROM answer WHERE id = ?2), ?2), ?3");
+            "INSERT INTO reply SELECT ?1, coalesce((SELECT root FROM reply WHERE id = ?2), ?2), ?3");
     main.query("SELECT id, reply_to, deleted FROM message WHERE reply_to > 0 ORDER BY id")
         .visit(row -> add.with(row.getLong(1), row.getLong(2), row.getLong(3)).update() > 0);
   }
@@ -122,7 +122,7 @@ public final class BackupContent implements AutoCloseable {
 
   /// Returns the ids of a thread's replies that are not deleted, oldest first.
   public List<Long> replies(long root) {
-    return main.query("SELECT id FROM answer WHERE root = ? AND deleted = 0 ORDER BY id")
+    return main.query("SELECT id FROM reply WHERE root = ? AND deleted = 0 ORDER BY id")
         .with(root)
         .list(row -> row.getLong(1));
   }

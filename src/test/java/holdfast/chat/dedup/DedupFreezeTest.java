@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/// Remembered requests while a member is outside.
+/// Deduplication while a member is outside.
 final class DedupFreezeTest {
   private static final long AGE_MS = 1_000;
   private static final int KEPT = 40;
@@ -51,7 +51,7 @@ final class DedupFreezeTest {
   }
 
   @Test
-  void requestsAreNotForgottenWhileAMemberIsOutside() {
+  void requestsDoNotExpireWhileAMemberIsOutside() {
     chat.apply(note("before"));
     members(true);
     chat.apply(note("meanwhile"));
@@ -64,7 +64,7 @@ final class DedupFreezeTest {
   }
 
   @Test
-  void requestsThatWereAlreadyTooOldAreForgotten() {
+  void requestsThatHadAlreadyExpiredStayExpired() {
     chat.apply(note("old"));
     chat.pass(AGE_MS + 1);
     members(true);
@@ -72,7 +72,7 @@ final class DedupFreezeTest {
   }
 
   @Test
-  void forgettingResumesAfterTheRequestAge() {
+  void expiryResumesAfterTheRequestAge() {
     members(true);
     chat.apply(note("meanwhile"));
     others(6);
@@ -80,7 +80,7 @@ final class DedupFreezeTest {
     members(false);
     chat.pass(AGE_MS - 1);
     others(1);
-    assertTrue(isRemembered("meanwhile"), "whoever came back may still bring it in");
+    assertTrue(isRemembered("meanwhile"), "the returning member may still resubmit it");
     chat.pass(1);
     others(1);
     assertFalse(isRemembered("meanwhile"));
@@ -107,7 +107,7 @@ final class DedupFreezeTest {
     members(true);
     DedupFreeze freeze = chat.state.dedupFreeze();
     assertEquals(new DedupFreeze(3, chat.now(), 0), freeze);
-    assertEquals(OptionalLong.of(2), freeze.index(), "the last at which all were in");
+    assertEquals(OptionalLong.of(2), freeze.index(), "the last index at which all members were inside");
     chat.pass(10);
     members(true);
     assertEquals(freeze, chat.state.dedupFreeze());
@@ -129,9 +129,9 @@ final class DedupFreezeTest {
     assertTrue(isRemembered("just before it was known"));
     assertTrue(isFull(), "after a restart as well");
     members(false);
-    assertFalse(isFull(), "it matters no more");
+    assertFalse(isFull(), "the freeze has ended");
     others(KEPT);
-    assertFalse(isRemembered("just before it was known"), "no more than this is ever kept");
+    assertFalse(isRemembered("just before it was known"), "the capacity still applies");
   }
 
   private boolean isFull() {

@@ -21,8 +21,8 @@ final class RequestTableTest {
   private static final int STEPS = 400;
   private static final Digest DIGEST = new Digest(5, 5);
 
-  /// A simple model of the table: the newest request with the key counts, unless it is too old or
-  /// too many came after it.
+  /// A reference model of the table: a look-up finds the newest request with the key, unless it has
+  /// expired or too many requests followed it.
   private static final class Model {
     private final ChatLimits limits;
     private final List<DedupEntry> all = new ArrayList<>();
@@ -80,7 +80,7 @@ final class RequestTableTest {
     }
   }
 
-  /// Keys with few distinct low bits, so that they collide in the index.
+  /// Returns a key from a set with few distinct low bits, so that keys collide in the index.
   private static Digest key(int principal, int number) {
     return new Digest(principal * 1_000L + number, (number * 7L + principal) % 5);
   }
@@ -187,7 +187,7 @@ final class RequestTableTest {
   }
 
   @Test
-  void millionsOfExpiredRequestsAreRemovedInSteps() {
+  void millionsOfExpiredRequestsAreEvictedIncrementally() {
     ChatLimits limits = new ChatLimits(1_000, 100_000, 1, 1);
     RequestTable table = new RequestTable(limits);
     for (int i = 1; i <= 100_000; i++) {
@@ -195,7 +195,7 @@ final class RequestTableTest {
     }
     int before = table.size();
     table.add(new DedupEntry(200_000, 5_000, 1, new Digest(1, 1), DIGEST));
-    assertTrue(before - table.size() < 100, "all of them went at once");
+    assertTrue(before - table.size() < 100, "too many were evicted at once");
     for (int i = 1; i <= 2_000; i++) {
       assertEquals(Optional.empty(), table.find(Digest.of(Digest.bytesOf(i)), DIGEST, 5_000));
       table.add(new DedupEntry(200_000 + i, 5_000, 1, new Digest(i, -1), DIGEST));
@@ -204,8 +204,8 @@ final class RequestTableTest {
   }
 
   @Test
-  void requestsAfterManyTimelinesOrYearsOfSilenceAreFound() {
-    // Each starts a new chunk, so that places wrap around to 0.
+  void requestsAreFoundAfterManyTimelinesOrIdleYears() {
+    // Each request starts a new chunk, so the slots wrap around to 0.
     long far = EntryId.of(1L << EntryId.TERM_BITS, 1);
     long year = 365L * 24 * 60 * 60 * 1000;
     int requests = 3 * (RequestRing.SLOT_MAX / 4_096) / 2;

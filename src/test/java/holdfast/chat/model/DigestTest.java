@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /// Digests are stored on disk and compared between servers of different versions. This test
-/// computes their input independently, piece by piece.
+/// rebuilds their input independently of the production code.
 class DigestTest {
   private static final int ROUNDS = 2_000;
   private static final List<RejectionCode> REFUSALS =
@@ -64,7 +64,7 @@ class DigestTest {
     }
   }
 
-  /// A random outcome, added to `sha`.
+  /// Returns a random outcome, and adds it to `sha`.
   private Outcome outcome() {
     long id = random.nextLong();
     return switch (random.nextInt(3)) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class EntryIdTest {
   @Test
-  void aNewlyFoundedClusterAssignsGreaterIds() {
+  void aRestoredClusterAssignsGreaterIds() {
     long before = EntryId.of(7, 1_000_000);
     long first = EntryId.firstTermAfter(7);
     assertTrue(first > 7);
@@ -18,7 +18,7 @@ final class EntryIdTest {
   }
 
   @Test
-  void aClusterCanBeFoundedAgainRepeatedly() {
+  void aClusterCanBeRestoredManyTimes() {
     long term = 5;
     for (int times = 1; times <= 4_095; times++) {
       long next = EntryId.firstTermAfter(term + 3);

@@ -15,8 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class TimelinesTest {
-  /// A history: the first timeline up to 99, the first of server 3 from 100, an operator's second
-  /// from 140.
+  /// A history with three timelines: the first up to index 99, timeline 1 of server 3 from 100, and
+  /// timeline 2 of an operator from 140.
   private static final Timelines HISTORY = new Timelines(List.of(id(1, 3, 100), id(2, 0, 140)));
 
   private static long id(int number, int founder, long index) {
@@ -29,15 +29,15 @@ final class TimelinesTest {
     assertFalse(HISTORY.isLost(id(0, 0, 99)));
     assertTrue(HISTORY.isLost(id(0, 0, 100)), "where the next one begins");
     assertTrue(HISTORY.isLost(id(0, 0, 1_000)));
-    assertTrue(HISTORY.isLost(id(1, 2, 120)), "another founder's");
+    assertTrue(HISTORY.isLost(id(1, 2, 120)), "created by another server");
     assertTrue(HISTORY.isLost(id(1, 4, 120)));
     assertFalse(HISTORY.isLost(id(1, 3, 139)));
     assertTrue(HISTORY.isLost(id(1, 3, 140)));
     assertFalse(HISTORY.isLost(id(2, 0, 140)));
-    assertFalse(HISTORY.isLost(id(2, 0, 1_000)), "it may yet come");
-    assertTrue(HISTORY.isLost(id(2, 0, 120)), "it never was there");
-    assertFalse(HISTORY.isLost(id(2, 1, 150)), "nor is a timeline lost that may yet come");
-    assertFalse(HISTORY.isLost(0), "no command's");
+    assertFalse(HISTORY.isLost(id(2, 0, 1_000)), "it may still be applied");
+    assertTrue(HISTORY.isLost(id(2, 0, 120)), "its timeline began later");
+    assertFalse(HISTORY.isLost(id(2, 1, 150)), "a later timeline is not lost");
+    assertFalse(HISTORY.isLost(0), "0 identifies no command");
   }
 
   @Test
@@ -49,7 +49,7 @@ final class TimelinesTest {
     assertEquals(140, HISTORY.indexOf(id(1, 3, 150)));
     assertEquals(150, HISTORY.indexOf(id(2, 0, 150)));
     assertEquals(140, HISTORY.indexOf(id(2, 0, 120)));
-    assertEquals(Long.MAX_VALUE, HISTORY.indexOf(id(2, 1, 1)), "not come to yet");
+    assertEquals(Long.MAX_VALUE, HISTORY.indexOf(id(2, 1, 1)), "its timeline has not been reached");
   }
 
   @Test

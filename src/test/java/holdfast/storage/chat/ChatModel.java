@@ -27,7 +27,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The expected results of reads, computed from tables in memory without any index.
+/// A reference model of the reads. It computes their expected results from tables in memory,
+/// without any index.
 public final class ChatModel {
   private final MemoryChatState state = new MemoryChatState();
   private final ChatMachine machine = new ChatMachine(state, StoreBench.LIMITS);
@@ -54,8 +55,8 @@ public final class ChatModel {
     return applied;
   }
 
-  /// Whether `account` may see the event now: a room's events are for its present members, from
-  /// their joining on.
+  /// Returns whether `account` may see the event now. A room's events are visible to its current
+  /// members, from the time they joined.
   private boolean concerns(ChatEvent event, long account) {
     return switch (event) {
       case ChatEvent.MessageSent sent -> isShared(sent.conversation(), account, event);
@@ -91,7 +92,7 @@ public final class ChatModel {
         : List.of(conversation.low(), conversation.high());
   }
 
-  /// The answer of a machine that was never restarted.
+  /// Looks up an earlier request in a machine that was never restarted.
   public Optional<ChatMachine.EarlierRequest> remembered(RequestKey key) {
     return machine.findEarlier(key);
   }
@@ -112,7 +113,8 @@ public final class ChatModel {
     return List.copyOf(rooms);
   }
 
-  /// Whether nobody can read the conversation any more, so that its messages may be purged.
+  /// Returns whether no account can read the conversation any more, so that its messages may be
+  /// purged.
   public boolean isEnded(ConversationId conversation) {
     return conversation.isRoom()
         ? state.room(conversation.roomId()).orElseThrow().closed()
@@ -123,7 +125,7 @@ public final class ChatModel {
     return state.account(account).orElseThrow().isDeleted();
   }
 
-  /// Every conversation that has a message or could have one.
+  /// Returns every conversation that has a message or could have one.
   public List<ConversationId> conversations() {
     TreeSet<ConversationId> found = new TreeSet<>();
     rooms.forEach(room -> found.add(ConversationId.room(room)));
@@ -135,17 +137,17 @@ public final class ChatModel {
     return List.copyOf(found);
   }
 
-  /// The conversations whose messages somebody can read. The others may be purged.
+  /// Returns the conversations that some account can read. The others may be purged.
   public List<ConversationId> readable() {
     return conversations().stream().filter(found -> !isEnded(found)).toList();
   }
 
-  /// The accounts that can read.
+  /// Returns the accounts that can read messages.
   public List<Long> readers() {
     return accounts.stream().filter(account -> !isDeleted(account)).toList();
   }
 
-  /// Requests before this time are forgotten. The rows of some may be purged.
+  /// Returns the time before which requests have expired. Some of their rows may have been purged.
   public long rememberedSince() {
     return state.dedupFreeze().retentionStart(state.time(), StoreBench.LIMITS.requestAgeMs());
   }
@@ -156,7 +158,7 @@ public final class ChatModel {
         .toList();
   }
 
-  /// The messages that `account` has not hidden.
+  /// Returns the messages that `account` has not hidden.
   private List<Message> shownTo(long account, ConversationId conversation) {
     return messagesOf(conversation).stream()
         .filter(m -> !state.isHidden(account, conversation, m.seq()))
@@ -191,7 +193,7 @@ public final class ChatModel {
         .toList();
   }
 
-  /// The replies that `account` sees in the thread that has the message `seq`.
+  /// Returns the replies that `account` sees in the thread that contains the message `seq`.
   public List<ShownMessage> thread(long account, ConversationId conversation, long seq) {
     Optional<Long> root = Optional.of(state.threadRoot(conversation, seq));
     return shownTo(account, conversation).stream()
@@ -200,7 +202,7 @@ public final class ChatModel {
         .toList();
   }
 
-  /// The list of mentions of `account`, newest first.
+  /// Returns the mentions of `account`, newest first.
   public List<ShownMessage> mentions(long account, boolean unseenOnly) {
     return state.messages().reversed().stream()
         .filter(m -> m.kind().isToAll() || state.notified(m).contains(account))
@@ -236,14 +238,15 @@ public final class ChatModel {
     return new Page<>(older.subList(from, older.size()), from > 0);
   }
 
-  /// The messages of a conversation, in a room without the replies that are no broadcasts.
+  /// Returns the messages of a conversation. In a room, it omits replies unless they are
+  /// broadcasts.
   public List<Message> timeline(long account, ConversationId conversation) {
     return shownTo(account, conversation).stream()
         .filter(m -> !conversation.isRoom() || m.replyTo().isEmpty() || m.broadcast())
         .toList();
   }
 
-  /// All messages that `account` finds, newest first.
+  /// Returns all messages that a search by `account` finds, newest first.
   public List<ShownMessage> search(
       long account, SearchQuery query, Optional<ConversationId> conversation) {
     return state.messages().reversed().stream()
@@ -255,7 +258,7 @@ public final class ChatModel {
         .toList();
   }
 
-  /// All conversations of `account`.
+  /// Returns all conversations of `account`.
   public List<ConversationRow> conversationsOf(long account) {
     record Placed(long place, ConversationRow row) {}
     List<Placed> placed = new ArrayList<>();
@@ -291,7 +294,7 @@ public final class ChatModel {
     return placed.stream().map(Placed::row).toList();
   }
 
-  /// The accounts with which it has a direct conversation, except itself.
+  /// Returns the other accounts with which `account` has a direct conversation.
   public List<Long> talksWith(long account) {
     return accounts.stream()
         .filter(other -> other != account)
@@ -345,7 +348,7 @@ public final class ChatModel {
         .toList();
   }
 
-  /// The events that concern `account` after a position, up to the command `upToId`.
+  /// Returns the events that concern `account` after a position, up to the command `upToId`.
   public List<ChatEvent> missed(long account, long afterId, int afterPart, long upToId) {
     return events.stream()
         .filter(event -> concerns(event, account))
@@ -362,7 +365,8 @@ public final class ChatModel {
         && state.isHidden(account, sent.conversation(), sent.seq());
   }
 
-  /// The event with the present state of its message; empty for an edit of a deleted message.
+  /// Returns the event with the current state of its message, or empty for an edit of a deleted
+  /// message.
   private Optional<ChatEvent> asThingsAre(ChatEvent event) {
     return switch (event) {
       case ChatEvent.MessageSent sent ->

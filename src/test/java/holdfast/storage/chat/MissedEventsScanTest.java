@@ -106,7 +106,7 @@ final class MissedEventsScanTest {
     assertEquals(FAR, third.lastId());
   }
 
-  /// A thousand of the longest messages would take 32 MB.
+  /// A thousand messages of the maximum length would take 32 MB.
   @Test
   void longTextsMakeAPageShort() {
     store.begin();
@@ -125,7 +125,7 @@ final class MissedEventsScanTest {
   }
 
   @Test
-  void manyEventsOfOthersDoNotHideAnAccountsOwn() {
+  void manyEventsOfOtherAccountsDoNotHideAnAccountsOwn() {
     // Bob left before the first message in the room, which the SQL query does not consider.
     store.begin();
     store.chat().addRoom(new Room(3, "#r", "", false, false));
@@ -241,7 +241,7 @@ final class MissedEventsScanTest {
   }
 
   @Test
-  void aPositionOfTheTimelineBeforeContinues() {
+  void aPositionInThePreviousTimelineCanBeResumed() {
     long first = EntryId.of(new Timeline(1, 3).firstTerm(), 7);
     store.begin();
     send(5, ConversationId.direct(1, 2), 1);
@@ -285,7 +285,7 @@ final class MissedEventsScanTest {
     assertPagesOfADeletedAccount(List.of(256, 1_000));
   }
 
-  /// Each page looks at all rooms.
+  /// This test is slow, because each page examines all rooms.
   @Tag("nightly")
   @Test
   void theEventsOfOneCommandMayFillManyShortPages() {
@@ -325,7 +325,7 @@ final class MissedEventsScanTest {
       assertEquals(gone + 1, found.getLast().id());
       assertEquals(all.size() + 1, found.size());
     }
-    // From the position of the command itself on, none of its events is repeated.
+    // A scan that starts after the whole command returns none of its events.
     assertEquals(List.of(gone + 1), ids(page(2, gone, MissedEvents.WHOLE_COMMAND, 5)));
   }
 
