@@ -74,7 +74,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Creates an account that cannot sign in until it is claimed, or maps the item to an `existing` one.
+  /// Creates an account that cannot sign in until it is claimed, or maps the item to an `existing`
+  /// one.
   ///
   /// @param face the avatar of a new account, as in SET_PROFILE
   record ImportAccount(

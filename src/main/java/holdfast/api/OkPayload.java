@@ -652,7 +652,8 @@ public sealed interface OkPayload {
     /// per room.
     public String description() {
       Optional<String> state =
-          options.posting.map(who -> who.equals(RoomOptions.Posting.NOBODY.text()) ? "[archived]" : "[read-only]");
+          options.posting.map(
+              who -> who.equals(RoomOptions.Posting.NOBODY.text()) ? "[archived]" : "[read-only]");
       return Stream.of(options.title, state, Optional.of(topic).filter(text -> !text.isEmpty()))
           .flatMap(Optional::stream)
           .collect(Collectors.joining(" · "));

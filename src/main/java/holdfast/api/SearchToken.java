@@ -24,7 +24,6 @@ public final class SearchToken {
         return id.get();
       }
     }
-    throw new InvalidRequestException(
-        "`before` is invalid: use `next` from the previous page");
+    throw new InvalidRequestException("`before` is invalid: use `next` from the previous page");
   }
 }

@@ -176,7 +176,8 @@ final class InviteRulesTest {
     chat.pass(1);
     assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("b", Optional.of(CODE)));
     assertEquals(Optional.empty(), set(owner, OTHER, room, 9, 1));
-    assertEquals(Optional.empty(), chat.state.inviteCode(CODE), "removed when another code is created");
+    assertEquals(
+        Optional.empty(), chat.state.inviteCode(CODE), "removed when another code is created");
     assertEquals(Optional.empty(), register("c", Optional.of(OTHER)));
     chat.leave(owner, room);
     assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("d", Optional.of(OTHER)));

@@ -107,7 +107,8 @@ final class DedupFreezeTest {
     members(true);
     DedupFreeze freeze = chat.state.dedupFreeze();
     assertEquals(new DedupFreeze(3, chat.now(), 0), freeze);
-    assertEquals(OptionalLong.of(2), freeze.index(), "the last index at which all members were inside");
+    assertEquals(
+        OptionalLong.of(2), freeze.index(), "the last index at which all members were inside");
     chat.pass(10);
     members(true);
     assertEquals(freeze, chat.state.dedupFreeze());
