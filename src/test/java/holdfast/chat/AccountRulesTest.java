@@ -68,13 +68,13 @@ final class AccountRulesTest {
   void aPasswordThatWasChangedInTheMeantimeIsRejected() {
     chat.setPassword(alice, "hash of alice", "b");
     ApplyResult late = chat.setPassword(alice, "hash of alice", "c");
-    assertEquals(RejectionCode.BAD_CREDENTIALS, ChatBench.refusal(late));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, ChatBench.rejection(late));
     assertEquals("b", row(alice).passwordHash());
     Digest old = ChatBench.payload("hash of alice");
     RequestKey request = ChatBench.request(alice, "d", "");
     assertEquals(
         RejectionCode.BAD_CREDENTIALS,
-        ChatBench.refusal(chat.apply(new Command.DeleteAccount(chat.now(), request, old))));
+        ChatBench.rejection(chat.apply(new Command.DeleteAccount(chat.now(), request, old))));
     assertFalse(row(alice).isDeleted());
   }
 
@@ -90,7 +90,7 @@ final class AccountRulesTest {
     assertEquals("hi", chat.state.message(3).orElseThrow().text());
     assertEquals(
         RejectionCode.USERNAME_TAKEN,
-        ChatBench.refusal(
+        ChatBench.rejection(
             chat.apply(
                 TestCommands.register(
                     chat.now(), ChatBench.registration("alice", "again"), "hash"))));
@@ -130,9 +130,9 @@ final class AccountRulesTest {
     chat.send(alice, direct, "hi");
     chat.createPrivate(bob, "#den");
     chat.delete(alice);
-    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.send(bob, direct, "?")));
-    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.invite(bob, 4, alice)));
-    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.block(bob, alice)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.rejection(chat.send(bob, direct, "?")));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.rejection(chat.invite(bob, 4, alice)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.rejection(chat.block(bob, alice)));
     assertFalse(chat.markRead(bob, direct, 3).outcome() instanceof Outcome.Rejected);
     assertEquals(1, chat.state.readSeq(bob, direct));
   }
@@ -140,8 +140,8 @@ final class AccountRulesTest {
   @Test
   void writesFromADeletedAccountAreRejected() {
     chat.delete(alice);
-    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.send(alice, direct, "boo")));
-    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.create(alice, "#den")));
+    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.rejection(chat.send(alice, direct, "boo")));
+    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.rejection(chat.create(alice, "#den")));
     long seen = row(alice).lastSeen();
     chat.pass(50);
     chat.apply(new Command.Seen(chat.now(), List.of(alice, bob)));
@@ -195,9 +195,9 @@ final class AccountRulesTest {
     chat.invite(alice, den, bob);
     chat.block(bob, alice);
     assertFalse(chat.state.isInvited(den, bob));
-    assertEquals(RejectionCode.BLOCKED, ChatBench.refusal(chat.invite(alice, den, bob)));
+    assertEquals(RejectionCode.BLOCKED, ChatBench.rejection(chat.invite(alice, den, bob)));
     assertEquals(
-        RejectionCode.BLOCKED, ChatBench.refusal(delete(direct, sent, Optional.of("read this"))));
+        RejectionCode.BLOCKED, ChatBench.rejection(delete(direct, sent, Optional.of("read this"))));
     assertTrue(delete(direct, sent, Optional.empty()).outcome() instanceof Outcome.Done);
   }
 
@@ -210,7 +210,7 @@ final class AccountRulesTest {
   @Test
   void aBlockedAccountCannotSendButTheOtherCan() {
     assertEquals(done(3), chat.block(bob, alice));
-    assertEquals(RejectionCode.BLOCKED, ChatBench.refusal(chat.send(alice, direct, "?")));
+    assertEquals(RejectionCode.BLOCKED, ChatBench.rejection(chat.send(alice, direct, "?")));
     assertEquals(0, chat.state.lastSeq(direct));
     assertFalse(chat.send(bob, direct, "!").outcome() instanceof Outcome.Rejected);
     chat.unblock(bob, alice);
@@ -231,9 +231,9 @@ final class AccountRulesTest {
     chat.block(bob, alice);
     assertEquals(done(4), chat.block(bob, alice));
     assertEquals(done(5), chat.unblock(alice, bob));
-    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.block(bob, 77)));
-    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.unblock(bob, 77)));
-    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.refusal(chat.block(bob, bob)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.rejection(chat.block(bob, 77)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.rejection(chat.unblock(bob, 77)));
+    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.rejection(chat.block(bob, bob)));
   }
 
   @Test
@@ -243,11 +243,12 @@ final class AccountRulesTest {
     long two = small.account("two");
     long three = small.account("three");
     small.block(one, two);
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.block(one, three)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(small.block(one, three)));
     assertFalse(small.block(one, two).outcome() instanceof Outcome.Rejected);
     small.prefer(one, "a", Optional.of("1"));
     small.prefer(one, "b", Optional.of("1"));
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.prefer(one, "c", Optional.of("1"))));
+    assertEquals(
+        RejectionCode.LIMIT, ChatBench.rejection(small.prefer(one, "c", Optional.of("1"))));
     small.prefer(one, "b", Optional.of("2"));
     assertEquals(Optional.of("2"), small.state.preference(one, "b"));
     small.prefer(one, "a", Optional.empty());
@@ -270,7 +271,7 @@ final class AccountRulesTest {
     assertEquals(
         List.of(RoomChange.LEFT, RoomChange.CLOSED), ChatBench.changes(chat.leave(alice, 3)));
     assertFalse(chat.state.isInvited(3, bob));
-    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(chat.join(bob, 3)));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.rejection(chat.join(bob, 3)));
   }
 
   private ApplyResult byOperator(String requestId, Function<RequestKey, Command> command) {
@@ -302,7 +303,7 @@ final class AccountRulesTest {
                 ChatBench.request(late, "s", "x"),
                 "own",
                 oneTime));
-    assertEquals(RejectionCode.BAD_CREDENTIALS, ChatBench.refusal(tooLate));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, ChatBench.rejection(tooLate));
   }
 
   @Test
@@ -310,7 +311,7 @@ final class AccountRulesTest {
     long alice = chat.account("alice");
     long bob = chat.account("bob");
     byOperator("d", key -> new Command.DisableAccount(chat.now(), key, alice, true));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.create(alice, "#den")));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.create(alice, "#den")));
     assertTrue(chat.create(bob, "#den").outcome() instanceof Outcome.Done);
     ApplyResult again =
         byOperator("d2", key -> new Command.DisableAccount(chat.now(), key, alice, true));
@@ -319,7 +320,7 @@ final class AccountRulesTest {
     assertTrue(chat.create(alice, "#other").outcome() instanceof Outcome.Done);
     assertEquals(
         RejectionCode.NO_SUCH_USER,
-        ChatBench.refusal(
+        ChatBench.rejection(
             byOperator("n", key -> new Command.DisableAccount(chat.now(), key, 999, true))));
   }
 
@@ -366,8 +367,8 @@ final class AccountRulesTest {
         chat.apply(
                 new Command.UseTicket(chat.now(), key, generation, session, asker, until, "phone"))
             .outcome();
-    return outcome instanceof Outcome.Rejected refused
-        ? Optional.of(refused.code())
+    return outcome instanceof Outcome.Rejected rejected
+        ? Optional.of(rejected.code())
         : Optional.empty();
   }
 
@@ -408,15 +409,15 @@ final class AccountRulesTest {
 
   @Test
   void aTicketExpiresAndIsRevokedWithTheSessionThatRequestedIt() {
-    Optional<RejectionCode> refused = Optional.of(RejectionCode.BAD_CREDENTIALS);
+    Optional<RejectionCode> rejected = Optional.of(RejectionCode.BAD_CREDENTIALS);
     long until = chat.now() + 60_000;
     seen(alice, 0, 6);
     endSession(alice, 6);
-    assertEquals(refused, useTicket("asker ended", 0, 7, 6, until));
+    assertEquals(rejected, useTicket("asker ended", 0, 7, 6, until));
     chat.pass(60_000);
-    assertEquals(refused, useTicket("late", 0, 8, 5, until));
+    assertEquals(rejected, useTicket("late", 0, 8, 5, until));
     chat.logoutAll(alice);
-    assertEquals(refused, useTicket("all void", 0, 9, 5, chat.now() + 60_000));
+    assertEquals(rejected, useTicket("all void", 0, 9, 5, chat.now() + 60_000));
     assertEquals(List.of(), chat.state.loginSessions(alice));
   }
 
@@ -424,7 +425,7 @@ final class AccountRulesTest {
   void anEndedSessionIsKeptUntilAllTokensAreRevoked() {
     long alice = chat.account("alice");
     seen(alice, 0, 7);
-    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.refusal(endSession(alice, 8)));
+    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.rejection(endSession(alice, 8)));
     assertTrue(endSession(alice, 7).outcome() instanceof Outcome.Done);
     seen(alice, 0, 7);
     assertTrue(chat.state.loginSession(alice, 7).orElseThrow().ended());
@@ -441,7 +442,7 @@ final class AccountRulesTest {
       assertTrue(endSession(alice, other).outcome() instanceof Outcome.Done);
     }
     seen(alice, 0, 3_000);
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(endSession(alice, 3_000)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(endSession(alice, 3_000)));
     chat.logoutAll(alice);
     assertEquals(List.of(), chat.state.loginSessions(alice));
     seen(alice, 0, 299);

@@ -1,6 +1,6 @@
 package holdfast.chat;
 
-import static holdfast.chat.ChatBench.refusal;
+import static holdfast.chat.ChatBench.rejection;
 import static holdfast.chat.ChatBench.request;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -35,17 +35,17 @@ final class AdministratorRulesTest {
   @Test
   void aCommandLoggedAfterADismissalIsRejected() {
     bench.apply(new Command.SetAdministrator(bench.now(), bench.own(0), anna, true));
-    assertEquals(RejectionCode.FORBIDDEN, refusal(resetBob()));
+    assertEquals(RejectionCode.FORBIDDEN, rejection(resetBob()));
     Command code =
         new Command.SetInviteCode(bench.now(), bench.own(anna), new Digest(1, 2), 0, 1, 1);
-    assertEquals(RejectionCode.FORBIDDEN, refusal(bench.apply(code)));
+    assertEquals(RejectionCode.FORBIDDEN, rejection(bench.apply(code)));
   }
 
   @Test
   void aPrivateRoomCannotBeTakenOver() {
     long room = bench.createPrivate(bob, "#secret").outcome().id();
     Command give = new Command.GiveRoom(bench.now(), bench.own(anna), room, anna);
-    assertEquals(RejectionCode.NO_SUCH_ROOM, refusal(bench.apply(give)));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, rejection(bench.apply(give)));
   }
 
   private List<Command> writesWithoutEffect() {
@@ -80,6 +80,6 @@ final class AdministratorRulesTest {
     for (int i = 0; i < AdministratorRules.RESETS_MAX; i++) {
       assertInstanceOf(Outcome.Done.class, resetBob().outcome());
     }
-    assertEquals(RejectionCode.LIMIT, refusal(resetBob()));
+    assertEquals(RejectionCode.LIMIT, rejection(resetBob()));
   }
 }

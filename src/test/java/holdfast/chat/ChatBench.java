@@ -187,7 +187,7 @@ public final class ChatBench {
   }
 
   /// Returns the rejection code, and fails if the command was not rejected.
-  static RejectionCode refusal(ApplyResult applied) {
+  static RejectionCode rejection(ApplyResult applied) {
     return assertInstanceOf(Outcome.Rejected.class, applied.outcome()).code();
   }
 

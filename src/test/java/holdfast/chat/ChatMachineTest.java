@@ -55,7 +55,7 @@ final class ChatMachineTest {
         chat.apply(
             TestCommands.register(
                 chat.now(), ChatBench.registration("bob", "another"), "other hash"));
-    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(applied));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.rejection(applied));
     assertEquals("hash of bob", chat.state.account(bob).orElseThrow().passwordHash());
   }
 
@@ -97,31 +97,31 @@ final class ChatMachineTest {
     RequestKey request = ChatBench.request(alice, "x", "y");
     assertEquals(
         RejectionCode.NO_SUCH_MESSAGE,
-        ChatBench.refusal(chat.send(request, direct, "two", Optional.of(3L))));
+        ChatBench.rejection(chat.send(request, direct, "two", Optional.of(3L))));
     RequestKey other = ChatBench.request(alice, "x2", "y");
     assertEquals(
         RejectionCode.NO_SUCH_MESSAGE,
-        ChatBench.refusal(chat.send(other, direct, "two", Optional.of(99L))));
+        ChatBench.rejection(chat.send(other, direct, "two", Optional.of(99L))));
     assertEquals(0, chat.state.lastSeq(direct));
   }
 
   @Test
   void writesOfUnknownAccountsAreRejected() {
-    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.send(77, direct, "boo")));
-    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.create(77, "#x")));
+    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.rejection(chat.send(77, direct, "boo")));
+    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.rejection(chat.create(77, "#x")));
   }
 
   @Test
   void sendToUnknownAccountIsRejected() {
     ConversationId nobody = ConversationId.direct(alice, 77);
-    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.send(alice, nobody, "boo")));
-    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.markRead(alice, nobody, 0)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.rejection(chat.send(alice, nobody, "boo")));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.rejection(chat.markRead(alice, nobody, 0)));
   }
 
   @Test
   void sendToAConversationOfOtherAccountsIsRejected() {
     long carol = chat.account("carol");
-    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.refusal(chat.send(carol, direct, "boo")));
+    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.rejection(chat.send(carol, direct, "boo")));
   }
 
   @Test
@@ -164,7 +164,7 @@ final class ChatMachineTest {
   @Test
   void markReadNeedsAMessageOfTheConversation() {
     chat.send(alice, ConversationId.direct(alice, alice), "note");
-    assertEquals(RejectionCode.NO_SUCH_MESSAGE, ChatBench.refusal(chat.markRead(bob, direct, 3)));
+    assertEquals(RejectionCode.NO_SUCH_MESSAGE, ChatBench.rejection(chat.markRead(bob, direct, 3)));
   }
 
   @Test
@@ -180,7 +180,7 @@ final class ChatMachineTest {
   @Test
   void theNameOfAnOpenRoomCannotBeUsedAgain() {
     chat.create(alice, "#den");
-    assertEquals(RejectionCode.ROOM_EXISTS, ChatBench.refusal(chat.create(bob, "#den")));
+    assertEquals(RejectionCode.ROOM_EXISTS, ChatBench.rejection(chat.create(bob, "#den")));
   }
 
   @Test
@@ -188,8 +188,8 @@ final class ChatMachineTest {
     chat.create(alice, "#den");
     ConversationId den = ConversationId.room(3);
     chat.send(alice, den, "mine");
-    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.send(bob, den, "boo")));
-    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.markRead(bob, den, 4)));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.rejection(chat.send(bob, den, "boo")));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.rejection(chat.markRead(bob, den, 4)));
     chat.join(bob, 3);
     assertEquals(new Outcome.Sent(8, den, 2, chat.now()), chat.send(bob, den, "hi").outcome());
   }
@@ -200,16 +200,16 @@ final class ChatMachineTest {
     RequestKey request = ChatBench.request(bob, "x", "y");
     assertEquals(
         RejectionCode.NOT_A_MEMBER,
-        ChatBench.refusal(chat.send(request, ConversationId.room(3), "?", Optional.of(99L))));
+        ChatBench.rejection(chat.send(request, ConversationId.room(3), "?", Optional.of(99L))));
   }
 
   @Test
   void commandsForAnUnknownRoomAreRejected() {
     assertEquals(
         RejectionCode.NO_SUCH_ROOM,
-        ChatBench.refusal(chat.send(alice, ConversationId.room(9), "a")));
-    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(chat.join(alice, 9)));
-    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(chat.leave(alice, 9)));
+        ChatBench.rejection(chat.send(alice, ConversationId.room(9), "a")));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.rejection(chat.join(alice, 9)));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.rejection(chat.leave(alice, 9)));
   }
 
   @Test
@@ -234,7 +234,7 @@ final class ChatMachineTest {
   @Test
   void joiningAPrivateRoomNeedsAnInvitation() {
     chat.createPrivate(alice, "#den");
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(bob, 3)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.join(bob, 3)));
     assertFalse(chat.join(alice, 3).outcome() instanceof Outcome.Rejected);
   }
 
@@ -244,7 +244,7 @@ final class ChatMachineTest {
     long one = small.account("one");
     long two = small.account("two");
     small.create(one, "#a");
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.join(two, 3)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(small.join(two, 3)));
   }
 
   @Test
@@ -255,8 +255,8 @@ final class ChatMachineTest {
     small.create(one, "#a");
     small.create(one, "#b");
     small.create(two, "#c");
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.create(one, "#d")));
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.join(one, 5)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(small.create(one, "#d")));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(small.join(one, 5)));
     small.leave(one, 3);
     assertEquals(new Outcome.Done(9), small.join(one, 5).outcome());
   }
@@ -267,7 +267,7 @@ final class ChatMachineTest {
     chat.join(bob, 3);
     ApplyResult applied = chat.leave(bob, 3);
     assertEquals(List.of(ChatBench.changed(5, 0, 3, RoomChange.LEFT, bob, bob)), applied.events());
-    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.leave(bob, 3)));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.rejection(chat.leave(bob, 3)));
   }
 
   @Test
@@ -306,10 +306,10 @@ final class ChatMachineTest {
     chat.create(alice, "#den");
     ApplyResult applied = chat.leave(alice, 3);
     assertEquals(List.of(RoomChange.LEFT, RoomChange.CLOSED), ChatBench.changes(applied));
-    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(chat.join(bob, 3)));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.rejection(chat.join(bob, 3)));
     assertEquals(
         RejectionCode.NO_SUCH_ROOM,
-        ChatBench.refusal(chat.send(alice, ConversationId.room(3), "x")));
+        ChatBench.rejection(chat.send(alice, ConversationId.room(3), "x")));
     assertEquals(new Outcome.Done(7), chat.create(bob, "#den").outcome());
     assertEquals(7, chat.state.roomNamed("#den").orElseThrow().id());
   }

@@ -33,7 +33,7 @@ final class ChatReplayTest {
 
   /// The number of commands during which a member may be outside, so that requests are kept for
   /// longer.
-  private static final int HELD_COMMANDS = 100;
+  private static final int FROZEN_COMMANDS = 100;
 
   private static final List<RoomRole> ROLES = List.of(RoomRole.values());
   private static final ChatLimits LIMITS = new ChatLimits(400, 60, 4, 3, 2, 2, 2, 2);
@@ -257,7 +257,7 @@ final class ChatReplayTest {
               : new Command.Noop();
       case 18 ->
           new Command.Members(
-              time, number < HELD_COMMANDS && random.nextInt(3) > 0, CommandCodec.VERSION);
+              time, number < FROZEN_COMMANDS && random.nextInt(3) > 0, CommandCodec.VERSION);
       case 19 -> new Command.Ban(time, request, thing, 1L + random.nextInt(5));
       case 20 -> new Command.Unban(time, request, thing, 1L + random.nextInt(5));
       case 21 -> operators(random, time, account);

@@ -41,7 +41,7 @@ final class DuplicateRequestTest {
   void aDuplicateIsRejectedAgainEvenIfTheCauseIsGone() {
     RequestKey request = ChatBench.request(bob, "j", "join");
     ApplyResult first = chat.apply(new Command.JoinRoom(chat.now(), request, 4));
-    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(first));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.rejection(first));
     chat.create(alice, "#den");
     ApplyResult again = chat.apply(new Command.JoinRoom(chat.now(), request, 4));
     assertEquals(new ApplyResult(first.outcome(), true, List.of()), again);
@@ -51,7 +51,7 @@ final class DuplicateRequestTest {
   void differentContentUnderTheSameRequestIdIsRejected() {
     send(alice, "a", "hi");
     ApplyResult other = send(alice, "a", "ho");
-    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.refusal(other));
+    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.rejection(other));
     assertEquals(chat.lastId(), other.outcome().id());
     assertEquals(1, chat.state.lastSeq(direct));
     assertTrue(send(alice, "a", "hi").duplicate());
@@ -121,12 +121,12 @@ final class DuplicateRequestTest {
   @Test
   void theDedupTableSurvivesARestart() {
     ApplyResult first = send(alice, "a", "hi");
-    ApplyResult refused = chat.leave(alice, 99);
+    ApplyResult rejected = chat.leave(alice, 99);
     chat.restart();
     assertEquals(new ApplyResult(first.outcome(), true, List.of()), send(alice, "a", "hi"));
     assertEquals(
-        Optional.of(new EarlierRequest.Duplicate(refused.outcome())),
-        chat.remembered(ChatBench.request(alice, "own-" + refused.outcome().id(), "")));
+        Optional.of(new EarlierRequest.Duplicate(rejected.outcome())),
+        chat.remembered(ChatBench.request(alice, "own-" + rejected.outcome().id(), "")));
   }
 
   private static RequestKey since(long id, RequestKey request) {
@@ -152,12 +152,13 @@ final class DuplicateRequestTest {
     }
     assertTrue(sendSince(known, "a").duplicate());
     send(bob, "one more", "ho");
-    assertEquals(RejectionCode.FORGOTTEN, ChatBench.refusal(sendSince(known, "a")));
+    assertEquals(RejectionCode.FORGOTTEN, ChatBench.rejection(sendSince(known, "a")));
     assertEquals(KEPT + 1, chat.state.lastSeq(direct), "not sent again");
     // The rejection is stored like any other outcome.
     chat.restart();
     assertTrue(sendSince(known, "a").duplicate());
-    assertEquals(RejectionCode.FORGOTTEN, ChatBench.refusal(sendSince(known, "never sent before")));
+    assertEquals(
+        RejectionCode.FORGOTTEN, ChatBench.rejection(sendSince(known, "never sent before")));
     // A request that was first sent after the evicted ones cannot be a duplicate of them.
     assertTrue(sendSince(first + 2, "b").outcome() instanceof Outcome.Sent);
   }
@@ -170,7 +171,7 @@ final class DuplicateRequestTest {
     assertEquals(Optional.empty(), chat.machine().checkForgotten(since(known, request("a"))));
     send(bob, "time goes on", "ho");
     assertTrue(chat.machine().checkForgotten(since(known, request("a"))).isPresent());
-    assertEquals(RejectionCode.FORGOTTEN, ChatBench.refusal(sendSince(known, "a")));
+    assertEquals(RejectionCode.FORGOTTEN, ChatBench.rejection(sendSince(known, "a")));
     assertTrue(sendSince(first, "b").outcome() instanceof Outcome.Sent, "nothing came between");
   }
 
@@ -186,6 +187,6 @@ final class DuplicateRequestTest {
     for (int i = 0; i < KEPT; i++) {
       send(bob, "other " + i, "ho");
     }
-    assertEquals(RejectionCode.FORGOTTEN, ChatBench.refusal(sendSince(0, "c")));
+    assertEquals(RejectionCode.FORGOTTEN, ChatBench.rejection(sendSince(0, "c")));
   }
 }

@@ -78,13 +78,13 @@ final class GuestRulesTest {
     for (Registration other :
         List.of(Registration.OPEN, Registration.INVITE, Registration.CLOSED)) {
       allow(other);
-      assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(enter("anna")));
+      assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(enter("anna")));
     }
     allow(Registration.GUESTS);
     assertTrue(row(guest("anna")).isGuest());
-    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(enter("anna")));
-    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(enter("bob")));
-    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(chat.register("anna")));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.rejection(enter("anna")));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.rejection(enter("bob")));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.rejection(chat.register("anna")));
   }
 
   @Test
@@ -92,7 +92,7 @@ final class GuestRulesTest {
     for (int i = 0; i < ChatLimits.GUESTS_MAX; i++) {
       guest("g" + i);
     }
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(enter("anna")));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(enter("anna")));
     chat.delete(chat.state.accountNamed("g7").orElseThrow().id());
     guest("anna");
   }
@@ -103,9 +103,9 @@ final class GuestRulesTest {
     long anna = guest("anna");
     chat.join(anna, room);
     ApplyResult left = chat.delete(anna);
-    ChatEvent.RoomChanged told = (ChatEvent.RoomChanged) left.events().getFirst();
-    assertEquals(RoomChange.LEFT, told.change());
-    assertEquals(new RoomChangeDetail.AccountDeleted(), told.detail());
+    ChatEvent.RoomChanged event = (ChatEvent.RoomChanged) left.events().getFirst();
+    assertEquals(RoomChange.LEFT, event.change());
+    assertEquals(new RoomChangeDetail.AccountDeleted(), event.detail());
     assertTrue(row(anna).isFormerGuest());
     assertEquals("anna", Account.originalName(row(anna).username()));
     assertEquals(Optional.empty(), chat.state.accountNamed("anna"));
@@ -116,7 +116,7 @@ final class GuestRulesTest {
   void guestsCannotInvite() {
     long anna = guest("anna");
     long room = chat.create(anna, "#read-this").outcome().id();
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.invite(anna, room, bob)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.invite(anna, room, bob)));
   }
 
   @Test
@@ -147,13 +147,13 @@ final class GuestRulesTest {
       ConversationId team = ConversationId.room(room);
       assertEquals(
           RejectionCode.FORBIDDEN,
-          ChatBench.refusal(
+          ChatBench.rejection(
               chat.apply(
                   new Command.Edit(
                       chat.now(), ChatBench.request(next, "e", ""), team, message, "no"))));
       assertEquals(
           RejectionCode.FORBIDDEN,
-          ChatBench.refusal(
+          ChatBench.rejection(
               chat.apply(
                   TestCommands.delete(
                       chat.now(),
@@ -171,7 +171,7 @@ final class GuestRulesTest {
     long room = chat.create(bob, "#team").outcome().id();
     long anna = guest("anna");
     chat.join(anna, room);
-    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(register("bob", anna)));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.rejection(register("bob", anna)));
     assertFalse(register("anna", anna).outcome() instanceof Outcome.Rejected);
     assertEquals("hash", row(anna).passwordHash());
     assertFalse(row(anna).isGuest());
@@ -183,20 +183,20 @@ final class GuestRulesTest {
         chat.apply(
             new Command.DeleteAccount(
                 chat.now(), ChatBench.request(anna, "~left", ""), noPassword));
-    assertEquals(RejectionCode.BAD_CREDENTIALS, ChatBench.refusal(late));
-    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(register("anna", anna)));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, ChatBench.rejection(late));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.rejection(register("anna", anna)));
   }
 
   @Test
   void anotherUserCannotTakeOverAGuestAccount() {
     long anna = guest("anna");
-    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(register("anna", bob)));
-    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(register("anna", 0)));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.rejection(register("anna", bob)));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.rejection(register("anna", 0)));
     assertTrue(row(anna).isGuest());
     requests++;
     assertEquals(
         RejectionCode.FORBIDDEN,
-        ChatBench.refusal(
+        ChatBench.rejection(
             chat.apply(
                 new Command.ResetPassword(
                     chat.now(), ChatBench.request(0, "p", ""), anna, "one-time"))));
@@ -205,12 +205,12 @@ final class GuestRulesTest {
   @Test
   void guestsCannotControlRoomsThatOthersDependOn() {
     long anna = guest("anna");
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.createPrivate(anna, "#den")));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.createPrivate(anna, "#den")));
     long room = chat.create(anna, "#open").outcome().id();
     requests++;
     assertEquals(
         RejectionCode.FORBIDDEN,
-        ChatBench.refusal(
+        ChatBench.rejection(
             chat.apply(
                 new Command.SetInviteCode(
                     chat.now(), ChatBench.request(anna, "c", ""), new Digest(1, 2), room, 1, 1))));

@@ -139,7 +139,7 @@ final class IdTranslationTest {
     List<Long> self = List.of(1L);
     List<Long> both = List.of(1L, 2L);
     List<Long> inRoom = List.of(1L, 3L);
-    List<Long> somebodyInRoom = List.of(1L, 2L, 3L);
+    List<Long> memberInRoom = List.of(1L, 2L, 3L);
     assertEquals(
         List.of(
             self,
@@ -160,11 +160,11 @@ final class IdTranslationTest {
             self,
             inRoom,
             inRoom,
-            somebodyInRoom,
-            somebodyInRoom,
-            somebodyInRoom,
-            somebodyInRoom,
-            somebodyInRoom,
+            memberInRoom,
+            memberInRoom,
+            memberInRoom,
+            memberInRoom,
+            memberInRoom,
             inRoom,
             inRoom,
             inRoom,

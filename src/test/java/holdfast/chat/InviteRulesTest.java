@@ -28,7 +28,7 @@ final class InviteRulesTest {
 
   private Optional<RejectionCode> register(String name, Optional<Digest> code) {
     requests++;
-    return refusal(
+    return rejection(
         chat.apply(
             TestCommands.register(
                 chat.now(), ChatBench.registration(name, "new" + requests), "hash", code)));
@@ -36,7 +36,7 @@ final class InviteRulesTest {
 
   private Optional<RejectionCode> set(long actor, Digest code, long room, long uses, long days) {
     requests++;
-    return refusal(
+    return rejection(
         chat.apply(
             new Command.SetInviteCode(
                 chat.now(), ChatBench.request(actor, "i" + requests, ""), code, room, uses, days)));
@@ -44,7 +44,7 @@ final class InviteRulesTest {
 
   private Optional<RejectionCode> use(long account, Digest code) {
     requests++;
-    return refusal(
+    return rejection(
         chat.apply(
             new Command.UseInviteCode(
                 chat.now(), ChatBench.request(account, "u" + requests, ""), code)));
@@ -57,9 +57,9 @@ final class InviteRulesTest {
             chat.now(), ChatBench.request(OPERATOR, "s" + requests, ""), registration));
   }
 
-  private static Optional<RejectionCode> refusal(ApplyResult applied) {
-    return applied.outcome() instanceof holdfast.chat.model.Outcome.Rejected refused
-        ? Optional.of(refused.code())
+  private static Optional<RejectionCode> rejection(ApplyResult applied) {
+    return applied.outcome() instanceof holdfast.chat.model.Outcome.Rejected rejected
+        ? Optional.of(rejected.code())
         : Optional.empty();
   }
 
@@ -90,11 +90,11 @@ final class InviteRulesTest {
     registration(Registration.CLOSED);
     Command.CreateAccount create =
         new Command.CreateAccount(chat.now(), ChatBench.request(OPERATOR, "c", ""), "new", "hash");
-    assertEquals(Optional.empty(), refusal(chat.apply(create)));
+    assertEquals(Optional.empty(), rejection(chat.apply(create)));
     assertTrue(chat.state.accountNamed("new").orElseThrow().isReset());
     Command.CreateAccount again =
         new Command.CreateAccount(chat.now(), ChatBench.request(OPERATOR, "d", ""), "new", "hash");
-    assertEquals(Optional.of(RejectionCode.USERNAME_TAKEN), refusal(chat.apply(again)));
+    assertEquals(Optional.of(RejectionCode.USERNAME_TAKEN), rejection(chat.apply(again)));
   }
 
   /// Joining two rooms is a special case, because a command can add only one read mark.
@@ -108,7 +108,7 @@ final class InviteRulesTest {
         chat.apply(
             new Command.Register(
                 chat.now(), ChatBench.registration("a", "r"), "hash", Optional.of(CODE), 0, true));
-    assertEquals(Optional.empty(), refusal(applied));
+    assertEquals(Optional.empty(), rejection(applied));
     assertTrue(isMember("a"));
     assertTrue(chat.state.member(general, applied.outcome().id()).isPresent());
   }
@@ -132,14 +132,14 @@ final class InviteRulesTest {
 
   @Test
   void onlyCodesFromOperatorsOrInvitedUsersMarkAnAccountAsInvited() {
-    long maker = chat.account("maker");
-    long own = chat.createPrivate(maker, "#own").outcome().id();
-    set(maker, CODE, own, 9, 7);
+    long creator = chat.account("maker");
+    long own = chat.createPrivate(creator, "#own").outcome().id();
+    set(creator, CODE, own, 9, 7);
     register("a", Optional.of(CODE));
     assertTrue(isUninvited("maker") && isUninvited("a"));
     chat.apply(
         new Command.DisableAccount(
-            chat.now(), ChatBench.request(OPERATOR, "enable", ""), maker, false));
+            chat.now(), ChatBench.request(OPERATOR, "enable", ""), creator, false));
     register("b", Optional.of(CODE));
     assertFalse(isUninvited("maker") || isUninvited("b"));
     set(OPERATOR, OTHER, room, 9, 7);

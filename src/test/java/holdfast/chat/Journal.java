@@ -14,7 +14,7 @@ public final class Journal {
   private int openFrom;
 
   /// Records how to undo one change of the open transaction.
-  public void changed(Runnable undo) {
+  public void recordUndo(Runnable undo) {
     undos.add(undo);
   }
 

@@ -269,7 +269,7 @@ public final class MemoryChatState implements ChatState {
     long before = time;
     Check.that(newTime > before, "time goes from %d to %d", before, newTime);
     time = newTime;
-    journal.changed(() -> time = before);
+    journal.recordUndo(() -> time = before);
   }
 
   @Override
@@ -281,7 +281,7 @@ public final class MemoryChatState implements ChatState {
     }
     clusterId = Optional.of(id);
     tokenKey = bytes;
-    journal.changed(() -> {
+    journal.recordUndo(() -> {
       clusterId = Optional.empty();
       tokenKey = List.of();
     });
@@ -601,7 +601,7 @@ public final class MemoryChatState implements ChatState {
     Attachment.stored(message.files()).forEach(file -> insert(sentFiles, file.id(), message.id()));
     put(lastSeqs, message.conversation(), message.seq());
     put(readSeqs, new Reader(message.sender(), message.conversation()), message.seq());
-    remember(DedupEntry.of(message.id(), message.time(), message.request()));
+    addDedupEntry(DedupEntry.of(message.id(), message.time(), message.request()));
   }
 
   @Override
@@ -669,7 +669,7 @@ public final class MemoryChatState implements ChatState {
     Message old = existing(messageById, message);
     int at = Collections.binarySearch(messages, old, Comparator.comparingLong(Message::id));
     messages.remove(at);
-    journal.changed(() -> messages.add(at, old));
+    journal.recordUndo(() -> messages.add(at, old));
     remove(messageById, message);
     if (reactions.containsKey(message)) {
       remove(reactions, message);
@@ -679,7 +679,7 @@ public final class MemoryChatState implements ChatState {
   private void replace(Message message) {
     int at = Collections.binarySearch(messages, message, Comparator.comparingLong(Message::id));
     Message old = messages.set(at, message);
-    journal.changed(() -> messages.set(at, old));
+    journal.recordUndo(() -> messages.set(at, old));
     put(messageById, message.id(), message);
   }
 
@@ -807,7 +807,7 @@ public final class MemoryChatState implements ChatState {
         request);
     advanceTo(request.id());
     insert(outcomes, request.id(), outcome);
-    remember(request);
+    addDedupEntry(request);
   }
 
   @Override
@@ -825,7 +825,7 @@ public final class MemoryChatState implements ChatState {
     return from == 0 ? 0 : requests.get(from - 1).id();
   }
 
-  private void remember(DedupEntry request) {
+  private void addDedupEntry(DedupEntry request) {
     if (!requests.isEmpty()) {
       DedupEntry last = requests.getLast();
       Check.that(
@@ -840,7 +840,7 @@ public final class MemoryChatState implements ChatState {
     long before = newestId;
     Check.that(id >= before, "a row of command %d after one of %d", id, before);
     newestId = id;
-    journal.changed(() -> newestId = before);
+    journal.recordUndo(() -> newestId = before);
   }
 
   @Override
@@ -852,7 +852,7 @@ public final class MemoryChatState implements ChatState {
   public void addTimeline(long id) {
     Timelines before = timelines;
     timelines = timelines.with(id);
-    journal.changed(() -> timelines = before);
+    journal.recordUndo(() -> timelines = before);
   }
 
   @Override
@@ -864,7 +864,7 @@ public final class MemoryChatState implements ChatState {
   public void setDedupFreeze(DedupFreeze newFreeze) {
     DedupFreeze before = freeze;
     freeze = newFreeze;
-    journal.changed(() -> freeze = before);
+    journal.recordUndo(() -> freeze = before);
   }
 
   @Override
@@ -877,7 +877,7 @@ public final class MemoryChatState implements ChatState {
     int before = commandVersion;
     Check.that(version > before, "command version %d after %d", version, before);
     commandVersion = version;
-    journal.changed(() -> commandVersion = before);
+    journal.recordUndo(() -> commandVersion = before);
   }
 
   private void removeBlocksAgainst(long account) {
@@ -1289,7 +1289,7 @@ public final class MemoryChatState implements ChatState {
 
   private <T> void append(List<T> table, T row) {
     table.add(row);
-    journal.changed(table::removeLast);
+    journal.recordUndo(table::removeLast);
   }
 
   private <K, V> void insert(Map<K, V> table, K key, V value) {
@@ -1300,13 +1300,13 @@ public final class MemoryChatState implements ChatState {
 
   private <K, V> void put(Map<K, V> table, K key, V value) {
     V before = table.put(key, value);
-    journal.changed(before == null ? () -> table.remove(key) : () -> table.put(key, before));
+    journal.recordUndo(before == null ? () -> table.remove(key) : () -> table.put(key, before));
   }
 
   private <K, V> void remove(Map<K, V> table, K key) {
     V before = existing(table, key);
     table.remove(key);
-    journal.changed(() -> table.put(key, before));
+    journal.recordUndo(() -> table.put(key, before));
   }
 
   private <K, V> void removeAll(Map<K, V> table, Predicate<K> which) {

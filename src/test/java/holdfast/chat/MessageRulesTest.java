@@ -70,14 +70,15 @@ final class MessageRulesTest {
   @Test
   void onlyTheSenderCanEditAMessage() {
     long message = sent(alice, direct, "one");
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(edit(bob, direct, message, "x")));
-    assertEquals(RejectionCode.NO_SUCH_MESSAGE, ChatBench.refusal(edit(alice, room, message, "x")));
-    assertEquals(RejectionCode.NO_SUCH_MESSAGE, ChatBench.refusal(edit(alice, direct, 1, "x")));
-    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(edit(bob, room, message, "x")));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(edit(bob, direct, message, "x")));
+    assertEquals(
+        RejectionCode.NO_SUCH_MESSAGE, ChatBench.rejection(edit(alice, room, message, "x")));
+    assertEquals(RejectionCode.NO_SUCH_MESSAGE, ChatBench.rejection(edit(alice, direct, 1, "x")));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.rejection(edit(bob, room, message, "x")));
     assertEquals("one", chat.state.message(message).orElseThrow().text());
     delete(alice, direct, false, message);
     assertEquals(
-        RejectionCode.NO_SUCH_MESSAGE, ChatBench.refusal(edit(alice, direct, message, "x")));
+        RejectionCode.NO_SUCH_MESSAGE, ChatBench.rejection(edit(alice, direct, message, "x")));
   }
 
   @Test
@@ -110,10 +111,10 @@ final class MessageRulesTest {
     long own = sent(alice, direct, "one");
     long others = sent(bob, direct, "two");
     assertEquals(
-        RejectionCode.FORBIDDEN, ChatBench.refusal(delete(alice, direct, false, own, others)));
+        RejectionCode.FORBIDDEN, ChatBench.rejection(delete(alice, direct, false, own, others)));
     assertEquals(
         RejectionCode.NO_SUCH_MESSAGE,
-        ChatBench.refusal(delete(alice, direct, false, own, roomId)));
+        ChatBench.rejection(delete(alice, direct, false, own, roomId)));
     assertEquals("one", chat.state.message(own).orElseThrow().text());
   }
 
@@ -122,7 +123,7 @@ final class MessageRulesTest {
     chat.join(bob, roomId);
     chat.join(carol, roomId);
     long message = sent(bob, room, "rude");
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(delete(carol, room, false, message)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(delete(carol, room, false, message)));
     assertEquals(1, delete(alice, room, false, message).events().size());
     assertTrue(chat.state.message(message).orElseThrow().deleted());
   }
@@ -151,7 +152,7 @@ final class MessageRulesTest {
     }
     long oneMore = sent(bob, direct, "one more");
     assertEquals(1, delete(alice, direct, true, messages).events().size());
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(delete(alice, direct, true, oneMore)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(delete(alice, direct, true, oneMore)));
     assertEquals(MessageRules.HIDDEN_MAX, chat.state.hiddenCount(alice, direct));
     assertEquals(List.of(), delete(alice, direct, true, messages[0]).events(), "hidden already");
     // Messages hidden by the other account, or in another conversation, do not count.
@@ -184,24 +185,24 @@ final class MessageRulesTest {
     for (int i = 0; i < MessageRules.EMOJI_MAX; i++) {
       assertEquals(1, react(bob, message, "e" + i, false).events().size());
     }
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(react(alice, message, "more", false)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(react(alice, message, "more", false)));
     assertEquals(1, react(alice, message, "e0", false).events().size());
   }
 
   @Test
   void reactionsPerMessageAreLimited() {
-    List<Long> people = new ArrayList<>();
+    List<Long> accounts = new ArrayList<>();
     for (int i = 0; i < MessageRules.REACTIONS_MAX; i++) {
-      people.add(chat.account("p" + i));
-      chat.join(people.getLast(), roomId);
+      accounts.add(chat.account("p" + i));
+      chat.join(accounts.getLast(), roomId);
     }
     long message = sent(alice, room, "all hands");
-    for (long person : people) {
+    for (long person : accounts) {
       Command react = new Command.React(chat.now(), request(person), room, message, "+", false);
       assertEquals(1, chat.apply(react).events().size());
     }
     Command oneMore = new Command.React(chat.now(), request(alice), room, message, "+", false);
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(chat.apply(oneMore)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(chat.apply(oneMore)));
   }
 
   @Test

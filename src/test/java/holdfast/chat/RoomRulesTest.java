@@ -25,7 +25,7 @@ final class RoomRulesTest {
   private final long owner = chat.account("owner");
   private final long moderator = chat.account("moderator");
   private final long member = chat.account("member");
-  private final long stranger = chat.account("stranger");
+  private final long nonMember = chat.account("stranger");
 
   private void makeDen() {
     chat.createPrivate(owner, "#den");
@@ -52,23 +52,23 @@ final class RoomRulesTest {
   @Test
   void anInvitationAllowsOneJoin() {
     makeDen();
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
-    ApplyResult invited = chat.invite(moderator, DEN, stranger);
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.join(nonMember, DEN)));
+    ApplyResult invited = chat.invite(moderator, DEN, nonMember);
     assertEquals(
-        List.of(ChatBench.changed(chat.lastId(), 0, DEN, RoomChange.INVITED, stranger, moderator)),
+        List.of(ChatBench.changed(chat.lastId(), 0, DEN, RoomChange.INVITED, nonMember, moderator)),
         invited.events());
-    assertFalse(chat.state.member(DEN, stranger).isPresent(), "inviting is not joining");
-    assertDone(chat.join(stranger, DEN));
-    assertEquals(Optional.of(RoomRole.MEMBER), role(stranger));
-    chat.leave(stranger, DEN);
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
+    assertFalse(chat.state.member(DEN, nonMember).isPresent(), "inviting is not joining");
+    assertDone(chat.join(nonMember, DEN));
+    assertEquals(Optional.of(RoomRole.MEMBER), role(nonMember));
+    chat.leave(nonMember, DEN);
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.join(nonMember, DEN)));
   }
 
   @Test
   void invitingAMemberOrInvitingTwiceSucceedsWithoutAnEvent() {
     makeDen();
-    chat.invite(owner, DEN, stranger);
-    assertQuietlyDone(chat.invite(moderator, DEN, stranger));
+    chat.invite(owner, DEN, nonMember);
+    assertQuietlyDone(chat.invite(moderator, DEN, nonMember));
     assertQuietlyDone(chat.invite(moderator, DEN, member));
     assertFalse(chat.state.isInvited(DEN, member));
   }
@@ -76,23 +76,25 @@ final class RoomRulesTest {
   @Test
   void anInvitationCanBeDeclined() {
     makeDen();
-    chat.invite(owner, DEN, stranger);
-    assertQuietlyDone(chat.leave(stranger, DEN));
-    assertFalse(chat.state.isInvited(DEN, stranger));
-    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.leave(stranger, DEN)));
+    chat.invite(owner, DEN, nonMember);
+    assertQuietlyDone(chat.leave(nonMember, DEN));
+    assertFalse(chat.state.isInvited(DEN, nonMember));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.rejection(chat.leave(nonMember, DEN)));
   }
 
   @Test
   void onlyModeratorsCanInviteKickAndSetTheTopic() {
     makeDen();
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.invite(member, DEN, stranger)));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.kick(member, DEN, moderator)));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.setTopic(member, DEN, "mine")));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.invite(member, DEN, nonMember)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.kick(member, DEN, moderator)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.setTopic(member, DEN, "mine")));
     assertEquals(
-        RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.invite(stranger, DEN, stranger)));
-    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.kick(stranger, DEN, member)));
-    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.setTopic(stranger, DEN, "x")));
-    assertDone(chat.invite(moderator, DEN, stranger));
+        RejectionCode.NOT_A_MEMBER, ChatBench.rejection(chat.invite(nonMember, DEN, nonMember)));
+    assertEquals(
+        RejectionCode.NOT_A_MEMBER, ChatBench.rejection(chat.kick(nonMember, DEN, member)));
+    assertEquals(
+        RejectionCode.NOT_A_MEMBER, ChatBench.rejection(chat.setTopic(nonMember, DEN, "x")));
+    assertDone(chat.invite(moderator, DEN, nonMember));
     assertDone(chat.setTopic(moderator, DEN, "ours"));
     assertDone(chat.kick(moderator, DEN, member));
   }
@@ -100,13 +102,14 @@ final class RoomRulesTest {
   @Test
   void missingRoomsAndAccountsAreReportedBeforeMissingRights() {
     makeDen();
-    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.invite(member, DEN, 99)));
-    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.kick(member, 99, 99)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.rejection(chat.invite(member, DEN, 99)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.rejection(chat.kick(member, 99, 99)));
     assertEquals(
         RejectionCode.NO_SUCH_ROOM,
-        ChatBench.refusal(chat.setRole(member, 99, owner, RoomRole.OWNER)));
-    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(chat.setTopic(member, 99, "x")));
-    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.kick(member, DEN, stranger)));
+        ChatBench.rejection(chat.setRole(member, 99, owner, RoomRole.OWNER)));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.rejection(chat.setTopic(member, 99, "x")));
+    assertEquals(
+        RejectionCode.NOT_A_MEMBER, ChatBench.rejection(chat.kick(member, DEN, nonMember)));
   }
 
   @Test
@@ -118,32 +121,34 @@ final class RoomRulesTest {
         kicked.events());
     assertEquals(
         RejectionCode.NOT_A_MEMBER,
-        ChatBench.refusal(chat.send(member, ConversationId.room(DEN), "?")));
-    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.kick(moderator, DEN, member)));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(member, DEN)));
+        ChatBench.rejection(chat.send(member, ConversationId.room(DEN), "?")));
+    assertEquals(
+        RejectionCode.NOT_A_MEMBER, ChatBench.rejection(chat.kick(moderator, DEN, member)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.join(member, DEN)));
   }
 
   @Test
   void onlyMembersOfALowerRoleCanBeKicked() {
     makeDen();
-    chat.invite(owner, DEN, stranger);
-    chat.join(stranger, DEN);
-    chat.setRole(owner, DEN, stranger, RoomRole.MODERATOR);
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.kick(moderator, DEN, owner)));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.kick(moderator, DEN, stranger)));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.kick(owner, DEN, owner)));
-    chat.setRole(owner, DEN, stranger, RoomRole.OWNER);
-    assertDone(chat.kick(owner, DEN, stranger));
+    chat.invite(owner, DEN, nonMember);
+    chat.join(nonMember, DEN);
+    chat.setRole(owner, DEN, nonMember, RoomRole.MODERATOR);
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.kick(moderator, DEN, owner)));
+    assertEquals(
+        RejectionCode.FORBIDDEN, ChatBench.rejection(chat.kick(moderator, DEN, nonMember)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.kick(owner, DEN, owner)));
+    chat.setRole(owner, DEN, nonMember, RoomRole.OWNER);
+    assertDone(chat.kick(owner, DEN, nonMember));
     assertDone(chat.kick(owner, DEN, moderator));
   }
 
   @Test
   void kickingAnInvitedAccountCancelsTheInvitation() {
     makeDen();
-    chat.invite(moderator, DEN, stranger);
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.kick(member, DEN, stranger)));
-    assertQuietlyDone(chat.kick(moderator, DEN, stranger));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
+    chat.invite(moderator, DEN, nonMember);
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.kick(member, DEN, nonMember)));
+    assertQuietlyDone(chat.kick(moderator, DEN, nonMember));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.join(nonMember, DEN)));
   }
 
   @Test
@@ -151,13 +156,13 @@ final class RoomRulesTest {
     makeDen();
     assertEquals(
         RejectionCode.FORBIDDEN,
-        ChatBench.refusal(chat.setRole(moderator, DEN, member, RoomRole.MODERATOR)));
+        ChatBench.rejection(chat.setRole(moderator, DEN, member, RoomRole.MODERATOR)));
     assertEquals(
         RejectionCode.NOT_A_MEMBER,
-        ChatBench.refusal(chat.setRole(stranger, DEN, member, RoomRole.MODERATOR)));
+        ChatBench.rejection(chat.setRole(nonMember, DEN, member, RoomRole.MODERATOR)));
     assertEquals(
         RejectionCode.NOT_A_MEMBER,
-        ChatBench.refusal(chat.setRole(owner, DEN, stranger, RoomRole.MODERATOR)));
+        ChatBench.rejection(chat.setRole(owner, DEN, nonMember, RoomRole.MODERATOR)));
     ApplyResult applied = chat.setRole(owner, DEN, member, RoomRole.OWNER);
     assertEquals(
         List.of(
@@ -208,7 +213,7 @@ final class RoomRulesTest {
     chat.create(owner, "#den");
     assertEquals(
         RejectionCode.FORBIDDEN,
-        ChatBench.refusal(chat.setRole(owner, DEN, owner, RoomRole.MEMBER)));
+        ChatBench.rejection(chat.setRole(owner, DEN, owner, RoomRole.MEMBER)));
     assertEquals(Optional.of(RoomRole.OWNER), role(owner));
   }
 
@@ -231,10 +236,11 @@ final class RoomRulesTest {
     long first = chat.lastId();
     chat.send(member, den, "two");
     long second = chat.lastId();
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.pin(member, DEN, first, false)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.pin(member, DEN, first, false)));
     assertEquals(
-        RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.pin(stranger, DEN, first, false)));
-    assertEquals(RejectionCode.NO_SUCH_MESSAGE, ChatBench.refusal(chat.pin(owner, DEN, 99, false)));
+        RejectionCode.NOT_A_MEMBER, ChatBench.rejection(chat.pin(nonMember, DEN, first, false)));
+    assertEquals(
+        RejectionCode.NO_SUCH_MESSAGE, ChatBench.rejection(chat.pin(owner, DEN, 99, false)));
     chat.pin(moderator, DEN, second, false);
     ApplyResult applied = chat.pin(moderator, DEN, first, false);
     assertEquals(
@@ -264,22 +270,22 @@ final class RoomRulesTest {
     }
     chat.send(member, ConversationId.room(DEN), "one too many");
     assertEquals(
-        RejectionCode.LIMIT, ChatBench.refusal(chat.pin(owner, DEN, chat.lastId(), false)));
+        RejectionCode.LIMIT, ChatBench.rejection(chat.pin(owner, DEN, chat.lastId(), false)));
   }
 
   @Test
   void onlyAnOwnerMakesARoomPublicOrPrivate() {
     makeDen();
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(setPrivate(moderator, false)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(setPrivate(moderator, false)));
     assertEquals(
         List.of(ChatBench.changed(chat.lastId() + 1, 0, DEN, RoomChange.PUBLIC, owner, owner)),
         setPrivate(owner, false).events());
     assertQuietlyDone(setPrivate(owner, false));
-    assertDone(chat.join(stranger, DEN));
+    assertDone(chat.join(nonMember, DEN));
     assertDone(setPrivate(owner, true));
-    assertTrue(chat.state.member(DEN, stranger).isPresent(), "existing members stay");
-    assertDone(chat.leave(stranger, DEN));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
+    assertTrue(chat.state.member(DEN, nonMember).isPresent(), "existing members stay");
+    assertDone(chat.leave(nonMember, DEN));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.join(nonMember, DEN)));
   }
 
   private ApplyResult setPrivate(long actor, boolean isPrivate) {
@@ -329,7 +335,7 @@ final class RoomRulesTest {
     long three = small.account("three");
     small.create(one, "#a");
     small.invite(one, 4, two);
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.invite(one, 4, three)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(small.invite(one, 4, three)));
     small.join(two, 4);
     assertDone(small.invite(one, 4, three));
   }
@@ -339,13 +345,13 @@ final class RoomRulesTest {
     ChatBench small = new ChatBench(new ChatLimits(1_000, 10, 5, 4));
     small.apply(new Command.Members(small.now(), false, Command.VERSION_1_1));
     long victim = small.account("victim");
-    assertDone(strangersGroup(small, "one", victim));
-    assertDone(strangersGroup(small, "two", victim));
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(strangersGroup(small, "three", victim)));
+    assertDone(groupByOther(small, "one", victim));
+    assertDone(groupByOther(small, "two", victim));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(groupByOther(small, "three", victim)));
     assertDone(small.create(victim, "#own"));
   }
 
-  private static ApplyResult strangersGroup(ChatBench bench, String name, long with) {
+  private static ApplyResult groupByOther(ChatBench bench, String name, long with) {
     RequestKey request = ChatBench.request(bench.account(name), "group", name);
     return bench.apply(
         new Command.CreateGroup(bench.now(), request, "#" + name, name, List.of(with)));
@@ -367,8 +373,8 @@ final class RoomRulesTest {
                 new RoomChangeDetail.Banned())),
         banned.events());
     assertFalse(chat.state.member(DEN, member).isPresent());
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(member, DEN)));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.invite(owner, DEN, member)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.join(member, DEN)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.invite(owner, DEN, member)));
     assertQuietlyDone(chat.ban(owner, DEN, member));
     assertQuietlyDone(chat.unban(moderator, DEN, member));
     assertQuietlyDone(chat.unban(moderator, DEN, member));
@@ -379,20 +385,20 @@ final class RoomRulesTest {
   @Test
   void aBanCancelsThePendingInvitation() {
     makeDen();
-    chat.invite(owner, DEN, stranger);
-    assertQuietlyDone(chat.ban(moderator, DEN, stranger));
-    assertFalse(chat.state.isInvited(DEN, stranger));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
+    chat.invite(owner, DEN, nonMember);
+    assertQuietlyDone(chat.ban(moderator, DEN, nonMember));
+    assertFalse(chat.state.isInvited(DEN, nonMember));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.join(nonMember, DEN)));
   }
 
   @Test
   void onlyModeratorsBanAndOnlyMembersOfALowerRole() {
     makeDen();
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.ban(member, DEN, stranger)));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.unban(member, DEN, stranger)));
-    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.ban(stranger, DEN, member)));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.ban(moderator, DEN, owner)));
-    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.ban(owner, DEN, owner)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.ban(member, DEN, nonMember)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.unban(member, DEN, nonMember)));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.rejection(chat.ban(nonMember, DEN, member)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.ban(moderator, DEN, owner)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.rejection(chat.ban(owner, DEN, owner)));
     assertDone(chat.ban(owner, DEN, moderator));
   }
 
@@ -404,7 +410,7 @@ final class RoomRulesTest {
     long three = small.account("three");
     small.create(one, "#a");
     assertDone(small.ban(one, 4, two));
-    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.ban(one, 4, three)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.rejection(small.ban(one, 4, three)));
     small.leave(one, 4);
     assertEquals(0, small.state.banCount(4));
   }

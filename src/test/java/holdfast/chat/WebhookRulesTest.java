@@ -1,6 +1,6 @@
 package holdfast.chat;
 
-import static holdfast.chat.ChatBench.refusal;
+import static holdfast.chat.ChatBench.rejection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -29,20 +29,20 @@ final class WebhookRulesTest {
   @Test
   void webhooksPerRoomAreLimitedAndShareAnAccountByName() {
     long account = create("first").outcome().id();
-    assertEquals(RejectionCode.BAD_REQUEST, refusal(create("first")));
+    assertEquals(RejectionCode.BAD_REQUEST, rejection(create("first")));
     for (int i = 1; i < WebhookRules.WEBHOOKS_MAX; i++) {
       create("secret " + i);
       assertInstanceOf(Outcome.Sent.class, post(account, "secret " + i).outcome());
     }
-    assertEquals(RejectionCode.LIMIT, refusal(create("one more")));
-    assertEquals(RejectionCode.BAD_CREDENTIALS, refusal(post(alice, "first")));
+    assertEquals(RejectionCode.LIMIT, rejection(create("one more")));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, rejection(post(alice, "first")));
   }
 
   @Test
   void aWebhookStopsWhileItsCreatorIsDisabled() {
     long account = create("secret").outcome().id();
     chat.apply(new Command.DisableAccount(chat.now(), chat.own(0), alice, true));
-    assertEquals(RejectionCode.BAD_CREDENTIALS, refusal(post(account, "secret")));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, rejection(post(account, "secret")));
   }
 
   @Test
@@ -50,6 +50,6 @@ final class WebhookRulesTest {
     long account = create("secret").outcome().id();
     chat.leave(alice, room);
     assertEquals(List.of(), chat.state.webhooks(room));
-    assertEquals(RejectionCode.BAD_CREDENTIALS, refusal(post(account, "secret")));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, rejection(post(account, "secret")));
   }
 }

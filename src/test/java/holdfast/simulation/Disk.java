@@ -141,7 +141,7 @@ class Disk implements Store {
     long commitBefore = savedCommit;
     hardState = newHardState.orElse(hardState);
     savedCommit = Math.max(savedCommit, commitIndex);
-    logJournal.changed(() -> {
+    logJournal.recordUndo(() -> {
       hardState = before;
       savedCommit = commitBefore;
     });
@@ -178,7 +178,7 @@ class Disk implements Store {
     while (last().index() >= from) {
       LogEntry removed = log.removeLast();
       replaced.addFirst(removed);
-      logJournal.changed(() -> log.add(removed));
+      logJournal.recordUndo(() -> log.add(removed));
     }
     for (LogEntry entry : entries) {
       ViolationException.unless(
@@ -187,7 +187,7 @@ class Disk implements Store {
           entry,
           last());
       log.add(entry);
-      logJournal.changed(log::removeLast);
+      logJournal.recordUndo(log::removeLast);
     }
     firstUnsynced = Math.min(firstUnsynced, from);
     return replaced;
@@ -212,7 +212,7 @@ class Disk implements Store {
     applied = index;
     appliedId = id;
     digest = runningDigest;
-    journal.changed(() -> {
+    journal.recordUndo(() -> {
       applied = indexBefore;
       appliedId = idBefore;
       digest = digestBefore;

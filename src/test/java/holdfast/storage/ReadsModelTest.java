@@ -145,7 +145,7 @@ final class ReadsModelTest {
       assertEquals(model.state().account(account), reads.account(account), where);
       assertEquals(model.state().roomsOf(account), reads.roomsOf(account), where);
       assertEquals(model.unreadOf(account), reads.unread(account), where);
-      assertEquals(model.talksWith(account), reads.talksWith(account, 1_000), where);
+      assertEquals(model.contactsOf(account), reads.talksWith(account, 1_000), where);
       assertEquals(
           model.state().blocked(account), reads.blocked(account).stream().sorted().toList(), where);
       assertEquals(model.state().preferences(account), reads.preferences(account), where);
@@ -382,7 +382,7 @@ final class ReadsModelTest {
     }
     long now = model.state().time();
     for (int limit : List.of(1, 50, 10_000)) {
-      for (long since : List.of(model.rememberedSince(), now - 500, now + 1)) {
+      for (long since : List.of(model.retentionStart(), now - 500, now + 1)) {
         assertEquals(
             newestRequests(model.state(), since, limit),
             newestRequests(bench.store.chat(), since, limit),

@@ -16,7 +16,7 @@ public final class EntryId {
 
   /// The number of low bits of a timeline that hold the id of the server that created it, or 0 if
   /// an operator did.
-  public static final int FOUNDER_BITS = 12;
+  public static final int CREATOR_BITS = 12;
 
   private static final int TIMELINE_NUMBER_MAX = (1 << 12) - 1;
 
@@ -37,9 +37,9 @@ public final class EntryId {
   /// `term`. That term starts the next timeline, with an operator as its creator, so the new
   /// cluster is never mistaken for a last survivor.
   public static long firstTermAfter(long term) {
-    long number = (term >>> TERM_BITS >>> FOUNDER_BITS) + 1;
+    long number = (term >>> TERM_BITS >>> CREATOR_BITS) + 1;
     Check.that(number <= TIMELINE_NUMBER_MAX, "timeline number %d is too large", number);
-    return number << FOUNDER_BITS << TERM_BITS;
+    return number << CREATOR_BITS << TERM_BITS;
   }
 
   /// Returns the timeline of an entry with this term, in the same form as [#timelineOf].

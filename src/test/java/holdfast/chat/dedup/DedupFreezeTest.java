@@ -30,7 +30,7 @@ final class DedupFreezeTest {
         Optional.empty());
   }
 
-  private boolean isRemembered(String requestId) {
+  private boolean isInDedupTable(String requestId) {
     boolean before = chat.remembered(ChatBench.request(alice, requestId, "x")).isPresent();
     chat.restart();
     assertEquals(
@@ -58,8 +58,8 @@ final class DedupFreezeTest {
     others(6);
     chat.pass(5 * AGE_MS);
     others(1);
-    assertTrue(isRemembered("before"));
-    assertTrue(isRemembered("meanwhile"));
+    assertTrue(isInDedupTable("before"));
+    assertTrue(isInDedupTable("meanwhile"));
     assertTrue(chat.apply(note("meanwhile")).duplicate());
   }
 
@@ -68,7 +68,7 @@ final class DedupFreezeTest {
     chat.apply(note("old"));
     chat.pass(AGE_MS + 1);
     members(true);
-    assertFalse(isRemembered("old"));
+    assertFalse(isInDedupTable("old"));
   }
 
   @Test
@@ -80,10 +80,10 @@ final class DedupFreezeTest {
     members(false);
     chat.pass(AGE_MS - 1);
     others(1);
-    assertTrue(isRemembered("meanwhile"), "the returning member may still resubmit it");
+    assertTrue(isInDedupTable("meanwhile"), "the returning member may still resubmit it");
     chat.pass(1);
     others(1);
-    assertFalse(isRemembered("meanwhile"));
+    assertFalse(isInDedupTable("meanwhile"));
     assertFalse(chat.apply(note("meanwhile")).duplicate());
   }
 
@@ -97,7 +97,7 @@ final class DedupFreezeTest {
     members(true);
     chat.pass(5 * AGE_MS);
     others(1);
-    assertTrue(isRemembered("before"));
+    assertTrue(isInDedupTable("before"));
   }
 
   @Test
@@ -127,12 +127,12 @@ final class DedupFreezeTest {
     assertFalse(isFull());
     others(1);
     assertTrue(isFull());
-    assertTrue(isRemembered("just before it was known"));
+    assertTrue(isInDedupTable("just before it was known"));
     assertTrue(isFull(), "after a restart as well");
     members(false);
     assertFalse(isFull(), "the freeze has ended");
     others(KEPT);
-    assertFalse(isRemembered("just before it was known"), "the capacity still applies");
+    assertFalse(isInDedupTable("just before it was known"), "the capacity still applies");
   }
 
   private boolean isFull() {

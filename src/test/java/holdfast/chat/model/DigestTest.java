@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// rebuilds their input independently of the production code.
 class DigestTest {
   private static final int ROUNDS = 2_000;
-  private static final List<RejectionCode> REFUSALS =
+  private static final List<RejectionCode> REJECTION_CODES =
       List.copyOf(EnumSet.allOf(RejectionCode.class));
 
   private final SplittableRandom random = new SplittableRandom(1);
@@ -81,7 +81,7 @@ class DigestTest {
         yield new Outcome.Sent(id, new ConversationId(low, high), seq, time);
       }
       default -> {
-        RejectionCode code = REFUSALS.get(random.nextInt(REFUSALS.size()));
+        RejectionCode code = REJECTION_CODES.get(random.nextInt(REJECTION_CODES.size()));
         addNumbers(3, id);
         code.name().chars().forEach(c -> sha.update(new byte[] {(byte) (c >>> 8), (byte) c}));
         yield new Outcome.Rejected(id, code, "");

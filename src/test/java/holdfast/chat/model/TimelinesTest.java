@@ -19,8 +19,8 @@ final class TimelinesTest {
   /// timeline 2 of an operator from 140.
   private static final Timelines HISTORY = new Timelines(List.of(id(1, 3, 100), id(2, 0, 140)));
 
-  private static long id(int number, int founder, long index) {
-    return EntryId.of(new Timeline(number, founder).firstTerm(), index);
+  private static long id(int number, int creator, long index) {
+    return EntryId.of(new Timeline(number, creator).firstTerm(), index);
   }
 
   @Test

@@ -51,7 +51,7 @@ final class TimelineTest {
   @Test
   void idsCarryTheSameTimelineAsTerms() {
     assertEquals(EntryId.TERM_BITS, Timeline.TERM_BITS);
-    assertEquals(EntryId.FOUNDER_BITS, Timeline.CREATOR_BITS);
+    assertEquals(EntryId.CREATOR_BITS, Timeline.CREATOR_BITS);
     long id = EntryId.of(LATER.firstTerm(), 9);
     assertEquals(LATER.number() << Timeline.CREATOR_BITS | LATER.creator(), EntryId.timelineOf(id));
     long operators = EntryId.firstTermAfter(LATER.firstTerm());

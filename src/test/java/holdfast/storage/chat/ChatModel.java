@@ -93,7 +93,7 @@ public final class ChatModel {
   }
 
   /// Looks up an earlier request in a machine that was never restarted.
-  public Optional<ChatMachine.EarlierRequest> remembered(RequestKey key) {
+  public Optional<ChatMachine.EarlierRequest> findEarlier(RequestKey key) {
     return machine.findEarlier(key);
   }
 
@@ -148,7 +148,7 @@ public final class ChatModel {
   }
 
   /// Returns the time before which requests have expired. Some of their rows may have been purged.
-  public long rememberedSince() {
+  public long retentionStart() {
     return state.dedupFreeze().retentionStart(state.time(), StoreBench.LIMITS.requestAgeMs());
   }
 
@@ -295,7 +295,7 @@ public final class ChatModel {
   }
 
   /// Returns the other accounts with which `account` has a direct conversation.
-  public List<Long> talksWith(long account) {
+  public List<Long> contactsOf(long account) {
     return accounts.stream()
         .filter(other -> other != account)
         .filter(other -> !messagesOf(ConversationId.direct(account, other)).isEmpty())
@@ -353,7 +353,7 @@ public final class ChatModel {
     return events.stream()
         .filter(event -> concerns(event, account))
         .filter(event -> !isOfHidden(event, account))
-        .flatMap(event -> asThingsAre(event).stream())
+        .flatMap(event -> withCurrentState(event).stream())
         .filter(event -> event.id() <= upToId)
         .filter(
             event -> event.id() > afterId || (event.id() == afterId && event.part() > afterPart))
@@ -367,7 +367,7 @@ public final class ChatModel {
 
   /// Returns the event with the current state of its message, or empty for an edit of a deleted
   /// message.
-  private Optional<ChatEvent> asThingsAre(ChatEvent event) {
+  private Optional<ChatEvent> withCurrentState(ChatEvent event) {
     return switch (event) {
       case ChatEvent.MessageSent sent ->
           state

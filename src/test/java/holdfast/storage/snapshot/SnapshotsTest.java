@@ -82,9 +82,9 @@ final class SnapshotsTest {
       assertEquals(model.state().roomsOf(account), store.reads().roomsOf(account));
     }
     List<DedupEntry> remembered = new ArrayList<>();
-    store.chat().newestRequests(model.rememberedSince(), 1_000, remembered::add);
+    store.chat().newestRequests(model.retentionStart(), 1_000, remembered::add);
     List<DedupEntry> expected = new ArrayList<>();
-    model.state().newestRequests(model.rememberedSince(), 1_000, expected::add);
+    model.state().newestRequests(model.retentionStart(), 1_000, expected::add);
     assertEquals(expected, remembered);
   }
 

@@ -41,7 +41,7 @@ final class RequestsAfterRestartTest {
           bench.reopen();
           for (RequestKey key : keys) {
             assertEquals(
-                model.remembered(key),
+                model.findEarlier(key),
                 bench.remembered(key),
                 "seed %d, start %d, %s".formatted(seed, start, key));
           }
