@@ -1,4 +1,4 @@
-// The demonstration's page: the cluster view, with buttons that break servers.
+// The demo page: the cluster view, with buttons that inject faults.
 
 import { html, render } from '/lib/preact.js';
 import { addTold, bestView, emptyModel, HISTORY_MS, isFresh, record } from '/cluster/model.js';
@@ -10,17 +10,17 @@ import { Replay } from '/replay.js';
 
 const ASK_MS = 200;
 
-/** Answers overlap by this much, because writes are listed a little after their time. */
+/** Successive polls overlap by this much, because a write is listed slightly after its timestamp. */
 const OVERLAP_MS = 200;
 
-/** The writers' waiting times are those of so many milliseconds. */
+/** The response time statistics cover this period. */
 const RECENT_MS = 10_000;
 
 const key = location.hash.slice(1);
 const model = emptyModel();
-let state = null; // the last answer
-let writes = []; // [acknowledged at, took], ms
-let replay = 0; // counts replays; 0: none is shown
+let state = null; // the last response
+let writes = []; // [acknowledgement time, response time], in ms
+let replay = 0; // counts replays, or 0 if none is shown
 let wasReplayed = false;
 let failure = '';
 
@@ -78,7 +78,7 @@ function endReplay() {
   draw();
 }
 
-/** Messages acknowledged in a second, in `count` equal parts of a time. */
+/** Returns the acknowledged messages per second in `count` equal intervals. */
 function acknowledgedRates(from, to, count) {
   const counts = new Array(count).fill(0);
   for (const [time] of writes) {
@@ -88,7 +88,7 @@ function acknowledgedRates(from, to, count) {
   }
   const begin = writes[0]?.[0] ?? to;
   const width = (to - from) / count;
-  // The last part is not over yet.
+  // The last interval is still incomplete.
   return counts.map((value, i) => (from + i * width < begin || i === count - 1 ? null : (value * 1_000) / width));
 }
 
@@ -101,8 +101,8 @@ function Counter() {
     <section class="counter" aria-label="Messages">
       <p><b class="number">${state.acknowledged.toLocaleString('en')}</b> acknowledged</p>
       <p class=${state.lost > 0 ? 'lost' : 'kept'}><b class="number">${state.lost.toLocaleString('en')}</b> lost</p>
-      <p class="remark">Four people write without end. Each acknowledged message is read back from the cluster, and after an election all of them again: ${state.checked.toLocaleString('en')} so far.
-        ${recent.length > 0 && ` In the last 10 s they waited ${span(recent[Math.floor(recent.length / 2)])} for an answer (median), ${span(recent.at(-1))} at most.`}</p>
+      <p class="remark">Four users write continuously. Each acknowledged message is read back from the cluster, and all are read again after an election: ${state.checked.toLocaleString('en')} so far.
+        ${recent.length > 0 && ` In the last 10 s they waited ${span(recent[Math.floor(recent.length / 2)])} for a response (median), ${span(recent.at(-1))} at most.`}</p>
     </section>`;
 }
 
@@ -124,7 +124,7 @@ function Lesson({ terms, now }) {
       <div class="next">
         ${step?.label && html`
           <button type="button" class="button primary" onClick=${() => (step.action === 'replay' ? startReplay() : act(step.server, step.action))}>${step.label}</button>`}
-        ${chat && html`<a href=${chat} target="_blank" rel="noopener">Open the chat, and write meanwhile</a>`}
+        ${chat && html`<a href=${chat} target="_blank" rel="noopener">Open the chat and join in</a>`}
       </div>
     </section>`;
 }

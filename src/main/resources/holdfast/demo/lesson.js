@@ -1,11 +1,11 @@
-// What to try next, from what was done so far. Pure.
+// Suggests the next experiment, based on the actions so far. Pure.
 
 const DONE = { kill: 'DEAD', pause: 'PAUSED', cut: 'CUT_OFF', start: 'RUNNING' };
 
-/** What brings a server back. */
+/** The label of the button that recovers a server from each condition. */
 export const BACK = { DEAD: 'Start', PAUSED: 'Continue', CUT_OFF: 'Connect' };
 
-/** How many servers failed together at most, and which kinds of failure there were. */
+/** Returns the highest number of simultaneous failures, and the set of actions taken. */
 function past(actions) {
   const conditions = {};
   let most = 0;
@@ -17,11 +17,11 @@ function past(actions) {
 }
 
 /**
- * The next thing to try: { text, label, server, action }, or `action` 'replay', or null while something happens.
+ * Returns the next step, { text, label, server, action }, or null during an election. `action` may be 'replay'.
  *
  * @param conditions server id → RUNNING, DEAD, PAUSED or CUT_OFF
- * @param primary its id, or null
- * @param gap how long the last change of the primary took, as text; null if there was none since the start
+ * @param primary the primary's id, or null
+ * @param gap the duration of the last failover as text, or null if there has been none
  */
 export function nextStep({ conditions, actions, primary, gap, wasReplayed }) {
   const ids = Object.keys(conditions);
@@ -32,7 +32,7 @@ export function nextStep({ conditions, actions, primary, gap, wasReplayed }) {
   const start = text => ({ text, label: `${BACK[conditions[back]]} server ${back}`, server: back, action: 'start' });
   if (ids.length - away.length < majority) {
     return start(
-      `${ids.length - away.length} of ${ids.length} are left. They cannot know what the others decide, so nobody can write. What was written is safe.`,
+      `${ids.length - away.length} of ${ids.length} are left. That is not a majority, so nobody can write. Acknowledged messages are safe.`,
     );
   }
   if (!primary || conditions[primary] !== 'RUNNING') {
@@ -43,19 +43,19 @@ export function nextStep({ conditions, actions, primary, gap, wasReplayed }) {
     return break_(
       'kill',
       'Kill',
-      `Server ${primary} is the primary: it gives every message its place. Kill it. How long can nobody write?`,
+      `Server ${primary} is the primary: it puts all messages in order. Kill it. How long do writes pause?`,
     );
   }
   if (gap && !wasReplayed) {
     return {
-      text: `Nobody was primary for ${gap}. Watch it again, in slow motion.`,
+      text: `There was no primary for ${gap}. Watch it again, in slow motion.`,
       label: 'Slow motion',
       server: null,
       action: 'replay',
     };
   }
   if (most === 1 && away.length === 1) {
-    return break_('kill', 'Kill', `Four of five go on. Kill the new primary, too.`);
+    return break_('kill', 'Kill', `Four of five keep running. Kill the new primary, too.`);
   }
   if (most === 2 && away.length === 2) {
     return break_('kill', 'Kill', 'Three of five are left, just a majority. What happens if one more dies?');
@@ -64,8 +64,8 @@ export function nextStep({ conditions, actions, primary, gap, wasReplayed }) {
     return start(
       {
         DEAD: `Start server ${back} again. It fetches what it missed: watch its log below.`,
-        PAUSED: `Server ${back} was primary when it fell silent, and still believes it. Let it continue: who is right?`,
-        CUT_OFF: `Connect server ${back} again. It finds a higher term than its own, and follows.`,
+        PAUSED: `Server ${back} was primary when it was paused, and still thinks it is. Let it continue: what happens?`,
+        CUT_OFF: `Connect server ${back} again. It finds a higher term than its own, and becomes a backup.`,
       }[conditions[back]],
     );
   }
@@ -73,14 +73,14 @@ export function nextStep({ conditions, actions, primary, gap, wasReplayed }) {
     return break_(
       'pause',
       'Pause',
-      `A dead server is noticed at once, because its connections break. Pause server ${primary}: it only falls silent. Compare the gap.`,
+      `A dead server is noticed at once, because its connections break. Pause server ${primary}: it just stops responding. Compare the gap.`,
     );
   }
   if (!did.has('cut')) {
     return break_(
       'cut',
       'Cut off',
-      `Cut server ${primary} off from the others. It lives, but has no majority. What does it say of itself, below?`,
+      `Cut server ${primary} off from the others. It keeps running, but has no majority. See what it reports below.`,
     );
   }
   return {

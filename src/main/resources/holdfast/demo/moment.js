@@ -1,4 +1,4 @@
-// When the last change of the primary was, and what happened then, step by step. Pure.
+// Pure functions that find the last failover and describe it step by step.
 
 import { gaps, termText } from './cluster/terms.js';
 import { list, span } from './cluster/words.js';
@@ -11,7 +11,9 @@ const CAUSE_MS = 3_000;
 
 const ACTIONS = { kill: 'is killed', pause: 'is paused', cut: 'is cut off', start: 'is started' };
 
-/** The last gap that has ended: { from, to, gap }, with a little time before and after; null if there was none. */
+/**
+ * Returns the last completed failover as { from, to, gap }, with a margin before and after, or null if there was none.
+ */
 export function moment(terms, actions) {
   const gap = gaps(terms).findLast(({ to, from }) => to !== null && from >= (actions[0]?.time ?? Infinity) - CAUSE_MS);
   if (!gap) {
@@ -25,7 +27,10 @@ function causeOf(gap, actions) {
   return actions.findLast(({ time, action }) => action !== 'start' && time <= gap.to && time >= gap.from - CAUSE_MS);
 }
 
-/** What happened in that moment: [{ time, text }], ascending. `writes`: [acknowledged at, took] in ms. */
+/**
+ * Returns the steps of a failover as [{ time, text }], ascending. Each write is [acknowledgement time, response time]
+ * in ms.
+ */
 export function steps({ gap }, terms, actions, writes) {
   const next = terms.find(({ term }) => term === gap.term);
   const before = terms[terms.indexOf(next) - 1];
@@ -37,7 +42,7 @@ export function steps({ gap }, terms, actions, writes) {
     cause && { time: cause.time, text: `Server ${cause.server} ${ACTIONS[cause.action]}.` },
     {
       time: Math.max(gap.from, cause?.time ?? 0),
-      text: `The others hear nothing more from server ${before.primary}, and cannot write without a primary.`,
+      text: `The others lose contact with server ${before.primary}, and cannot write without a primary.`,
     },
     {
       time: gap.to,
@@ -45,7 +50,7 @@ export function steps({ gap }, terms, actions, writes) {
     },
     first && {
       time: first,
-      text: `A message is acknowledged again${last ? `, ${span(first - last)} after the last one` : ''}. Those that waited are not lost.`,
+      text: `A message is acknowledged again${last ? `, ${span(first - last)} after the last one` : ''}. Waiting messages are not lost.`,
     },
   ]
     .filter(Boolean)

@@ -1,4 +1,4 @@
-// The last change of the primary in slow motion.
+// Replays the last failover in slow motion.
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { Timeline } from '/cluster/timeline.js';
@@ -7,11 +7,11 @@ import { moment, steps } from '/moment.js';
 
 const SLOWER = 10;
 
-/** A long silence is shown faster, so that the replay takes no longer than this. */
+/** A long outage is replayed faster, so that the replay takes no longer than this. */
 const LENGTH_MS_MAX = 20_000;
 
 export function Replay({ model, terms, ids, actions, writes, onEnd }) {
-  // What is shown stays the same, whatever happens meanwhile.
+  // Capture the data once, so that later events do not change the replay.
   const [{ from, to, story, shown }] = useState(() => {
     const time = moment(terms, actions);
     return {
@@ -38,7 +38,7 @@ export function Replay({ model, terms, ids, actions, writes, onEnd }) {
     </section>`;
 }
 
-/** A time that goes from `from` to `to`, so many times slower than time itself. */
+/** Returns a time that advances from `from` to `to`, slowed down by the factor `slower`. */
 function usePlayhead(from, to, slower) {
   const [until, setUntil] = useState(from);
   useEffect(() => {
@@ -55,7 +55,7 @@ function usePlayhead(from, to, slower) {
   return until;
 }
 
-/** A dot for each message: where it was acknowledged, and the higher, the longer that took. */
+/** Draws a dot per message. Its x is the acknowledgement time, and its height is the response time. */
 function Dots({ x, left, right, top, bottom, writes, longest }) {
   return html`
     <g class="dots">

@@ -1,5 +1,6 @@
-// Recovers from failed requests for scripts and styles. The server inlines this script, so that it cannot be lost itself.
-// Browsers remember a failed module until the page is reloaded. Files that did arrive are in the HTTP cache by then.
+// Recovers from failed requests for scripts and styles. The server inlines this script, so it cannot fail to load
+// itself. Recovery needs a reload, because browsers remember a failed module. The files that did arrive then come from
+// the HTTP cache.
 
 const pageLoader = (() => {
   const RELOADS_MAX = 4;
@@ -8,7 +9,7 @@ const pageLoader = (() => {
   const BACKOFF_MIN_MS = 250;
   const BACKOFF_MAX_MS = 8_000;
 
-  // Loading counts as stalled if no request has ended for this long.
+  // Loading counts as stalled if no request has completed for this long.
   const STALL_MS = 15_000;
 
   // Prefetching ends after this many consecutive rounds without progress.
@@ -52,7 +53,7 @@ const pageLoader = (() => {
   }
 
   /**
-   * Watches the loading of something that the user waits for. Reloads the page if that stalls, or after `fail()`.
+   * Watches a load that the user is waiting for. Reloads the page if it stalls, or after `fail()`.
    *
    * @param {(problem: string) => void} show
    */

@@ -9,7 +9,7 @@ import { applyTheme } from './ui/theme.js';
 import { askTicket } from './ui/ticket.js';
 import { followKeyboard, leaveKeysToInputMethods } from './ui/viewport.js';
 
-/** A browser leaves the page for what is dropped on it. */
+/** Stops the browser from navigating to a dropped file or link. */
 function stayOnPage(event) {
   const { types } = event.dataTransfer ?? event.clipboardData;
   const isFile = types.includes('Files') && !types.includes('text/plain');

@@ -12,7 +12,7 @@ const LEGACY_CACHE_PREFIX = 'holdfast-';
 const PAGES = ['/', '/cluster'];
 const FILES = /^\/(assets\/.+|icon\.\w+|manifest\.webmanifest|emoji\.json)$/;
 
-// After this time a navigation gets the cached page.
+// A navigation falls back to the cached page after this time.
 const PAGE_TIMEOUT_MS = 4_000;
 const FILE_TIMEOUT_MS = 20_000;
 
@@ -20,7 +20,7 @@ const FILE_TIMEOUT_MS = 20_000;
 const ATTEMPTS_MAX = 8;
 const BACKOFF_STEP_MS = 100;
 
-// Chromium allows an installing worker this many requests. Further ones would spend their time limit in its queue.
+// Chromium limits an installing worker to this many concurrent requests. Additional ones could time out in its queue.
 const LOADS_MAX = 3;
 
 self.addEventListener('install', event => event.waitUntil(install()));
@@ -33,7 +33,8 @@ self.addEventListener('fetch', event => {
   else if (FILES.test(pathname)) event.respondWith(serveFile(event, pathname));
 });
 
-// Most files come from the browser's HTTP cache. An attempt that fails keeps what it has stored for the next one.
+// Fills the cache, mostly from the browser's HTTP cache. A failed attempt keeps the files that it has stored for the
+// next attempt.
 async function install() {
   const list = await download('/files.json', async response => (await response.json()).version === VERSION);
   const waiting = (await list.json()).files.values();
@@ -58,7 +59,8 @@ async function activate() {
   if (legacy.length > 0) await reloadVisiblePages();
 }
 
-// A legacy worker answers a reload with the old version, which cannot offer the new one. Drafts survive a reload.
+// Reloads the visible tabs. A legacy worker serves the old version on reload, and that version cannot offer the update.
+// Drafts survive.
 async function reloadVisiblePages() {
   for (const page of await self.clients.matchAll({ type: 'window' })) {
     // Not awaited: the navigation waits until this worker is active.
@@ -76,7 +78,7 @@ async function servePage(event, path) {
   const version = response.headers.get(VERSION_HEADER);
   // The page of a server that still runs 1.1 needs files that the upgraded servers lack.
   if (response.ok && !version) return fallback;
-  // A page's security policy names the servers, which change without a new version.
+  // Refresh the cached page. Its Content-Security-Policy lists the servers, which can change without a new version.
   if (response.ok && version === VERSION) event.waitUntil(store(path, response.clone()));
   return response;
 }
@@ -94,7 +96,8 @@ async function serveFile(event, path) {
 const cached = path => caches.match(path, { cacheName: CACHE, ignoreVary: true }).catch(() => undefined);
 const store = async (path, response) => (await caches.open(CACHE)).put(path, response);
 
-// Reads the whole body: an unread one holds its connection, and is aborted at the time limit.
+// Downloads a file with retries. Reads the whole body, because an unread body holds its connection and is aborted by
+// the timeout.
 async function download(path, isOwnVersion) {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -109,12 +112,12 @@ async function download(path, isOwnVersion) {
   }
 }
 
-// The newest message of each conversation that this device has notified of. ui/notifications.js uses this cache, too.
+// Name of the cache that holds the last notified message of each conversation. It is shared with ui/notifications.js.
 const NOTIFIED = 'notified';
 
 let notifying = Promise.resolve();
 
-// One at a time, so that the second of two equal messages is known as a repeat.
+// Handle pushes one at a time, so that a duplicate is recognized.
 self.addEventListener('push', event => {
   notifying = notifying
     .then(() => notify(event.data.json()))
@@ -128,7 +131,8 @@ self.addEventListener('push', event => {
   event.waitUntil(notifying);
 });
 
-// Browsers end a subscription whose messages show nothing. So a repeat, as after a change of the primary, is shown without a sound.
+// Shows a push notification. A duplicate, for example after a failover, is shown silently rather than dropped, because
+// browsers cancel subscriptions whose pushes show nothing.
 async function notify({ conversation, seq, sender, name, time, text, title: roomTitle }) {
   const isNew = await isNews(conversation, seq, time).catch(() => true);
   const [shown] = isNew ? [] : await self.registration.getNotifications({ tag: conversation });
@@ -144,7 +148,8 @@ async function notify({ conversation, seq, sender, name, time, text, title: room
   navigator.setAppBadge?.((await self.registration.getNotifications()).length).catch(() => {});
 }
 
-// The time comes first: `seq` starts again in a room that has the name of a closed one.
+// Records a message, and returns false if it was already notified. Compares the time first, because `seq` restarts when
+// a room name is reused.
 async function isNews(conversation, seq, time) {
   const cache = await caches.open(NOTIFIED);
   const key = `/${NOTIFIED}/${encodeURIComponent(conversation)}`;
@@ -154,7 +159,7 @@ async function isNews(conversation, seq, time) {
   return true;
 }
 
-// A click on a notification goes to its message, in a page that is open if there is one.
+// A click on a notification opens its message, in an existing tab if there is one.
 self.addEventListener('notificationclick', event => {
   event.notification.close();
   event.waitUntil(show(event.notification.data.address));

@@ -1,4 +1,4 @@
-// The page /cluster: asks the servers and draws what they say.
+// Entry point of /cluster: polls the servers and renders their status.
 
 import { html, render } from '/lib/preact.js';
 import { deviceStorage } from '../core/storage.js';

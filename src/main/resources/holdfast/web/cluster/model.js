@@ -1,36 +1,36 @@
-// What the page knows of the cluster: the servers' last answers, and their roles and writes over ten minutes.
-// Pure: no clock, network or document.
+// The cluster page's model: each server's last response, and ten minutes of roles and commit indexes. Uses no clock,
+// network or DOM.
 
-/** How far the time line reaches back. */
+/** How far back the timeline reaches. */
 export const HISTORY_MS = 600_000;
 
-/** An answer older than this counts as none. */
+/** A response older than this is stale. */
 export const FRESH_MS = 1_500;
 
-/** So many terms of a server are kept. */
+/** Maximum number of terms kept per server. */
 const TERMS_MAX = 200;
 
-/** The role of a server that does not answer. */
+/** The role of a server that does not respond. */
 export const SILENT = 'SILENT';
 
-/** Writes are kept in steps of this size, which is what a reader can see of them. */
+/** The commit index is sampled at this interval. The chart cannot show a finer resolution. */
 const COMMIT_STEP_MS = 100;
 
 export function emptyModel() {
   return {
-    answers: {}, // server id → { time, status }, the last answer to STATUS
-    told: {}, // server id → [the terms it has told of (ELECTIONS), in this page's time]
-    offsets: {}, // server id → what to add to its clock to get this page's time
+    answers: {}, // server id → { time, status }, the last STATUS response
+    told: {}, // server id → [terms from its ELECTIONS responses, in local time]
+    offsets: {}, // server id → offset from its clock to local time
     lanes: {}, // server id → [{ from, to, role }], oldest first, without holes
     commits: [], // [{ time, index }], ascending in both
-    since: null, // when this page began to watch
+    since: null, // when the page started polling
   };
 }
 
 /**
- * Takes in a server's answer to ELECTIONS. What it told before a restart stays.
+ * Adds a server's ELECTIONS response to the model. Terms that it reported before a restart are kept.
  *
- * @param offset what to add to that server's times
+ * @param offset the offset from that server's clock to local time
  */
 export function addTold(model, id, elections, offset) {
   const next = elections.map(election => ({
@@ -43,7 +43,7 @@ export function addTold(model, id, elections, offset) {
   model.told[id] = [...(model.told[id] ?? []).filter(({ term }) => term < first), ...next].slice(-TERMS_MAX);
 }
 
-/** When the server of a STATUS row started, in this page's time. Undefined if the row does not say. */
+/** Returns the local time at which the server in a STATUS row started, or undefined if the row does not say. */
 export function upSince(model, row) {
   return row.up_since && row.up_since + (model.offsets[row.server_id] ?? 0);
 }
@@ -52,14 +52,14 @@ export function isFresh(answer, now) {
   return Boolean(answer) && now - answer.time <= FRESH_MS;
 }
 
-/** The row of STATUS that a server has for itself or another. */
+/** Returns the row for server `id` in a STATUS response. */
 export function rowOf(status, id) {
   return status.servers.find(row => row.server_id === id);
 }
 
 /**
- * The best present answer to STATUS: that of the primary of the highest term, else of a server that knows one, else any.
- * Without a fresh answer, the last one of all.
+ * Returns the most authoritative fresh STATUS response: from the primary with the highest term, otherwise from a server
+ * that knows a primary, otherwise any. Falls back to stale responses if none is fresh.
  */
 export function bestView(model, now) {
   const answers = Object.entries(model.answers);
@@ -78,7 +78,7 @@ function compare(left, right) {
   return place < 0 ? 0 : left[place] - right[place];
 }
 
-/** A server's role: its own word, or that of the best view if this page gets no answer from it. */
+/** Returns a server's role as it reports it, or as the best view reports it if the server does not respond. */
 export function roleOf(model, id, now) {
   const answer = model.answers[id];
   if (isFresh(answer, now)) {
@@ -89,14 +89,14 @@ export function roleOf(model, id, now) {
   return row?.up ? row.role : SILENT;
 }
 
-/** Adds the present roles and the commit index to the history. */
+/** Adds the current roles and the commit index to the history. */
 export function record(model, now) {
   model.since ??= now;
   const view = bestView(model, now);
   for (const row of view?.status.servers ?? []) {
     const lane = (model.lanes[row.server_id] ??= []);
     if (lane.length === 0 && row.up && row.up_since) {
-      // Until now it was primary, of which the terms know, or a backup.
+      // Assume that the server has been a backup since it started. Its time as primary is added from the terms.
       lane.push({ from: Math.min(now, upSince(model, row)), to: now, role: 'BACKUP' });
     }
     addRole(lane, roleOf(model, row.server_id, now), now);
@@ -118,7 +118,7 @@ function addRole(lane, role, now) {
   }
 }
 
-/** @param index 0: there is no primary, so nothing is committed */
+/** @param index the commit index, or 0 if there is no primary */
 function addCommit(commits, time, index) {
   const last = commits.at(-1);
   if (last ? time - last.time >= COMMIT_STEP_MS : index > 0) {
@@ -132,8 +132,8 @@ function dropWhile(list, isOld) {
 }
 
 /**
- * Writes a second in `count` equal parts of the time from `from` to `to`: numbers, or null where nothing was watched.
- * Between two points of `commits` writes are taken to be even, but for the `gaps` without a primary, when there are none.
+ * Returns the writes per second in `count` equal intervals between `from` and `to`, with null where there is no data.
+ * The rate is assumed to be constant between two samples, and zero during the `gaps` without a primary.
  */
 export function writeRates(commits, gaps, from, to, count) {
   const width = (to - from) / count;
@@ -159,7 +159,7 @@ function withGaps(commits, gaps) {
   });
 }
 
-/** Returns a function from a time to the commit index then. Its calls must ascend. */
+/** Returns a function that interpolates the commit index at a time. It must be called with ascending times. */
 function indexReader(commits) {
   let i = 0;
   return time => {
@@ -177,9 +177,9 @@ function indexReader(commits) {
 }
 
 /**
- * The ends of all logs as `count` boxes each: { last, step, logs: [{ id, last, boxes }] }. A box is `step` entries, and
- * 'final', 'stored' or ''. Answers are as old as up to one question, so boxes are wide enough that servers that keep up
- * look alike, while those that lack entries fall behind.
+ * Returns the tail of each log as `count` boxes: { last, step, logs: [{ id, last, boxes }] }. A box covers `step`
+ * entries and is 'final', 'stored' or ''. Responses can be one polling interval old, so `step` is chosen such that
+ * servers that keep up look alike and only lagging ones stand out.
  */
 export function lastEntries(model, now, count) {
   const view = bestView(model, now);
@@ -205,7 +205,7 @@ export function lastEntries(model, now, count) {
   return { last, step, logs: logs.map(log => ({ id: log.id, last: log.last, boxes: boxes(log) })) };
 }
 
-/** The next of 1, 2, 5, 10, 20, 50 … */
+/** Rounds up to the next of 1, 2, 5, 10, 20, 50 … */
 export function niceMaximum(value) {
   const power = 10 ** Math.floor(Math.log10(value));
   return [1, 2, 5, 10].map(factor => factor * power).find(step => step >= value);

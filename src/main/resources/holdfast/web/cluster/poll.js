@@ -1,28 +1,29 @@
-// Asks every server for STATUS and ELECTIONS, each over a WebSocket of its own, and goes on with those that live.
+// Polls every server for STATUS and ELECTIONS, each over its own WebSocket, so that polling continues when servers
+// fail.
 
 import { reachable } from '../core/servers.js';
 import { addTold } from './model.js';
 
-/** The pause between two questions to a server. */
+/** The interval between two requests to a server. */
 const ASK_MS = 500;
 
-/** ELECTIONS is asked anew after each change, and at least this often. */
+/** ELECTIONS is requested after each change of primary or term, and at least this often. */
 const ELECTIONS_MS = 15_000;
 
-/** A server that answers nothing for so long is left, and looked for again. */
+/** The connection is reopened if the server sends nothing for this long. */
 const SILENCE_MS_MAX = 4_000;
 
-/** Pauses between two attempts to reach a server. */
+/** Back-off between connection attempts. */
 const RETRY_MS_MIN = 500;
 const RETRY_MS_MAX = 3_000;
 
 const PROBE_MS_MAX = 2_000;
 
-/** The members' addresses, kept for a reload while this page's server is down. */
+/** Storage key for the members' addresses, which are needed after a reload while the page's own server is down. */
 const KEPT = 'cluster.servers';
 
 /**
- * Keeps `model.answers` and `model.told` up to date.
+ * Keeps `model.responses` and `model.reported` up to date.
  *
  * @param browser has fetch, WebSocket, storage, location, setTimeout and now
  */
@@ -38,7 +39,7 @@ export function pollServers(model, browser) {
   function onReply(frame, sentAt) {
     const time = browser.now();
     if (frame.payload.elections) {
-      // The answer was under way for half of the time, at a guess.
+      // Estimate the clock offset, assuming that the response took half of the round trip.
       addTold(model, frame.from, frame.payload.elections, (time + sentAt) / 2 - frame.payload.now);
     } else {
       model.answers[frame.from] = { time, status: frame.payload };
@@ -63,12 +64,12 @@ function keep(browser, addresses) {
   }
 }
 
-/** One server, asked for ever. */
+/** Polls one server indefinitely, and reconnects when necessary. */
 function linkTo(web, browser, onReply) {
   let pause = RETRY_MS_MIN;
 
   async function connect() {
-    // Chromium delays WebSockets after ten that failed, so `fetch` finds out whether there is a server.
+    // Probe with `fetch` first, because Chromium throttles WebSockets after ten failed attempts.
     try {
       await browser.fetch(`${web}/readyz`, { cache: 'no-store', signal: AbortSignal.timeout(PROBE_MS_MAX) });
     } catch {
@@ -81,7 +82,7 @@ function linkTo(web, browser, onReply) {
   }
 
   function talk(socket) {
-    const sent = new Map(); // id → when
+    const sent = new Map(); // request id → time sent
     let id = 0;
     let server = null;
     let heard = browser.now();
@@ -99,7 +100,7 @@ function linkTo(web, browser, onReply) {
       if (now - heard > SILENCE_MS_MAX) {
         end();
       } else if (isOpen) {
-        // A paused server does not read: one question waits for it, not many.
+        // Keep at most one request in flight, so that requests do not pile up at a paused server.
         if (socket.readyState === 1 && sent.size === 0) {
           ask(server === null ? 'HELLO' : 'STATUS');
         }

@@ -1,9 +1,9 @@
-// The primaries of the last terms, put together from what several servers tell (ELECTIONS). Pure.
+// Pure functions that reconstruct the recent primaries from the ELECTIONS responses of several servers.
 
 const TERM_BITS = 2 ** 29;
 const FOUNDER_BITS = 2 ** 12;
 
-/** A term as people read it: its number; in a later timeline with that before it, such as 1.3:7. */
+/** Formats a term. In a later timeline, the number is prefixed with the timeline, as in 1.3:7. */
 export function termText(term) {
   const timeline = Math.floor(term / TERM_BITS);
   const [number, founder, count] = [Math.floor(timeline / FOUNDER_BITS), timeline % FOUNDER_BITS, term % TERM_BITS];
@@ -11,11 +11,11 @@ export function termText(term) {
 }
 
 /**
- * Merges the answers to ELECTIONS. Each server tells what it has seen, so times and ends differ.
+ * Merges the ELECTIONS responses. Each server reports its own observations, so their times differ.
  *
- * @param told server id → its terms, as in ELECTIONS
- * @param silent the servers that do not answer now: whether the last term goes on is for others to say
- * @returns [{ term, primary, begin, votes, gap, end, why }], ascending; `end` is null while it is primary
+ * @param reported server id → its terms, as in ELECTIONS
+ * @param silent the unresponsive servers, which are ignored when deciding whether the last term has ended
+ * @returns [{ term, primary, begin, votes, gap, end, why }], ascending; `end` is null for the current primary
  */
 export function mergeTerms(told, silent = []) {
   const byTerm = new Map();
@@ -23,7 +23,7 @@ export function mergeTerms(told, silent = []) {
     for (const election of elections) {
       const tellers = byTerm.get(election.term) ?? new Map();
       const first = tellers.get(teller);
-      // A server that lost its primary and finds it again tells of the same term twice.
+      // A server that loses its primary and then finds it again reports the same term twice.
       tellers.set(teller, {
         ...election,
         begin: first?.begin ?? election.time,
@@ -43,7 +43,7 @@ function oneTerm(term, tellers, nextTellers, silent) {
   const begin = Math.min(...all.map(told => told.begin));
   const next = nextTellers && [...nextTellers.values()];
   const nextBegin = next ? Math.min(...next.map(told => told.begin)) : Infinity;
-  // The successor knows best how the term before its own ended.
+  // Prefer the next primary's report of how this term ended.
   const successor = next && tellers.get(next[0].primary);
   const loss = next
     ? successor && successor.end !== null
@@ -63,12 +63,12 @@ function oneTerm(term, tellers, nextTellers, silent) {
 
 const firstLoss = all => all.filter(({ end }) => end !== null).sort((left, right) => left.end - right.end)[0];
 
-/** The last term has ended once most of the servers say so: one alone may have lost the others. */
+/** Treats the last term as ended only if most servers say so, because a single server may just be partitioned. */
 function lossByMost(all) {
   return all.filter(({ end }) => end !== null).length * 2 > all.length ? firstLoss(all) : undefined;
 }
 
-/** The times without a primary: [{ from, to, ms, term }]; `to` and `term` are null while there is none. */
+/** Returns the periods without a primary: [{ from, to, ms, term }]. `to` and `term` are null for an ongoing period. */
 export function gaps(terms) {
   return terms.flatMap((term, i) => {
     const next = terms[i + 1];
@@ -89,8 +89,8 @@ export function gaps(terms) {
 }
 
 /**
- * A server's roles from `from` to `to`: [{ from, to, role }]. The terms know exactly when it was primary, this page only
- * how it was at each look.
+ * Returns a server's roles between `from` and `to`: [{ from, to, role }]. Its periods as primary come from the terms,
+ * which are exact. The other roles come from polling.
  */
 export function laneParts(lane, terms, id, from, to) {
   const reigns = terms

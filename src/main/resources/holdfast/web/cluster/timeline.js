@@ -1,4 +1,4 @@
-// The time line as SVG: a lane for each server, the gaps without a primary, and the writes a second on the same axis.
+// The SVG timeline: one lane per server, the gaps without a primary, and the writes per second on the same axis.
 
 import { html, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { HISTORY_MS, niceMaximum, SILENT, writeRates } from './model.js';
@@ -13,18 +13,18 @@ const CHART_GAP = 18;
 const AXIS = 22;
 const LETTERS = { PRIMARY: 'P', BACKUP: 'B', CANDIDATE: '?', [SILENT]: '×' };
 
-/** A gap is drawn at least so wide, or nobody would see one of 84 ms in ten minutes. */
+/** Minimum width of a gap. A gap of 84 ms would otherwise be invisible on a ten-minute axis. */
 const GAP_PIXELS_MIN = 3;
 
-/** Widest parts of the chart, and how many there are at most. */
+/** Width of one interval of the chart. */
 const PART_PIXELS = 5;
 
 const STEPS_MS = [100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 60_000, 120_000];
 
 /**
- * @param rates writes a second in so many equal parts; by default from the commit index
- * @param chart draws something else in their place
- * @param until what comes later is covered
+ * @param rates returns the writes per second in `count` equal intervals; by default derived from the commit index
+ * @param chart renders a replacement for the rate chart
+ * @param until everything after this time is hidden
  */
 export function Timeline({ model, terms, ids, from, to, until = to, rates = null, chart = null }) {
   const [frame, width] = useWidth();
@@ -55,9 +55,9 @@ export function Timeline({ model, terms, ids, from, to, until = to, rates = null
 }
 
 /**
- * The width that the parent leaves, followed as it changes.
+ * Tracks an element's width.
  *
- * @returns {[any, number]} a reference for the element, its width
+ * @returns {[any, number]} a ref for the element, and its width
  */
 function useWidth() {
   const frame = useRef(null);
@@ -124,7 +124,7 @@ function Rates({ x, from, to, left, right, top, bottom, rates }) {
       ${runs.map((points) => html`
         <path class="area" d=${`M${points[0].split(',')[0]},${bottom}L${points.join('L')}L${points.at(-1).split(',')[0]},${bottom}Z`} />
         <path class="curve" d=${`M${points.join('L')}`} />`)}
-      <text class="scale" x=${left + 4} y=${top - 5}>${`${highest.toLocaleString('en')} writes a second`}</text>
+      <text class="scale" x=${left + 4} y=${top - 5}>${`${highest.toLocaleString('en')} writes per second`}</text>
       <line class="top" x1=${left} x2=${right} y1=${top} y2=${top} />
     </g>`;
 }

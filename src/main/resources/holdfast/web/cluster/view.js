@@ -1,4 +1,4 @@
-// The cluster view: everything on the page, from the model. The demonstration adds buttons to it.
+// Renders the cluster page from the model. The demo adds its own controls.
 
 import { html, useState } from '/lib/preact.js';
 import { bestView, isFresh, lastEntries, rowOf, roleOf, SILENT, upSince } from './model.js';
@@ -12,15 +12,15 @@ const SPANS = [
   [600_000, '10 minutes'],
 ];
 
-/** The end of each log is drawn as so many boxes. */
+/** Number of boxes drawn for the tail of each log. */
 const BOXES = 30;
 
-/** So many elections are listed at first. */
+/** Number of elections listed initially. */
 const ELECTIONS_SHOWN = 5;
 
 /**
- * @param now the time that is shown
- * @param extra parts of the demonstration, which has the time line first: { header, actions(id, role), timeline(terms, ids) }
+ * @param now the time to show
+ * @param extra the demo's additions: { header, actions(id, role), timeline(terms, ids) }; its timeline is shown first
  */
 export function ClusterView({ model, now, extra: { header = null, actions = null, timeline = null } = {} }) {
   const view = bestView(model, now);
@@ -41,7 +41,7 @@ export function ClusterView({ model, now, extra: { header = null, actions = null
     </main>`;
 }
 
-/** The terms that the servers tell of. */
+/** Returns the terms that the servers report. */
 export function presentTerms(model, now) {
   return mergeTerms(
     model.told,
@@ -63,7 +63,7 @@ function Summary({ model, now, view, last }) {
     </header>`;
 }
 
-/** A tick, an exclamation mark, or a cross: the shape says what the colour says. */
+/** A tick, an exclamation mark or a cross, so that the status does not depend on colour alone. */
 function Mood({ mood }) {
   const shapes = { good: 'M9 16.5l5 5L23.5 11', warn: 'M16 8.5v9M16 23v.2', bad: 'M10.5 10.5l11 11M21.5 10.5l-11 11' };
   return html`
@@ -73,7 +73,10 @@ function Mood({ mood }) {
     </svg>`;
 }
 
-/** Phones show a row as a card (cluster.css), which takes a table's roles from it in some browsers: they are given in so many words. */
+/**
+ * The server table. Its ARIA roles are explicit, because some browsers drop them when cluster.css shows rows as cards
+ * on phones.
+ */
 function Servers({ model, now, view, terms, actions }) {
   return html`
     <section aria-labelledby="servers">
@@ -97,7 +100,7 @@ function Server({ row, hasPrimary, model, now, terms, actions }) {
   const id = row.server_id;
   const role = roleOf(model, id, now);
   const answer = model.answers[id];
-  // Its own word is newer than what the primary heard of it.
+  // The server's own report is more recent than the primary's view of it.
   const own = (isFresh(answer, now) && rowOf(answer.status, id)) || row;
   const reign = terms.findLast(term => term.primary === id && term.end === null);
   const since = role === 'PRIMARY' && reign ? reign.begin : upSince(model, own);
@@ -105,7 +108,7 @@ function Server({ row, hasPrimary, model, now, terms, actions }) {
   return html`
     <tr role="row" class=${role.toLowerCase()}>
       <th scope="row" role="rowheader"><b>${id}</b> <span class="address">${row.host}:${row.client_port}</span></th>
-      <td role="cell" data-label="Role"><span class="role">${ROLE_WORDS[role]}</span>${!row.voter && ' without a vote'}${isUp && row.why && html`<small>${row.why}</small>`}</td>
+      <td role="cell" data-label="Role"><span class="role">${ROLE_WORDS[role]}</span>${!row.voter && ' (learner)'}${isUp && row.why && html`<small>${row.why}</small>`}</td>
       <td role="cell" data-label="Term">${isUp ? termText(own.term) : '–'}</td>
       <td role="cell" data-label="Since">${isUp && since ? span(now - since) : '–'}</td>
       <td role="cell" data-label="Copy">${isUp && hasPrimary ? lag({ ...own, up: true }) : '–'}</td>
@@ -117,15 +120,15 @@ function Server({ row, hasPrimary, model, now, terms, actions }) {
 }
 
 /**
- * @param start the length of the time line at first, ms
- * @param rates as for `Timeline`, with the beginning and the end first
+ * @param start the initial length of the timeline, in ms
+ * @param rates as for `Timeline`, but called with (from, to, count)
  */
 export function Times({ model, now, terms, ids, start = SPANS[1][0], rates = null, action = null }) {
   const [length, setLength] = useState(start);
   return html`
     <section aria-labelledby="times">
       <div class="title">
-        <h2 id="times">Time line</h2>
+        <h2 id="times">Timeline</h2>
         ${action}
         <div class="lengths" role="group" aria-label="Length">
           ${SPANS.map(([ms, name]) => html`<button key=${ms} type="button" aria-pressed=${ms === length} onClick=${() => setLength(ms)}>${name}</button>`)}
@@ -177,11 +180,11 @@ function Opinions({ model, now }) {
 
 function Logs({ model, now }) {
   const { last, step, logs } = lastEntries(model, now, BOXES);
-  const size = step === 1 ? 'A box is an entry' : `A box is ${step} entries`;
+  const size = step === 1 ? 'Each box is one entry' : `Each box is ${step} entries`;
   return html`
     <section aria-labelledby="logs">
       <h2 id="logs">Logs</h2>
-      <p class="remark">${size}, the newest is ${last.toLocaleString('en')}. Pale: on that server's disk. Dark: on a majority's, so it is final.</p>
+      <p class="remark">${size}; the newest entry is ${last.toLocaleString('en')}. Pale: stored on that server. Dark: stored on a majority, and therefore committed.</p>
       <ul class="logs">
         ${logs.map((log) => html`
           <li key=${log.id}>

@@ -1,21 +1,21 @@
-// What the page says, in words. Pure.
+// Pure functions that produce the text of the cluster page.
 
 import { bestView, isFresh, SILENT } from './model.js';
 import { termText } from './terms.js';
 
 const NUMBERS = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six'];
 
-/** An election is over sooner; after this time people notice. */
+/** An election normally takes less than this. A longer period without a primary is shown as an outage. */
 const ELECTION_MS = 3_000;
 
 export const ROLE_WORDS = {
   PRIMARY: 'Primary',
   BACKUP: 'Backup',
-  CANDIDATE: 'Asks for votes',
-  [SILENT]: 'Does not answer',
+  CANDIDATE: 'Candidate',
+  [SILENT]: 'Not responding',
 };
 
-/** A time span: "84 ms", "3.2 s", "4 min", "5 h", "6 days". */
+/** Formats a duration: "84 ms", "3.2 s", "4 min", "5 h", "6 days". */
 export function span(ms) {
   if (ms < 1_000) {
     return `${Math.max(0, Math.round(ms))} ms`;
@@ -31,7 +31,7 @@ export function span(ms) {
       : `${Math.floor(minutes / 1_440)} days`;
 }
 
-/** An amount of memory: "12 MB". */
+/** Formats a size: "12 MB". */
 export function bytes(count) {
   const units = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'];
   const step = Math.min(units.length - 1, count < 1 ? 0 : Math.floor(Math.log10(count) / 3));
@@ -39,7 +39,7 @@ export function bytes(count) {
   return `${value < 10 && step > 0 ? value.toFixed(1) : Math.round(value)} ${units[step]}`;
 }
 
-/** "1, 2 and 5". */
+/** Formats a list: "1, 2 and 5". */
 export function list(items) {
   return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 }
@@ -51,9 +51,9 @@ const capital = text => text.charAt(0).toUpperCase() + text.slice(1);
 const fullStop = text => (/[.!?]$/.test(text) ? text : `${text}.`);
 
 /**
- * How the cluster is and what to do: { mood: 'good' | 'warn' | 'bad', text, more }.
+ * Summarizes the cluster's health and what to do: { mood: 'good' | 'warn' | 'bad', text, more }.
  *
- * @param lostSince when the last primary was lost; null while there is one
+ * @param lostSince when the last primary was lost, or null if there is a primary
  */
 export function sentence(model, now, lostSince) {
   const view = bestView(model, now);
@@ -63,8 +63,8 @@ export function sentence(model, now, lostSince) {
   if (!isFresh(view, now)) {
     return {
       mood: 'bad',
-      text: 'No server answers.',
-      more: `The last answer came ${span(now - view.time)} ago. This page goes on asking all of them.`,
+      text: 'No server is responding.',
+      more: `The last response came ${span(now - view.time)} ago. This page keeps polling all servers.`,
     };
   }
   const { status } = view;
@@ -72,8 +72,8 @@ export function sentence(model, now, lostSince) {
     return now - (lostSince ?? now) < ELECTION_MS
       ? {
           mood: 'warn',
-          text: 'The servers elect a primary.',
-          more: 'What is written meanwhile waits, and is not lost.',
+          text: 'The servers are electing a primary.',
+          more: 'New messages wait until then. None are lost.',
         }
       : {
           mood: 'bad',
@@ -84,18 +84,18 @@ export function sentence(model, now, lostSince) {
   if (status.solo) {
     return {
       mood: 'bad',
-      text: `Server ${status.primary} goes on alone.`,
-      more: 'Everybody can write, but what is written is on one disk only. Start the other servers.',
+      text: `Server ${status.primary} is running alone.`,
+      more: 'Everybody can write, but new messages are stored on only one disk. Start the other servers.',
     };
   }
   const away = status.servers.filter(row => !row.up).map(row => row.server_id);
   const may = status.failures_tolerated;
   const text = `Everybody can write. ${NUMBERS[may] ?? may} ${may === 1 ? 'more server' : 'more servers'} may fail.`;
-  const more = away.length === 0 ? '' : `Bring ${servers(away)} back, and more may.`;
+  const more = away.length === 0 ? '' : `Bring ${servers(away)} back to tolerate more failures.`;
   return { mood: may > 0 ? 'good' : status.servers.length > 1 ? 'warn' : 'good', text, more };
 }
 
-/** Which servers believe in which primary: { text, agree, opinions: [{ id, text, isOdd }] }. */
+/** Describes which primary each server reports: { text, agree, opinions: [{ id, text, isOdd }] }. */
 export function opinions(model, now) {
   const view = bestView(model, now);
   const ids = view?.status.servers.map(row => row.server_id) ?? [];
@@ -112,14 +112,14 @@ export function opinions(model, now) {
   const about = view?.status.primary ? `that server ${view.status.primary} is primary` : 'that there is no primary';
   const parts = [
     answering.length === 0
-      ? 'No server answers.'
+      ? 'No server is responding.'
       : !agree
-        ? `${capital(servers(odd))} ${odd.length === 1 ? 'sees' : 'see'} it differently.`
+        ? `${capital(servers(odd))} ${odd.length === 1 ? 'disagrees' : 'disagree'}.`
         : answering.length === 1
           ? `Server ${answering[0].id} says ${about}.`
-          : `${silent.length === 0 ? 'All' : 'The'} ${answering.length} ${silent.length === 0 ? 'servers' : 'that answer'} agree ${about}.`,
+          : `${silent.length === 0 ? 'All' : 'The'} ${answering.length} ${silent.length === 0 ? 'servers' : 'responding servers'} agree ${about}.`,
     silent.length > 0 && answering.length > 0
-      ? `${capital(servers(silent))} ${silent.length === 1 ? 'does' : 'do'} not answer.`
+      ? `${capital(servers(silent))} ${silent.length === 1 ? 'is' : 'are'} not responding.`
       : '',
   ];
   return { text: parts.filter(Boolean).join(' '), agree, opinions: all };
@@ -127,18 +127,18 @@ export function opinions(model, now) {
 
 function opinion(answer, now) {
   if (!isFresh(answer, now)) {
-    return answer ? `No answer for ${span(now - answer.time)}` : 'No answer yet';
+    return answer ? `No response for ${span(now - answer.time)}` : 'No response yet';
   }
   const { primary, term, why } = answer.status;
   return primary ? `Server ${primary} is primary in term ${termText(term)}` : capital(why ?? 'there is no primary');
 }
 
-/** How far a server's copy is: "up to date", or by how much it is behind. */
+/** Formats a server's replication lag. */
 export function lag(row) {
   return !row.up ? '–' : row.lag_ms < 1_000 ? 'up to date' : `${span(row.lag_ms)} behind`;
 }
 
-/** One election as a sentence. `before` is the term before it, if known. */
+/** Describes an election. `before` is the previous term, if known. */
 export function electionText(term, before) {
   const votes = term.votes.length > 0 ? ` Votes: ${list(term.votes)}.` : '';
   const gap = term.gap === null ? '' : ` ${capital(span(term.gap))} without a primary.`;
@@ -147,11 +147,11 @@ export function electionText(term, before) {
   }
   const why = before.why ? `: ${before.why}` : '';
   return before.primary === term.primary
-    ? `Server ${term.primary} is elected again${why}.${votes}${gap}`
-    : `Server ${term.primary} follows server ${before.primary}${why}.${votes}${gap}`;
+    ? `Server ${term.primary} was re-elected${why}.${votes}${gap}`
+    : `Server ${term.primary} took over from server ${before.primary}${why}.${votes}${gap}`;
 }
 
-/** What a screen reader says for the time line. */
+/** Returns the screen reader's description of the timeline. */
 export function timelineText(terms, from, to) {
   const within = terms.filter(term => term.begin >= from && term.begin <= to && term.gap !== null);
   const last = terms.at(-1);

@@ -4,11 +4,12 @@
 import { fromServer, isFor } from './messages.js';
 import { isIgnored, isMuted, unreadOf, wantsAll } from './unread.js';
 
-// Whether a message is unread may be known only after a read: of the mentions, or of a new conversation.
+// How long a message waits to be classified as unread. That may require loading the mentions or a new conversation.
 const PENDING_MS = 30_000;
 const PENDING_MAX = 200; // Messages.
 
-// Reports arriving messages that deserve a notification: those that become one of their conversation's `alerts` in unread.js.
+// Reports incoming messages that should trigger a notification: those that enter their conversation's `alerts` (see
+// unread.js).
 export class Alerts {
   #env;
   #store;
@@ -23,7 +24,7 @@ export class Alerts {
     store.subscribe(() => this.#report());
   }
 
-  // Calls listener(name, message). Returns how to unsubscribe.
+  // Registers listener(name, message). Returns a function that unsubscribes it.
   subscribe(listener) {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -44,7 +45,7 @@ export class Alerts {
     this.#pending = [...this.#pending, { name, message, until }].slice(-PENDING_MAX);
   }
 
-  // A notification replaces the one before it in its conversation, so only the newest is reported.
+  // Reports only the newest message of each conversation, because each notification replaces the previous one.
   #report() {
     const now = this.#env.monotonic();
     const pending = this.#pending.filter(({ until }) => until > now);

@@ -1,4 +1,4 @@
-// Detects whether a person is at the page. A window that is merely open and in front proves nothing.
+// Detects whether the user is present. An open, focused window is not enough: there must be recent input.
 
 const IDLE_MS = 90_000;
 const INPUT_EVENTS = ['keydown', 'input', 'pointerdown', 'pointermove', 'click', 'wheel', 'touchmove'];
@@ -20,7 +20,8 @@ export class Attention {
     return !this.#isIdle && document.visibilityState === 'visible' && document.hasFocus();
   }
 
-  // Calls the listener when `isPresent` may have changed, except by the passing of time. Returns how to unsubscribe.
+  // Calls the listener when `isPresent` may have changed, except when the user becomes idle. Returns a function that
+  // unsubscribes it.
   subscribe(listener) {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -31,7 +32,7 @@ export class Attention {
   }
 
   #onInput = event => {
-    // Browsers also report a move when the content scrolls under a resting mouse.
+    // Browsers also fire pointermove when the content scrolls under a stationary mouse.
     if (event.type === 'pointermove' && !event.movementX && !event.movementY) return;
     const wasIdle = this.#isIdle;
     this.#inputAt = Date.now();

@@ -25,12 +25,12 @@ import { Writes } from './writes.js';
 const READ_PATIENCE_MS = 15_000;
 const WRITE_PATIENCE_MS = 60_000;
 
-// Who signs in is told to wait, instead of waiting for longer than this without a word.
+// If the server demands a longer back-off than this, sign-in fails with an error instead of waiting silently.
 const LOGIN_PAUSE_MAX_MS = 3_000;
 
 const SIGN_OUT_PATIENCE_MS = 2_000;
 
-// Another tab that has just changed the password stores the new token within this time.
+// Time allowed for another tab that has just changed the password to store the new token.
 const TOKEN_PATIENCE_MS = 500;
 
 const READ_MARK_PAUSE_MS = 300;
@@ -38,7 +38,7 @@ const RETURN_PAUSE_MS = 200;
 const ROOM_PAUSE_MS = 100;
 const TYPING_PAUSE_MS = 3_000;
 
-// The chat as the page sees it. `replacements` stand in for parts of the browser, in tests.
+// Creates the chat client that the UI uses. Tests pass `replacements` for parts of the browser environment.
 /** @param {Partial<Environment>} replacements */
 export function createClient(replacements = {}) {
   return new Client(
@@ -69,7 +69,7 @@ class Client {
   #typedAt = -Infinity;
   #noticeId = 0;
 
-  // Single sign-on ends the old login before the connection has the new one.
+  // True while single sign-on ends the old login. The connection does not have the new login yet.
   #isReplacingLogin = false;
 
   /** @param {Environment} env */
@@ -105,7 +105,7 @@ class Client {
     this.#room = new Room(this.#store, read);
     this.#profiles = new Profiles(this.#store, this.#timers, read);
     this.#connector = new Connector(env, this.#servers, this.#session, {
-      onRefused: why => this.#showRefusal(`This page is refused: ${why}. Tell whoever runs the servers.`),
+      onRefused: why => this.#showRefusal(`The server rejected this page: ${why}. Contact the server operator.`),
       onSearching: () => this.#showConnection('connecting'),
       onDraining: () => this.#requests.pause(),
       onRecovered: () => this.#showConnection('connected'),
@@ -135,12 +135,13 @@ class Client {
     return this.#store.subscribe(listener);
   }
 
-  // Calls listener(name, message) for each arriving message that deserves a notification. Returns how to unsubscribe.
+  // Calls listener(name, message) for each incoming message that should trigger a notification. Returns a function that
+  // unsubscribes it.
   onAlert(listener) {
     return this.#alerts.subscribe(listener);
   }
 
-  // Asks for anything in PROTOCOL.md. A write is repeated over a change of the server, and done once.
+  // Sends any request in PROTOCOL.md. A write is retried across failovers and takes effect only once.
   async request(type, payload = {}, { write = false } = {}) {
     const options = write
       ? { requestId: this.#env.randomId(), since: this.#requests.index, patience: WRITE_PATIENCE_MS }
@@ -148,7 +149,7 @@ class Client {
     return this.#requests.add({ type, payload, ...options });
   }
 
-  // The servers that run and that this browser does not trust yet.
+  // Returns the running servers whose certificates this browser does not trust yet.
   async untrusted() {
     const { servers } = await this.request('STATUS');
     return this.#servers.untrusted(new Set(servers.filter(({ up }) => up).map(({ server_id: id }) => id)));
@@ -163,7 +164,7 @@ class Client {
       { write: true },
     );
     await this.signIn(username, password);
-    // The account exists even if the real name is refused. The page then asks for it again.
+    // The account exists even if the real name is rejected. The UI then asks for the name again.
     if (realName) await this.setProfile({ name: realName }).catch(() => {});
     this.#store.change({ isNew: true });
   }
@@ -172,7 +173,7 @@ class Client {
     return this.#signIn({ username, password });
   }
 
-  // Gives the password again, as an administrator's changes require. The login session stays the same.
+  // Reauthenticates with the password, which administrative changes require. The login session stays the same.
   async renewSignIn(password) {
     const { token } = await this.#requests.add({
       type: 'LOGIN',
@@ -183,24 +184,24 @@ class Client {
     this.#session.keepToken(token);
   }
 
-  // Without a password: the account is deleted soon after the last page is closed.
+  // Signs in without a password. The guest account is deleted soon after its last tab is closed.
   enterAsGuest(username) {
     return this.#signIn({ username, guest: true });
   }
 
-  // A guest chooses a password, and keeps name, rooms and messages.
+  // Turns a guest into a regular account by setting a password. The username, rooms and messages are kept.
   async keepAccount(password) {
     await this.request('REGISTER', { username: this.state.me, password, general: true }, { write: true });
     this.#session.keepToken(this.#session.token, false);
     this.#store.change({ isGuest: false });
   }
 
-  // Using a ticket is a write: repeated with its request_id it is done once.
+  // Signs in with a single-use ticket. Using a ticket is a write, so it needs a request_id to make retries idempotent.
   signInByTicket(ticket) {
     return this.#signIn({ ticket }, { requestId: this.#env.randomId() });
   }
 
-  // Exchanges the provider's code for a token, which replaces the session that there is.
+  // Exchanges the provider's authorization code for a token, which replaces the current session.
   async signInBySso(payload) {
     this.#isReplacingLogin = true;
     try {
@@ -214,7 +215,8 @@ class Client {
       const isOtherAccount = username !== this.#session.username;
       if (isOtherAccount) this.#endAccount();
       this.#session.begin({ username, token, cursor: null });
-      // Not through Session.end: all tabs would end the old session at once, and take that for the end of the new one.
+      // Bypasses Session.end: otherwise every tab would revoke the old session at once and conclude that the new one
+      // had ended.
       if (mustLogOut) await this.#connector.connection?.call('LOGOUT', { end: true }, {}, SIGN_OUT_PATIENCE_MS);
       if (isOtherAccount) this.#beginAccount();
     } finally {
@@ -237,7 +239,7 @@ class Client {
     this.#load(answer);
   }
 
-  // Lets what was written last leave first. The token is voided on the next connection, at once if there is a server.
+  // Waits briefly for pending writes, then signs out. The token is revoked on the next connection to a server.
   async signOut() {
     const end = this.#env.monotonic() + SIGN_OUT_PATIENCE_MS;
     while (this.#requests.hasWrites && this.#env.monotonic() < end) {
@@ -282,8 +284,9 @@ class Client {
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
   }
 
-  // Another tab may have changed the password: then it has a new token for this one, too. Returns whether there was a login.
-  // Only the first refusal counts: later ones on the same connection say nothing about the new token.
+  // Handles a rejected login. Returns true if there was a session. Waits before signing out, because another tab may
+  // have changed the password and be about to store a new token. Only the first rejection counts: later ones on the
+  // same connection still refer to the old token.
   #onLoginRefused(error) {
     if (this.#isReplacingLogin) return false;
     const { token } = this.#session;
@@ -295,22 +298,22 @@ class Client {
     this.#session.read();
     if (this.#session.token === token) {
       const text = this.#session.isGuest
-        ? 'Your visit as a guest has ended.'
-        : `Your sign-in has ended: ${error.message}`;
+        ? 'Your guest session has ended.'
+        : `You were signed out: ${error.message}`;
       this.#session.end(true);
       this.#endAccount({ id: ++this.#noticeId, kind: 'info', text });
     }
     this.#connector.restart();
   }
 
-  // Another tab has stored something; without a name, everything was deleted.
+  // Handles a storage change by another tab. A null name means that the storage was cleared.
   #onStored(name) {
     if (name?.startsWith('outbox.')) this.#outbox.claimOthers();
     else if (name?.startsWith('draft.')) this.#drafts.onStored(name);
     else if (name === null || name === 'session') this.#onSessionStored();
   }
 
-  // Reconnects also if only the token is new: the other tab may be about to end the old one's session.
+  // Reconnects even if only the token has changed, because the other tab may be about to revoke the old token.
   #onSessionStored() {
     const { token } = this.#session;
     if (this.#session.read()) {
@@ -348,7 +351,7 @@ class Client {
     }
   }
 
-  // Reads what only best-effort events report: preferences and unread marks.
+  // Reloads preferences and unread marks. Their change events are best-effort and may have been missed.
   #refreshSilentChanges() {
     const { phase, connection } = this.state;
     if (phase !== 'signedIn' || connection.status !== 'connected') return;
@@ -380,7 +383,7 @@ class Client {
     this.#showPrimary(true);
   }
 
-  // Loads everything anew. After a restore what was known is not true any more.
+  // Reloads all state. `login.reset` means that the cached state is invalid, for example after a restore.
   #load(login) {
     this.#session.cursor = login.cursor;
     if (login.reset) {
@@ -423,7 +426,8 @@ class Client {
     return this.#sync.loadMoreConversations();
   }
 
-  // The history's answer says why a room cannot be shown. `forThread`: the timeline may stay hidden.
+  // Opens a conversation. If a room cannot be shown, the HISTORY response gives the reason. `forThread` keeps the
+  // unread mark, because a thread panel may hide the timeline.
   async open(name, seq = null, { forThread = false } = {}) {
     const isShown = this.#timeline.open(name, seq);
     this.#room.load().catch(() => {});
@@ -439,7 +443,7 @@ class Client {
     return message && !isInTimeline(name, message) ? message.root : null;
   }
 
-  // A private flag: the read position stays, and others still see the messages as read.
+  // Sets a private unread mark. The read position does not move, so other users still see the messages as read.
   markUnread(seq) {
     this.#timeline.showUnreadFrom(seq);
     return this.setPreference(`unread.${this.state.open.name}`, String(seq));
@@ -481,7 +485,7 @@ class Client {
     return this.#mentions.loadMore();
   }
 
-  // Reports the messages (ascending seqs) of the open conversation or its thread that the user has had on the screen.
+  // Records that the user has seen these messages (ascending seqs) of the open conversation or its thread.
   markShown(seqs, { inThread = false, isAtEnd = false } = {}) {
     const { open } = this.state;
     if (!open) return;
@@ -521,13 +525,13 @@ class Client {
     this.#profiles.want(username);
   }
 
-  // Where the browser gets a file now.
+  // Returns the URL of a file on the connected server.
   async fileAddress(id) {
     const path = await this.#files.path(id);
     return this.serverOrigin() + path;
   }
 
-  // The origin of the connected server, or else that of the page.
+  // Returns the origin of the connected server, or the page's origin if there is no connection.
   serverOrigin() {
     return this.#connector.connection?.address ?? this.#env.origin;
   }
@@ -544,7 +548,7 @@ class Client {
     return this.#room.loadPins();
   }
 
-  // Scrolling marks many messages one after the other: only the last one is written.
+  // Advances the read position. Scrolling calls this in quick succession, so only the latest position is sent.
   async markRead(seq, name = this.state.open?.name) {
     const readSeq = Math.max(this.#readMarks.get(name) ?? 0, conversationOf(this.state, name)?.readSeq ?? 0);
     if (!name || seq <= readSeq) return;
@@ -557,8 +561,8 @@ class Client {
 
   // ---- writing
 
-  // `attachments`: see Files.keep. With them the text may be empty. `inThread`: the timeline stays where it is.
-  // `isBroadcast`: a reply in a room also appears in the timeline.
+  // Sends a message. The text may be empty if there are `attachments` (see Files.keep). With `inThread`, the timeline
+  // does not scroll. With `isBroadcast`, a reply in a room also appears in the timeline.
   async send(
     text,
     { replyTo = null, isBroadcast = false, attachments = [], inThread = false, to = this.state.open.name } = {},
@@ -573,7 +577,8 @@ class Client {
     else if (!staysInThread) await this.#timeline.showNewest();
   }
 
-  // Every SEND moves the sender's read position to the end. Who writes in a thread has not read the timeline, so it gets a mark.
+  // Sets an unread mark before a reply in a thread. Every SEND moves the sender's read position to the end, but the
+  // user has not read the timeline.
   #keepUnread(name) {
     const { preferences } = this.state;
     const unread = unreadOf(this.state, name);
@@ -633,13 +638,14 @@ class Client {
     return this.request('JOIN_ROOM', { room }, { write: true });
   }
 
-  // Also declines an invitation, of which there is no event.
+  // Leaves a room, or declines an invitation to it. Declining produces no event, so the state is updated here.
   async leaveRoom(room) {
     await this.request('LEAVE_ROOM', { room }, { write: true });
     this.#store.change({ invitedTo: this.state.invitedTo.filter(name => name !== room) });
   }
 
-  // Shown at once, and again when it is confirmed: preferences that were read meanwhile may lack it.
+  // Applies the preference locally at once, and again after the server confirms it: a concurrent read may have
+  // overwritten it.
   async setPreference(name, value) {
     const show = () => this.#store.set(withPreference(this.state, name, value));
     show();
@@ -648,7 +654,7 @@ class Client {
     this.#sync.onPreferenceChanged(name);
   }
 
-  // Sets `name`, `face` or both; an empty text removes it.
+  // Sets `name`, `face` (the avatar) or both. An empty string removes the value.
   async setProfile(changes) {
     await this.request('SET_PROFILE', changes, { write: true });
     this.#profiles.refresh([this.state.me]);

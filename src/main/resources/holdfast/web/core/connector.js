@@ -1,35 +1,36 @@
 import { Connection } from './socket.js';
 
-// Beside some round trips, which may be slow on a phone.
+// The HELLO timeout is this base plus a number of round trips, which can be slow on mobile networks.
 const HELLO_PATIENCE_MS = 2_000;
 const HELLO_ROUND_TRIPS = 6;
 
-// A server may wait 2 s for a cursor's place and 2 s for a primary.
+// A server may wait 2 s to catch up with the cursor and another 2 s for a primary.
 const LOGIN_PATIENCE_MS = 6_000;
 
-// A server that is stopping answers what it was asked for up to 2 s.
+// A server that is shutting down keeps responding to requests in flight for up to 2 s.
 const DRAIN_PATIENCE_MS = 1_500;
 
-// A server that knew no primary when it was entered is asked again after this time: who is signed in later is told of changes
-// only, who is not signed in of none.
+// How often to poll a server that had no primary when the client connected. Polling is necessary because CLUSTER events
+// only report changes, and only to signed-in clients.
 const PRIMARY_PAUSE_MS = 2_000;
 
-// Hidden pages send PINGs once a minute at best. After this silence the server takes the user for gone.
+// The server treats the user as gone after this much silence. Hidden tabs can send at most one PING per minute.
 const SILENCE_MAX_MS = 200_000;
 
-// After a longer absence everything is loaded anew: that takes less than all events one by one.
+// After a longer disconnection, reloading all state is faster than replaying the missed events.
 const RESUME_MAX_MS = 5 * 60_000;
 
-// Why another server is looked for. While there is an old connection, it stays until the new one is signed in.
-const LOST = 'lost'; // there is no connection
-const SILENT = 'silent'; // the server says nothing; if it does again, the search ends
-const ASKED_TO_LEAVE = 'asked to leave'; // it serves on until we have gone
-const MOVE = 'move'; // it cannot do what it is asked
+// Reasons to search for another server. An existing connection stays open until the new one is signed in.
+const LOST = 'lost'; // There is no connection.
+const SILENT = 'silent'; // The server is unresponsive. The search ends if it recovers.
+const ASKED_TO_LEAVE = 'asked to leave'; // The server is shutting down, but still serves this client.
+const MOVE = 'move'; // The server cannot handle requests.
 
-// A server may die between its answer and the connection. More than once in a row is no accident.
+// Failed WebSocket handshakes in a row before asking for the reason. A single one can mean that the server crashed
+// after the probe.
 const REFUSALS_MIN = 2;
 
-// Keeps a connection to some server of the cluster, signed in if there is a session.
+// Maintains a connection to one server of the cluster, and signs in on it if there is a session.
 export class Connector {
   #env;
   #servers;
@@ -37,14 +38,14 @@ export class Connector {
   #listener;
   #search = null;
 
-  // Connections in a row that ended before they were open.
+  // Number of consecutive connections that closed before they opened.
   #refusals = 0;
 
-  // When the last connection was last heard from.
+  // When the previous connection last received a frame.
   #heardAt = 0;
 
-  // The listener has onRefused(why), onSearching, onDraining (ask nothing more here), onRecovered (the search was for nothing), onLost,
-  // onConnected(connection, login), onLoginRefused(error) and onEvent(type, payload).
+  // The listener has onRejected(why), onSearching, onDraining (stop sending on this connection), onRecovered (the
+  // search was cancelled), onLost, onConnected(connection, login), onLoginRejected(error) and onEvent(type, payload).
   constructor(env, servers, session, listener) {
     this.#env = env;
     this.#servers = servers;
@@ -58,7 +59,7 @@ export class Connector {
     this.#begin(LOST);
   }
 
-  // Begins again from nothing, as after a change of the account.
+  // Drops the connection and connects again, for example after the account has changed.
   restart() {
     this.#search?.abort.abort();
     this.#search = null;
@@ -113,13 +114,13 @@ export class Connector {
       connection.close();
       this.#servers.failed(address, connection.server?.server_id);
       if (this.#refusals >= REFUSALS_MIN) {
-        // The search for another server goes on meanwhile.
+        // Not awaited, so that the search for another server continues.
         this.#servers.whyRefused(address).then(why => why && !signal.aborted && this.#listener.onRefused(why.trim()));
       }
     }
   }
 
-  // Resolves with {login} when the connection can be used, else with null.
+  // Performs HELLO and LOGIN. Resolves with {login} if the connection is usable, or with null otherwise.
   async #enter(connection, search) {
     const hello = await this.#greet(connection);
     if (!hello?.payload) return null;
@@ -168,7 +169,7 @@ export class Connector {
     return answer?.payload ? { login: answer.payload } : null;
   }
 
-  // Lets the old server answer what it was asked, so that nothing has to be repeated.
+  // Waits for the old server to respond to the requests in flight, so that they need no retry.
   async #drain() {
     this.#listener.onDraining();
     const end = this.#env.monotonic() + DRAIN_PATIENCE_MS;

@@ -2,7 +2,7 @@
 /** @import { Store } from './store.js' */
 import { changeConversation } from './state.js';
 
-// What was begun and not sent, for each conversation and thread of the account. All tabs have the same.
+// Stores the unsent draft of each conversation and thread. Drafts are per account and shared by all tabs.
 export class Drafts {
   #storage;
   #store;
@@ -29,7 +29,7 @@ export class Drafts {
     this.#storage.names(this.#prefix).forEach(name => this.#storage.remove(name));
   }
 
-  // Another tab has changed what is stored under `name`.
+  // Handles another tab's change to the value stored under `name`.
   onStored(name) {
     if (!name.startsWith(this.#prefix)) return;
     const conversation = name.slice(this.#prefix.length);

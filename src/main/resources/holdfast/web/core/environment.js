@@ -1,7 +1,7 @@
 import { Attention } from './attention.js';
 import { blobStore } from './files.js';
 
-// What the client needs from its browser, in one place, so that tests can replace the clock, the network and the storage.
+// The browser APIs that the client uses. Tests replace the clock, the network and the storage here.
 
 /** @typedef {ReturnType<typeof browserEnvironment>} Environment */
 
@@ -16,7 +16,7 @@ export function browserEnvironment() {
     locks: navigator.locks,
     randomId,
     random: Math.random,
-    // Date.now jumps when somebody sets the clock, so periods are measured with the other one.
+    // Date.now jumps when the clock is set, so durations are measured with `monotonic`.
     now: () => Date.now(),
     monotonic: () => performance.now(),
     setTimeout: (callback, ms) => setTimeout(callback, ms),
@@ -35,7 +35,7 @@ export function browserEnvironment() {
   };
 }
 
-// What the list of sign-ins shows.
+// Describes the browser and the device for the list of sessions.
 function browserName(agent) {
   const browser = ['Firefox', 'Edg', 'OPR', 'Chrome', 'Safari'].find(name => agent.includes(name)) ?? 'unknown browser';
   const device = ['Android', 'iPhone', 'iPad', 'Windows', 'Mac', 'Linux'].find(name => agent.includes(name));

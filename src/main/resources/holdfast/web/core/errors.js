@@ -1,6 +1,6 @@
-// What people read when a request fails. errors.json has one sentence per error code, which the console and IRC
-// clients show, too (ErrorMessages.java). In a sentence, {message|…} stands for the server's own message, or for the
-// text after the bar if that message is meant for programs; {wait|…} stands for the time to wait.
+// User-facing error messages. errors.json has one sentence per error code, and the console and the IRC gateway use it
+// too (ErrorMessages.java). In a sentence, {message|…} is replaced by the server's message, or by the text after the
+// bar if that message contains protocol terms. {wait|…} is replaced by the time to wait.
 
 import SENTENCES from './errors.json' with { type: 'json' };
 
@@ -11,7 +11,7 @@ const duration = ms =>
   ms === 0 ? '' : ms > 90_000 ? `${Math.ceil(ms / 60_000)} minutes` : `${Math.ceil(ms / 1000)} s`;
 
 /**
- * The sentence for an error of a server.
+ * Returns the user-facing sentence for a server error.
  *
  * @param {{ code?: string, message?: string, retryAfter?: number } | null | undefined} error
  */

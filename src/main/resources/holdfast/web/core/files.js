@@ -1,20 +1,23 @@
 import { RequestError } from './requests.js';
 
-// A piece is as long as the line carries in a moment, so that a text never waits long behind a picture.
+// The chunk size adapts to the bandwidth, so that a text message never waits long behind an upload.
 const PIECE_BYTES_MIN = 4096;
 const PIECE_DELAY_MAX_MS = 200;
 
 const LINKS_MAX = 50;
-const LINK_KEPT_MS = 86_400_000; // A link is valid for a week at least.
+const LINK_KEPT_MS = 86_400_000; // A link is valid for at least a week.
 
 /**
- * A file of a message, as servers describe it. `file` and `preview` are ids. One's own unsent files have `previewSize`, too.
+ * A message attachment as the servers describe it. `file` and `preview` are ids. Only unsent files have `previewSize`.
  *
- * @typedef {{ file: string, name: string, type: string, size: number, preview?: string, previewSize?: number, width?: number,
- *   height?: number, removed?: boolean }} FileInfo
+ * @typedef {{ file: string, name: string, type: string, size: number, preview?: string, previewSize?: number, width?:
+ *     number, height?: number, removed?: boolean }} FileInfo
  */
 
-/** The text of a message whose sender wrote none. @param {{ name: string }[]} files */
+/**
+ * Returns the default text of a message that has only attachments.
+ * @param {{ name: string }[]} files
+ */
 export const namesOf = files => files.map(({ name }) => name).join(', ');
 
 /** @param {FileInfo[]} files */
@@ -24,7 +27,7 @@ const partsOf = files =>
     { id: file, size },
   ]);
 
-// The files of messages: keeps one's own until they are sent, uploads them, and gets links to those of others.
+// Manages attachments: stores them until they are sent, uploads them, and requests download links.
 export class Files {
   #env;
   #store;
@@ -40,9 +43,10 @@ export class Files {
     this.#requests = requests;
   }
 
-  // ---- one's own
+  // ---- uploads
 
-  // Keeps attachments, { blob, name, preview, width, height }, also across a reload. Returns their descriptions.
+  // Stores attachments ({ blob, name, preview, width, height }) so that they survive a reload. Returns their
+  // descriptions.
   /** @returns {FileInfo[]} */
   keep(attachments) {
     const put = blob => {
@@ -74,8 +78,8 @@ export class Files {
     }
   }
 
-  // Resolves once a majority of the servers has the files of the message `key`. Messages take turns. `check` is called before
-  // each request, and ends the upload by throwing.
+  // Uploads the files of the message `key`, one message at a time. Resolves once a majority of the servers has them.
+  // `check` is called before each request and cancels the upload by throwing.
   upload(key, files, check) {
     const parts = partsOf(files).map(part => ({ ...part, held: 0, copies: 0, needed: 1 }));
     this.#show(key, parts);
@@ -90,7 +94,7 @@ export class Files {
     return done;
   }
 
-  // Each answer says where to go on, so a change of the server needs no case of its own.
+  // Uploads one file. Each response gives the offset to continue from, so a failover needs no special handling.
   async #send(key, parts, part, check, isDone) {
     const { id: file, size } = part;
     const blob = await this.local(file);
@@ -131,7 +135,7 @@ export class Files {
 
   // ---- links
 
-  // Resolves with the path of a file, which is the same on all servers. Calls in one moment share a request.
+  // Resolves with the path of a file, which is the same on all servers. Calls in the same tick share one request.
   path(id) {
     const known = this.#links.get(id);
     if (known && this.#env.now() - known.time < LINK_KEPT_MS) return known.path;
@@ -152,7 +156,7 @@ export class Files {
     return { files, answer };
   }
 
-  // Links end with the login, and with a change of the password.
+  // Clears the cached links. They become invalid when the login ends or the password changes.
   forgetLinks() {
     this.#links.clear();
   }
@@ -166,7 +170,7 @@ async function base64(blob) {
   return btoa(text);
 }
 
-// Blobs by id in IndexedDB. Where that is forbidden or full, nothing is kept and nothing fails.
+// Returns a store of blobs by id in IndexedDB. If IndexedDB is blocked or full, it stores nothing and does not fail.
 export function blobStore() {
   let database;
   const result = request =>

@@ -5,16 +5,17 @@ import { fromServer, isFor } from './messages.js';
 
 const PAGE = 50;
 const LISTED_MAX = 1_000;
-const SEQS_MAX = 64; // In one MARK_SEEN.
+const SEQS_MAX = 64; // Per MARK_SEEN request.
 const REFRESH_PAUSE_MS = 200;
 const SCREENS_MAX = 20;
 
-// Whether a mention is unread follows from these fields: see unread.js.
+// unread.js derives from these fields whether a mention is unread.
 /** @typedef {{ conversation: string, message: Message, isUnseen: boolean, isUntracked: boolean }} Mention */
 
 const keyOf = (conversation, seq) => `${conversation}/${seq}`;
 
-// The messages that notified this account, across rooms. The servers own the list: it is read again when it may have changed.
+// The messages in all rooms that notified this account. The servers own the list; it is reloaded whenever it may have
+// changed.
 export class Mentions {
   #store;
   #timers;
@@ -23,9 +24,9 @@ export class Mentions {
   #wanted = PAGE;
   #round = 0;
   #loads = 0;
-  // Seen on this page, but not yet confirmed by a server.
+  // Keys of mentions seen in this tab whose MARK_SEEN is not confirmed yet.
   #seen = new Set();
-  // What was on the screen since the list was loaded: a new mention is drawn before it is listed.
+  // Messages displayed since the list was last loaded. A new mention is rendered before it appears in the list.
   #screens = [];
 
   /** @param {Store} store @param {Timers} timers */
@@ -47,7 +48,8 @@ export class Mentions {
     this.#timers.once('mentions', REFRESH_PAUSE_MS, () => this.#load());
   }
 
-  // SEEN is not repeated after a disconnection, and servers of version 1.1 do not send it.
+  // Reloads the list if it has unread items. SEEN events are not replayed after a reconnect, and 1.1 servers do not
+  // send them.
   refreshIfUnread() {
     if (this.#items.some(item => item.isUnseen)) this.refresh();
   }
@@ -63,12 +65,12 @@ export class Mentions {
     if (type === 'READ' && event.username === me) this.refreshIfUnread();
     if (type === 'SEEN') this.refresh();
     if (type === 'ROOM' && event.username === me) {
-      // The name may be another room's from now on.
+      // The room name may now be reused by another room.
       this.#screens = this.#screens.filter(({ conversation }) => conversation !== event.room);
       this.refresh();
     }
     if (type === 'MESSAGE_EDITED' || type === 'MESSAGE_DELETED') {
-      // A list that is being loaded may have the message, too.
+      // A load in flight may contain the message too.
       if (this.#loads > 0 || this.#among(event.conversation, event.seqs ?? [event.seq]).length > 0) this.refresh();
     }
   }
@@ -78,7 +80,7 @@ export class Mentions {
     this.#markSeen(conversation, seqs).catch(() => {});
   }
 
-  // Removes the unread marks of those messages that have one.
+  // Marks the unseen mentions among these messages as seen.
   async #markSeen(conversation, seqs) {
     const seen = this.#among(conversation, seqs).filter(item => item.isUnseen);
     if (seen.length === 0) return;
@@ -111,12 +113,12 @@ export class Mentions {
 
   async #load() {
     const round = ++this.#round;
-    // A write may be confirmed while an older answer is under way.
+    // A MARK_SEEN may be confirmed while an older list response is still in flight.
     const seenBefore = new Set(this.#seen);
     this.#loads++;
     try {
       const newest = await this.#list(this.#wanted, false);
-      // Unread ones beyond that are listed, too: the user may come across them in their rooms.
+      // Also load older unread mentions, because the user may scroll past them in their rooms.
       const isComplete = newest.found.filter(item => item.unread).length >= newest.unread;
       const older = isComplete ? [] : (await this.#list(LISTED_MAX, true)).found;
       if (round === this.#round) this.#showLoaded([...newest.found, ...older], newest.more, seenBefore);

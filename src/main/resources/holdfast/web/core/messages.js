@@ -1,11 +1,12 @@
 /** @import { FileInfo } from './files.js' */
 
-// The messages of the open conversation: pure functions on an ascending list, whose own unsent messages stand at the end.
+// Pure functions on the message list of the open conversation. The list is sorted by seq, with the user's unsent
+// messages at the end.
 
 export const MESSAGES_MAX = 300;
 const REPLIERS_MAX = 8;
 
-// The value of a key that others chose: it may be 'constructor'.
+// Looks up an own property. The key is untrusted and could be 'constructor'.
 export const own = (object, key) => (Object.hasOwn(object, key) ? object[key] : undefined);
 
 /** @typedef {ReturnType<typeof fromServer>} Message */
@@ -23,14 +24,14 @@ export function fromServer(message) {
     replyTo: message.reply_to ?? null,
     root: message.root ?? null,
     isBroadcast: message.broadcast === true,
-    /** @type {{ replies: number, repliers: string[], lastSeq: number }} Of a root that has replies; the latest replier is first. */
+    /** @type {{ replies: number, repliers: string[], lastSeq: number }} Set on a thread's root. Latest replier first. */
     thread: message.thread
       ? { replies: message.thread.replies, repliers: message.thread.repliers, lastSeq: message.thread.last_seq }
       : null,
     /** @type {string[]} */
     notifies: message.notifies ?? [],
     notifiesAll: message.all === true,
-    /** @type {string[]} Of an imported message: names that are drawn as mentions, although they notified nobody. */
+    /** @type {string[]} Imported messages only: names to render as mentions, although they were not notified. */
     mentions: message.mentions ?? [],
     reactions: message.reactions ?? {},
     /** @type {FileInfo[]} */
@@ -68,17 +69,18 @@ export function fromOutbox(record, me) {
   };
 }
 
-// Whether a room's message notifies the account. The server that took the message has decided that.
+// Returns whether a room message notifies this account, as decided by the server that accepted the message.
 /** @param {Message} message */
 export const isFor = ({ sender, deleted, notifies, notifiesAll }, me) =>
   sender !== me && !deleted && (notifiesAll || notifies.includes(me));
 
-// Whether a message appears in its conversation itself. In a room, a reply appears only in its thread, unless it is a broadcast.
+// Returns whether a message appears in the main timeline. In a room, a reply appears only in its thread unless it is a
+// broadcast.
 /** @param {string} name @param {{ replyTo: number, isBroadcast: boolean }} message */
 export const isInTimeline = (name, { replyTo, isBroadcast }) =>
   !name.startsWith('#') || replyTo === null || isBroadcast;
 
-// Counts a reply in its root's summary, unless it is counted already.
+// Adds a reply to its root's thread summary, unless it is already counted.
 /** @param {Message[]} messages */
 export function withReplyCounted(messages, { root, seq, sender }) {
   return change(messages, root, ({ thread }) => {
@@ -92,8 +94,8 @@ export function withReplyCounted(messages, { root, seq, sender }) {
 /** @param {Message[]} messages */
 export const sentOnes = messages => messages.filter(message => message.seq !== null);
 
-// Adds messages with a seq, or puts them in the place of what was known of them. One's own keep their key, so that what the
-// reader sees stays the same element.
+// Adds confirmed messages, replacing known copies. The user's own messages keep their key, so that their DOM elements
+// are reused.
 /** @param {Message[]} messages @param {Message[]} added */
 export function merge(messages, added) {
   const bySeq = new Map(sentOnes(messages).map(message => [message.seq, message]));
@@ -110,7 +112,7 @@ export function merge(messages, added) {
   return [...sent, ...messages.filter(message => message.seq === null && !requests.has(message.requestId))];
 }
 
-// Replaces the unsent messages. Those that have come back from the server in the meantime are not shown twice.
+// Replaces the unsent messages, leaving out those that the server has confirmed in the meantime.
 /** @param {Message[]} messages @param {Message[]} unsent */
 export function withUnsent(messages, unsent) {
   const sent = sentOnes(messages);
@@ -141,7 +143,8 @@ export function react(reactions, { username, emoji, removed }) {
   return Object.hasOwn(reactions, emoji) ? { ...reactions, [emoji]: names } : { ...rest, [emoji]: names };
 }
 
-// Keeps at most MESSAGES_MAX sent messages, the last ones or the first ones. Returns {messages, isCut}.
+// Trims the list to MESSAGES_MAX sent messages, keeping the newest if `keepLast`, otherwise the oldest. Returns
+// {messages, isCut}.
 export function cut(messages, keepLast) {
   const sent = sentOnes(messages);
   if (sent.length <= MESSAGES_MAX) return { messages, isCut: false };

@@ -1,11 +1,11 @@
-// Another page of the same tab, after a reload, takes over at once. Other tabs wait for it.
+// Other tabs wait this long before taking over an outbox, so that a reloaded tab can take over its own first.
 const SUCCESSOR_PATIENCE_MS = 2_000;
 
-// Writes that have not been acknowledged, kept in storage, so that a reload or the end of a tab loses none.
+// Persists unacknowledged writes, so that reloading or closing a tab loses none.
 //
-// Each page has an outbox of its own, and holds a lock while it lives. Who gets the lock of another page's outbox knows that
-// it has ended, and takes its writes over. Should two pages send the same write all the same, its request_id makes the
-// second attempt harmless.
+// Each page has its own outbox and holds a lock for as long as it lives. A page that acquires the lock of another
+// outbox knows that its owner is gone, and takes over the writes. If two pages still send the same write, the
+// request_id makes the duplicate harmless.
 export class Outbox {
   #env;
   #storage;
@@ -17,7 +17,8 @@ export class Outbox {
   #claimed = new Set();
   #release = null;
 
-  // A record has key, requestId, since, type, payload, time and error. `onTakenOver(records)` gets those of ended pages.
+  // A record has key, requestId, since, type, payload, time and error. `onTakenOver(records)` receives the records of
+  // closed pages.
   constructor(env, storage, tabStorage, onTakenOver) {
     this.#env = env;
     this.#storage = storage;
@@ -31,7 +32,7 @@ export class Outbox {
     return this.#records;
   }
 
-  // Begins with what this page, the one before it, or ended ones have left for this account.
+  // Loads the account's records that this page, its predecessor in this tab, or closed pages have left behind.
   open(account) {
     this.#account = account;
     this.#records = this.#storage.get(this.#nameFor(this.#owner)) ?? [];
@@ -39,7 +40,8 @@ export class Outbox {
     const before = this.#tabStorage.get('ended');
     this.#tabStorage.remove('ended');
     if (before) this.#takeOver(before);
-    // Without locks nobody knows which pages live. What two of them send is done once all the same.
+    // Without locks, live pages cannot be told from closed ones, so take over everything. The servers ignore
+    // duplicates.
     if (this.#env.locks) this.claimOthers();
     else this.#others().forEach(owner => this.#takeOver(owner));
   }
@@ -51,7 +53,8 @@ export class Outbox {
     this.#records = [];
   }
 
-  // The page is left. The browser may keep it, and its lock, for the way back.
+  // Releases the lock when the user navigates away. The back/forward cache could otherwise keep the page and its lock
+  // alive.
   leave() {
     this.#tabStorage.set('ended', this.#owner);
     this.#release?.();
@@ -64,7 +67,7 @@ export class Outbox {
     this.#lock();
   }
 
-  // Somebody may set the clock back: the order stays.
+  // Appends a record. Times never decrease, so the order survives if the clock is set back.
   add(record) {
     const time = Math.max(record.time, this.#records.at(-1)?.time ?? 0);
     this.#records = [...this.#records, { ...record, time }];
@@ -82,7 +85,7 @@ export class Outbox {
     this.#save();
   }
 
-  // Waits for the end of every other page that has something in its outbox.
+  // Arranges to take over each other non-empty outbox when its page closes.
   claimOthers() {
     const { locks } = this.#env;
     if (!this.#account || !locks) return;

@@ -1,29 +1,30 @@
-// Makes pictures ready to be sent: upright, scaled, and without the metadata that says where they were taken. Servers never
-// decode a picture.
+// Prepares images for sending: rotates them upright, scales them, and strips location metadata. Servers never decode
+// images.
 
-// The longer side of a picture is limited to `side`. For a strip, such as a scrolling screenshot, the shorter one is limited to `strip`.
+// `side` limits the longer side of an image. For a strip, such as a scrolling screenshot, `strip` limits the shorter
+// side.
 const PHOTO = { side: 2048, strip: 1440 };
 const SCREENSHOT = { side: 4096, strip: 2048 };
 const PREVIEW = { side: 640, strip: 320 };
 const STRIP_RATIO_MIN = 3;
 const CANVAS = { side: 16_383, pixels: 16_000_000 }; // The limits of WebP and of Safari.
-const PIXELS_MAX = 64_000_000; // Servers deliver no larger file as a picture.
-const SCREENSHOT_BYTES_MAX = 1 << 20; // Up to here a PNG stays a PNG, which keeps text sharp.
+const PIXELS_MAX = 64_000_000; // Servers do not serve larger files as images.
+const SCREENSHOT_BYTES_MAX = 1 << 20; // Up to this size a PNG stays a PNG, which keeps text sharp.
 const PREVIEW_FROM_BYTES = 150_000;
-const PREVIEW_FROM_PIXELS = 2_500_000; // Servers allow ten times as many for the pictures of one message.
+const PREVIEW_FROM_PIXELS = 2_500_000; // Servers allow ten times this total for the images of one message.
 const HEAD_BYTES = 4096;
 const QUALITY = 0.85;
 const NAME_LENGTH_MAX = 128;
 const ENDINGS = { 'image/png': 'png', 'image/jpeg': 'jpg', 'image/webp': 'webp', 'image/gif': 'gif' };
 
-/** Whether servers deliver this type as a picture. */
+/** Returns whether servers serve this media type as an image. */
 export const isPicture = type => Object.hasOwn(ENDINGS, type);
 
-/** Whether a picture is so narrow that it is unreadable when it is scaled to fit a screen. */
+/** Returns whether an image is so narrow that it becomes unreadable when scaled to fit a screen. */
 export const isStrip = ({ width = 1, height = 1 }) =>
   Math.max(width, height) > STRIP_RATIO_MIN * Math.min(width, height);
 
-/** The dimensions to which a picture is scaled. */
+/** Returns the width and height to which an image is scaled. */
 export function scaledSize({ width, height }, { side, strip } = PHOTO) {
   const [short, long] = [Math.min(width, height), Math.max(width, height)];
   const wanted = isStrip({ width, height }) ? Math.max(side / long, strip / short) : side / long;
@@ -32,8 +33,8 @@ export function scaledSize({ width, height }, { side, strip } = PHOTO) {
 }
 
 /**
- * Resolves with what to send for a file: { blob, name, preview, width, height }. `original` is the same for the file as it is, if
- * that differs. `isUnchanged`: it is a picture, and still has its metadata.
+ * Resolves with the attachment to send for a file: { blob, name, preview, width, height }. If the file was converted,
+ * `original` describes the unmodified file in the same form. `isUnchanged` marks an image that still has its metadata.
  *
  * @param {File} file
  */
@@ -44,7 +45,7 @@ export async function prepare(file) {
   if (!bitmap) return { ...plain, isUnchanged: isPhoto };
   try {
     const whole = { ...plain, width: bitmap.width, height: bitmap.height };
-    // The type of a file follows from its name, and servers go by its content.
+    // The browser derives file.type from the file name, but servers check the content.
     const head = String.fromCharCode(...new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer()));
     const isAnimated = file.type === 'image/gif' || /^\x89PNG.*acTL|^RIFF.*ANIM/s.test(head);
     if (isAnimated) return whole;
@@ -74,7 +75,7 @@ const safeName = name =>
     .join('')
     .trim() || 'file';
 
-// A browser that cannot write WebP silently writes a PNG of ten times the size.
+// Encodes as WebP, or as JPEG if the browser cannot: such a browser silently returns a PNG ten times as large.
 async function compress(bitmap, limits) {
   const webp = await encode(bitmap, limits, 'image/webp');
   return webp.blob.type === 'image/webp' ? webp : encode(bitmap, limits, 'image/jpeg');
@@ -91,7 +92,7 @@ async function encode(bitmap, limits, type) {
   context.drawImage(bitmap, 0, 0, width, height);
   /** @type {Blob} */
   const blob = await new Promise(resolve => context.canvas.toBlob(resolve, type, QUALITY));
-  if (!blob) throw new Error('the browser cannot encode this picture');
+  if (!blob) throw new Error('the browser cannot encode this image');
   return { blob, width, height };
 }
 
@@ -111,7 +112,8 @@ const ORIENTATION = 0x112;
 const NEEDED = new Set([0xe0, 0xe2, 0xee]); // Application segments that affect the colours: JFIF, ICC profile, Adobe.
 
 /**
- * The parts of a JPEG without its metadata, but for the orientation, and without what follows the picture. Null if it is no JPEG.
+ * Returns the parts of a JPEG without trailing data and without any metadata except the orientation, or null if it is
+ * not a JPEG.
  *
  * @param {Uint8Array<ArrayBuffer>} bytes
  */
@@ -147,12 +149,12 @@ function orientationIn(segment) {
       if (tiff.getUint16(entry, isLittle) === ORIENTATION) return tiff.getUint16(entry + 8, isLittle);
     }
   } catch {
-    // The segment ends too soon.
+    // The segment is truncated.
   }
   return 0;
 }
 
-// "Exif", a big-endian TIFF header, and a directory with one entry.
+// Builds an Exif segment: "Exif", a big-endian TIFF header, and a directory whose only entry is the orientation.
 const exifWith = orientation =>
   Uint8Array.of(
     0xff,

@@ -2,22 +2,22 @@
 /** @import { Timers } from './timers.js' */
 import { own } from './messages.js';
 
-// Accounts in one request, without and with their faces (PROTOCOL.md, Limits).
+// Maximum accounts per request, without and with avatars (PROTOCOL.md, Limits).
 const NAMES_MAX = 200;
 const FACES_MAX = 20;
-// Collects the accounts of one drawing for one request.
+// Delay that batches the accounts of one render into one request.
 const GATHER_MS = 20;
-// Guests who have left and webhooks have other names, and no profile.
+// Matches usernames. Webhooks and former guests do not match, and have no profile.
 const ACCOUNT = /^[a-z0-9][a-z0-9_.-]{0,31}$/;
 
-// Loads the real names and faces of the accounts that the page shows.
+// Loads the real names and avatars of the accounts on screen.
 export class Profiles {
   #store;
   #timers;
   #read;
   #wanted = new Set();
   #due = new Set();
-  // The next load starts when this one has ended, so that an old answer never replaces a newer one.
+  // Serializes loads, so that an old response never overwrites a newer one.
   #loading = Promise.resolve();
 
   /** @param {Store} store @param {Timers} timers */
@@ -35,7 +35,7 @@ export class Profiles {
     }
   }
 
-  // Loads profiles again: after a change, or all of them after a time without a connection.
+  // Reloads the given profiles after a change, or all profiles after a reconnect.
   refresh(usernames = [...this.#wanted]) {
     usernames.filter(name => this.#wanted.has(name)).forEach(name => this.#due.add(name));
     if (this.#due.size === 0) return;

@@ -1,10 +1,10 @@
-// Servers read on up to 1,024; PINGs must still get through.
+// A server stops reading at 1,024 requests in flight. This limit is lower, so that PINGs still get through.
 const IN_FLIGHT_MAX = 500;
 
 const BACKOFF_MIN_MS = 50;
 const BACKOFF_MAX_MS = 2_000;
 
-// So many failures in a row, and another server is tried.
+// The client switches to another server after this many consecutive failures.
 const FAILURES_MAX = 6;
 
 const ELSEWHERE = new Set(['NO_PRIMARY', 'BEHIND', 'DISK_FULL', 'SHUTTING_DOWN']);
@@ -18,12 +18,12 @@ export class RequestError extends Error {
   }
 }
 
-// The unanswered requests, in the order they were made, over any number of connections.
+// The queue of pending requests, in submission order. It outlives connections.
 //
-// After a write has failed, a server refuses the later ones of that connection until the failed one comes again (Order in
-// PROTOCOL.md). So a failure stops all writes for a moment; then all unanswered ones are sent again, the oldest first.
+// After a write fails, the server rejects later writes on that connection until the failed one is retried (see Order in
+// PROTOCOL.md). So a failure pauses all writes briefly, and then all pending writes are resent, oldest first.
 export class Requests {
-  // Why no server takes a connection, if that is known: a sentence.
+  // A sentence that explains why servers reject the connection, or null if no reason is known.
   refusal = null;
 
   #env;
@@ -35,10 +35,10 @@ export class Requests {
   #repairTimer;
   #failures = 0;
 
-  // The newest `index` that a server has told. A write carries the one known before its first attempt.
+  // The latest `index` that a server has reported. A write carries the index known before its first attempt.
   #index = null;
 
-  // The listener has onWritten(index); onLeave(), for when another server should be looked for; and onNotLoggedIn(error),
+  // The listener has onWritten(index); onLeave(), which should switch to another server; and onNotLoggedIn(error),
   // which returns whether the request should wait for the next connection.
   constructor(env, listener) {
     this.#env = env;
@@ -49,11 +49,12 @@ export class Requests {
     return this.#connection?.index ?? this.#index;
   }
 
-  // A request has type and payload; for writes also requestId and since (an `index` known before the first attempt, or
-  // null), and optionally onFirstAttempt(since), called before it leaves. `time` puts what another page
-  // has left before what was written here since. `patience` is the time
-  // in ms after which the request fails; `pauseMax` the longest pause before a repeat. Both are optional.
-  // Resolves with the payload of the answer.
+  // Queues a request and resolves with the payload of its response. A request has `type`, `payload`, and optionally:
+  // - requestId and since, for writes. `since` is an `index` known before the first attempt, or null.
+  // - onFirstAttempt(since), called before a write is first sent.
+  // - time, which orders writes taken over from another page ahead of newer ones.
+  // - timeoutMs, after which the request fails.
+  // - backoffMaxMs: the request fails instead of waiting longer than this for a retry.
   add(request) {
     return new Promise((resolve, reject) => {
       Object.assign(request, { resolve, reject, state: 'waiting', attempts: 0, unclear: 0 });
@@ -70,7 +71,8 @@ export class Requests {
     return this.#queue.some(request => request.requestId);
   }
 
-  // Fails a write with WITHDRAWN as soon as no server can have done it. If one has, it succeeds.
+  // Cancels a write. It fails with WITHDRAWN once it is certain that no server has applied it. If a server has, it
+  // succeeds.
   withdraw(requestId) {
     const request = this.#queue.find(each => each.requestId === requestId);
     if (!request) return;
@@ -84,7 +86,7 @@ export class Requests {
     return isOver;
   }
 
-  // Fails everything, as at the end of a login.
+  // Fails all pending requests, for example on sign-out.
   clear(error) {
     for (const request of this.#queue.splice(0)) {
       this.#env.clearTimeout(request.timer);
@@ -93,7 +95,7 @@ export class Requests {
     this.#endRepair();
   }
 
-  // Sends everything that is unanswered on a new connection; with null, nothing until there is one.
+  // Resends all pending requests on a new connection. With null, requests wait for the next connection.
   use(connection) {
     this.#index = this.index;
     this.#connection = connection;
@@ -104,7 +106,7 @@ export class Requests {
     this.#send();
   }
 
-  // Asks nothing more on this connection, which is about to be replaced.
+  // Stops sending on the current connection, which is about to be replaced.
   pause() {
     this.#isPaused = true;
   }
@@ -124,7 +126,7 @@ export class Requests {
   #attempt(request) {
     const connection = this.#connection;
     const attempt = ++request.attempts;
-    request.unclear++; // Attempts that a server may have done.
+    request.unclear++; // Attempts that a server may have applied.
     request.state = 'sent';
     let header;
     if (request.requestId) {
@@ -166,7 +168,7 @@ export class Requests {
     this.#queue.splice(this.#queue.indexOf(request), 1);
   }
 
-  // ---- failures after which the same request may succeed
+  // ---- retryable failures
 
   #onFailure(request, error) {
     const wait = Math.max(error.retry_after_ms ?? 0, Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** this.#failures));
@@ -201,14 +203,15 @@ export class Requests {
     this.#areWritesPaused = false;
   }
 
-  // Without the request that has expired, the server would refuse the later ones: another connection forgets it.
+  // Fails a request that has timed out. An expired write forces a new connection, because the server would reject later
+  // writes on this one.
   #onExpired(request) {
     const wasSent = request.attempts > 0;
     this.#remove(request);
     request.reject(
       new RequestError(
         wasSent
-          ? { code: 'TIMEOUT', message: 'No server has answered in time.', retry: true }
+          ? { code: 'TIMEOUT', message: 'No server responded in time.', retry: true }
           : { code: 'OFFLINE', message: this.refusal ?? '', retry: true },
       ),
     );

@@ -8,7 +8,7 @@ const FIRST_CHARACTERS = '0123456789abcdefghijklmnopqrstuvwxyz';
 const NAME_CHARACTERS = '-.0123456789_abcdefghijklmnopqrstuvwxyz';
 const NAME_MAX = 32;
 
-// Topic, members and pinned messages of the open room.
+// Loads the topic, members and pinned messages of the open room.
 export class Room {
   #store;
   #read;
@@ -39,7 +39,7 @@ export class Room {
     this.#show(open.name, { room: { topic: topic ?? '', private: isPrivate, role, memberCount } });
   }
 
-  // Loads again what is shown of the room.
+  // Reloads the room details that are currently shown.
   async refresh() {
     const { open } = this.#store.state;
     await Promise.all([this.load(), open?.members && this.loadMembers(), open?.pins && this.loadPins()]);
@@ -74,7 +74,7 @@ export class Room {
   }
 }
 
-// The last possible name before this one: a page of members that begins behind it begins with this one.
+// Returns the greatest valid username that sorts before `name`. A MEMBERS page requested `after` it starts at `name`.
 export function nameBefore(name) {
   const start = name.slice(0, -1);
   const characters = start ? NAME_CHARACTERS : FIRST_CHARACTERS;

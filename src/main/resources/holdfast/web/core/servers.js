@@ -1,27 +1,28 @@
 const STAGGER_MS = 250;
 
-// A silent address is asked again after this time, and after twice as long each time up to the second: behind a shared address
-// another server may answer, and slow lines need longer.
+// The probe timeout starts at the minimum and doubles with each attempt. A quick retry may reach another server behind
+// a shared address, while slow networks need the longer timeouts.
 const ANSWER_PATIENCE_MIN_MS = 2_000;
 const ANSWER_PATIENCE_MS = 8_000;
 
-// One without a primary is taken if no better one answers within this time.
+// A server without a primary is accepted if no ready server responds within this time.
 const BETTER_PATIENCE_MS = 150;
 
-// An election takes about a second, so nobody is asked less often at first.
+// An election takes about a second, so the first probes are frequent.
 const PAUSE_MIN_MS = 200;
 const PAUSE_MAX_MS = 2_000;
 const PAUSE_HIDDEN_MS = 10_000;
 const QUICK_ATTEMPTS = 15;
 
-// While there is a connection that can only read: an election may be under way, but if too few servers are up, all pages ask.
+// Fewer quick probes while a read-only connection exists. An election may be in progress, but if the quorum is lost,
+// every client keeps probing.
 const QUICK_ATTEMPTS_CONNECTED = 5;
 
 const AVOID_MIN_MS = 500;
 const AVOID_MAX_MS = 8_000;
 
-// The list of the server with this number, with addresses that this browser reaches: servers whose address differs from that
-// one's by the port only are at the host at which it was reached.
+// Rewrites the list received from server `serverId` to addresses that this browser can reach. Servers on the same host
+// as that server get the host name of `address`, at which it was reached.
 export function reachable(list, address, serverId) {
   const own = list.find(server => server.server_id === serverId)?.web;
   if (!own) return list;
@@ -33,15 +34,15 @@ export function reachable(list, address, serverId) {
   });
 }
 
-// The cluster's servers, and which of them answers. It is found with `fetch`: browsers delay WebSockets after some have
-// failed, but not `fetch`.
+// Tracks the cluster's servers and finds one that responds. Probes use `fetch`, because browsers throttle WebSockets
+// after failed attempts.
 export class Servers {
   #env;
   #storage;
   #failures = new Map();
   #wake = () => {};
 
-  // How long the last answer took, ms.
+  // Round-trip time of the last probe, in ms.
   roundTrip = 0;
 
   constructor(env, storage) {
@@ -50,15 +51,15 @@ export class Servers {
     this.list = storage.get('servers') ?? [];
   }
 
-  // `list` came from the server with this number, which was reached at `address`.
+  // Stores the server list received from server `serverId`, which was reached at `address`.
   learn(list, address, serverId) {
     if (!Array.isArray(list)) return;
     this.list = reachable(list, address, serverId);
     this.#storage.set('servers', this.list);
   }
 
-  // Those of the `running` servers, a set of numbers, that this browser does not reach: it does not accept their certificate
-  // yet. Where the servers of a machine share the page's address, that is enough.
+  // Returns the servers among `running` (a set of ids) that this browser cannot reach because it has not accepted their
+  // certificates. Skips servers that share the page's address, since that address is already trusted.
   async untrusted(running) {
     const here = new URL(this.#env.origin);
     const isShared = this.list.every(({ web }) => web !== here.origin);
@@ -70,7 +71,8 @@ export class Servers {
     return others.filter((_, i) => answers[i] === 0);
   }
 
-  // Why the page's server answers requests and takes no WebSocket, which browsers do not tell; null if it is not known.
+  // Asks the page's server why it rejects WebSockets, since browsers hide the reason. Returns null if the reason is
+  // unknown.
   async whyRefused(address) {
     if (address !== this.#env.origin) return null;
     try {
@@ -90,7 +92,7 @@ export class Servers {
     return this.list.find(server => server.server_id === serverId);
   }
 
-  // Notes that a connection to this address has failed or was left. The others come first for a while.
+  // Records that a connection to this address failed or was abandoned. Other servers are preferred for a while.
   failed(address, serverId) {
     for (const each of new Set([address, this.byId(serverId)?.web ?? address])) {
       const count = (this.#failures.get(each)?.count ?? 0) + 1;
@@ -103,14 +105,14 @@ export class Servers {
     this.#failures.delete(address);
   }
 
-  // The network is back, or the device has woken: what failed before says nothing now.
+  // Forgets past failures and probes at once. Called when the network returns or the device wakes up.
   retryNow() {
     this.#failures.clear();
     this.#wake();
   }
 
-  // Resolves with the web address of a server that is ready; with null once `signal` is aborted. With `acceptUnready` one
-  // without a primary will do, if no other answers: it holds what it is asked until there is a primary again.
+  // Resolves with the web address of a ready server, or with null once `signal` is aborted. With `acceptUnready`, falls
+  // back to a server without a primary, which holds requests until a primary is elected.
   async find(signal, acceptUnready) {
     while (!signal.aborted) {
       const found = await this.#search(signal, acceptUnready);
@@ -119,8 +121,8 @@ export class Servers {
     return null;
   }
 
-  // Asks one after the other, without waiting longer than STAGGER_MS for any, and again after a pause. Resolves with null
-  // when `signal` is aborted or everything is to begin anew.
+  // Probes the servers in turn, at most STAGGER_MS apart, and retries each with back-off. Resolves with null when
+  // `signal` is aborted or `retryNow` restarts the search.
   #search(signal, acceptUnready) {
     return new Promise(resolve => {
       const env = this.#env;
@@ -167,7 +169,7 @@ export class Servers {
     });
   }
 
-  // The page's own server first: if all began with the list's first, all would sit on one server.
+  // Returns the page's own server first and the others in random order, which spreads clients across the servers.
   #candidates() {
     const { origin, random, monotonic } = this.#env;
     const others = this.list
@@ -182,7 +184,7 @@ export class Servers {
     }));
   }
 
-  // Without a network there may still be servers on this device.
+  // Returns the delay before the next probe. Probing continues while offline, because servers may run on this device.
   #pauseAfter(attempts, quickAttempts) {
     const { isVisible, isOnline, random } = this.#env;
     const quick = Math.min(PAUSE_MAX_MS, PAUSE_MIN_MS * 2 ** Math.max(0, attempts - quickAttempts));
@@ -190,7 +192,7 @@ export class Servers {
     return pause * (0.75 + random() / 2);
   }
 
-  // Resolves with the status of the answer, 0 if there is none.
+  // Probes a server. Resolves with the HTTP status, or with 0 if there is no response.
   async #ask(address, signal, patienceMs = ANSWER_PATIENCE_MS) {
     const begin = this.#env.monotonic();
     const patience = new AbortController();

@@ -1,13 +1,15 @@
 const LOGOUT_PATIENCE_MS = 2_000;
 
-// Who is signed in, and what a new connection needs to go on where the last one ended. Name and token are shared by all tabs.
+// The signed-in account, and the state that a new connection needs to resume. All tabs share the username and the
+// token.
 export class Session {
   #storage;
 
-  // What may be the password while it is being changed: the answer that has the new token can get lost.
+  // The new and the old password during a password change. They allow signing in if the response with the new token is
+  // lost.
   passwords = [];
 
-  // The place of the last event that was dealt with.
+  // The position of the last processed event.
   cursor = null;
 
   constructor(storage) {
@@ -15,7 +17,8 @@ export class Session {
     this.read();
   }
 
-  // Takes what another tab has stored. Returns whether that is another account, or none.
+  // Loads the session from storage, where another tab may have changed it. Returns true if the account has changed or
+  // signed out.
   read() {
     const stored = this.#storage.get('session');
     const before = this.username;
@@ -32,7 +35,8 @@ export class Session {
     this.cursor = cursor;
   }
 
-  // `guest`: the account has no password, and is deleted soon after the last connection has ended.
+  // Stores the token. `guest` marks an account without a password, which is deleted soon after its last connection
+  // closes.
   keepToken(token, guest = this.isGuest) {
     const stored = this.#storage.get('session');
     if (token === this.token && guest === this.isGuest && stored?.username === this.username) return;
@@ -41,7 +45,8 @@ export class Session {
     this.#storage.set('session', { username: this.username, token, guest: guest || undefined });
   }
 
-  // The `index` of the last acknowledged write, of any tab: another server must have got that far before it answers.
+  // The `index` of the last acknowledged write from any tab. A new server must catch up with it before accepting the
+  // login.
   get index() {
     return this.#storage.get('index');
   }
@@ -50,7 +55,7 @@ export class Session {
     this.#storage.set('index', index);
   }
 
-  // With `isVoid` the token is known to be void already.
+  // Ends the session. Queues its token for revocation, unless `isRevoked` says that it is already invalid.
   end(isVoid) {
     if (!isVoid && this.token) {
       this.#storage.set('ending', [...(this.#storage.get('ending') ?? []), this.token]);
@@ -61,8 +66,8 @@ export class Session {
     this.isGuest = false;
   }
 
-  // Voids the tokens of those who signed out, on a connection that nobody uses yet. They are kept until a server confirms,
-  // because one may sign out without a connection.
+  // Revokes the tokens of ended sessions, on a connection that is not in use yet. A token stays in storage until a
+  // server confirms, because users can sign out while offline.
   async endTokens(connection) {
     for (const token of this.#storage.get('ending') ?? []) {
       const login = await connection.call('LOGIN', { token }, {}, LOGOUT_PATIENCE_MS);

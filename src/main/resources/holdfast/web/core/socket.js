@@ -1,7 +1,7 @@
-// A request without an answer for this long is followed by a PING, which servers answer ahead of everything else.
+// A PING is sent when a request has had no response for this long. Servers respond to PINGs ahead of other requests.
 const REPLY_PATIENCE_MS = 400;
 
-// Then the server has this long to say anything at all.
+// After a PING, the server has this long to send any frame.
 const PING_PATIENCE_MS = 1_100;
 const PING_PATIENCE_MAX_MS = 8_000;
 const CHECK_PATIENCE_MS = 1_000;
@@ -9,7 +9,7 @@ const CHECK_PATIENCE_MS = 1_000;
 const IDLE_PING_VISIBLE_MS = 4_000;
 const IDLE_PING_HIDDEN_MS = 45_000;
 
-// A server that answers PINGs but not a request for this long is left as well.
+// The client also abandons a server that responds to PINGs but leaves a request pending for this long.
 const REQUEST_PATIENCE_MS = 10_000;
 
 const LATE_MS = 800;
@@ -17,8 +17,8 @@ const LATE_MS = 800;
 const CONNECTING = 0;
 const OPEN = 1;
 
-// One WebSocket to one server. It notices a dead server by deadlines: `readyState` stays OPEN for minutes on a connection
-// whose other end has gone without a word.
+// A WebSocket to one server. It detects a dead server with timeouts, because `readyState` stays OPEN for minutes after
+// the peer has vanished.
 export class Connection {
   #env;
   #socket;
@@ -36,7 +36,7 @@ export class Connection {
   #timer;
   #timerDue;
 
-  // `roundTrip`: how long another answer took, ms.
+  // `roundTrip` is an initial estimate of the round-trip time, in ms.
   constructor(env, address, roundTrip) {
     this.#env = env;
     this.#roundTrips = [roundTrip, roundTrip];
@@ -58,8 +58,8 @@ export class Connection {
     this.#socket.onerror = () => {};
   }
 
-  // The listener has onEvent(type, payload), onError(error) for errors without an id, onSilent, onRecovered, onStuck and
-  // onClosed. What came before it is kept for it. The deadlines begin here.
+  // Sets the listener, replays the notifications buffered so far, and starts the timeouts. The listener has
+  // onEvent(type, payload), onError(error) for errors without an id, onSilent, onRecovered, onStuck and onClosed.
   listen(listener) {
     this.#listener = listener;
     this.#early.splice(0).forEach(([method, ...values]) => listener[method](...values));
@@ -74,7 +74,7 @@ export class Connection {
     return this.#unanswered.size;
   }
 
-  // `answered` gets {payload} or {error}, or null when the connection ends first.
+  // Sends a request. `callback` receives {payload}, {error}, or null if the connection closes first.
   ask(type, payload, header, answered) {
     if (this.#isClosed) return answered(null);
     const id = ++this.#lastId;
@@ -85,7 +85,7 @@ export class Connection {
     this.#watch();
   }
 
-  // Resolves with {payload}, {error}, or null when there is no answer within `patience` ms.
+  // Sends a request. Resolves with {payload}, {error}, or null if there is no response within `timeoutMs`.
   call(type, payload, header, patience) {
     return new Promise(resolve => {
       const timer = this.#env.setTimeout(() => resolve(null), patience);
@@ -96,7 +96,7 @@ export class Connection {
     });
   }
 
-  // Asks for a sign of life within a second, whatever the connection's state says.
+  // Sends a PING with a short timeout to check that the connection is still alive.
   check() {
     if (!this.#isClosed) this.#sendPing(this.#patience(CHECK_PATIENCE_MS));
     this.#watch();
@@ -160,7 +160,8 @@ export class Connection {
 
   // ---- deadlines
 
-  // More on a slow network: that delays the last two answers, a pause of the server only one.
+  // Extends a timeout on a slow network. It uses the faster of the last two round trips, because a server pause delays
+  // only one.
   #patience(ms) {
     return Math.min(PING_PATIENCE_MAX_MS, Math.max(ms, 4 * Math.min(...this.#roundTrips)));
   }
@@ -175,7 +176,7 @@ export class Connection {
     });
   }
 
-  // What is due next, and when. Any frame is a sign of life.
+  // Returns the next liveness check and its time. Any incoming frame shows that the server is alive.
   #nextCheck() {
     if (this.#isSilent) return null;
     if (this.#ping) {
@@ -198,8 +199,8 @@ export class Connection {
     this.#timer = this.#env.setTimeout(() => this.#onTimer(), this.#timerDue - this.#env.monotonic());
   }
 
-  // A timer that is late says that the page was stopped, not that the server is silent: it gets a second PING. In hidden
-  // pages all timers are late.
+  // A late timer means that the page was suspended, not that the server is silent, so the server gets a second PING. It
+  // gets no third one, because all timers are late in hidden tabs.
   #onTimer() {
     const now = this.#env.monotonic();
     const check = this.#nextCheck();

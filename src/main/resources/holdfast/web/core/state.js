@@ -13,8 +13,8 @@ import {
 } from './messages.js';
 import { isIgnored, UNREAD_LISTED_MAX, unreadOf } from './unread.js';
 
-// What the page shows: pure functions from a state and something that has happened to the next state. Every event may come
-// twice (after a change of the server, or while a page of history is under way), and the second time changes nothing.
+// Pure reducers that compute the next state from the current state and an event. They are idempotent, because any event
+// may arrive twice: after a failover, or while a history page is loading.
 
 const LAST_TEXT_MAX = 200;
 const ANNOUNCEMENTS_MAX = 10;
@@ -31,14 +31,15 @@ export const INITIAL = {
   isSso: false,
   // The account was created on this page, and may still lack a real name.
   isNew: false,
-  // `takesGuests`: one may enter without a password. `noPrimarySince`: since when this server knows of no primary, so that writes wait; else null.
+  // `allowsGuests`: users may enter without a password. `noPrimarySince`: when the server lost its primary, or null if
+  // it has one. Writes wait while there is no primary.
   connection: {
     status: 'connecting',
     server: null,
     since: 0,
     solo: false,
     takesGuests: false,
-    // The host name of the provider of single sign-on, if there is one.
+    // The host name of the single sign-on provider, if there is one.
     sso: null,
     noPrimarySince: null,
     refusal: null,
@@ -52,13 +53,13 @@ export const INITIAL = {
   // Titles of rooms that are not among the conversations; '' for a room without one.
   /** @type {Record<string, string>} */
   titles: {},
-  // The last of one's messages in each conversation that no server has confirmed.
+  // The text of the user's last unconfirmed message in each conversation.
   /** @type {Record<string, string>} */
   unsent: {},
-  // How far the files of unsent messages are, by the messages' keys: in bytes, and in servers that have them.
+  // Upload progress by message key: bytes uploaded, and the number of servers that have a copy.
   /** @type {Record<string, { held: number, size: number, copies: number, needed: number }>} */
   uploads: {},
-  // The addressees that one's latest messages did not reach, by `conversation/seq`.
+  // The recipients that the user's recent messages did not reach, by `conversation/seq`.
   /** @type {Record<string, { username: string, reason: string }[]>} */
   unreached: {},
   /** @type {Open} */
@@ -69,7 +70,7 @@ export const INITIAL = {
   presence: {},
   /** @type {Record<string, number>} */
   lastSeen: {},
-  // By account; `face` is a data URL.
+  // By username. `avatar` is a data URL.
   /** @type {Record<string, { name?: string, faceId?: string, face?: string }>} */
   profiles: {},
   /** @type {{ text: string, time: number }[]} */
@@ -82,7 +83,7 @@ Object.freeze(INITIAL);
 
 /** @typedef {ReturnType<typeof opened>} Open */
 
-// `visit` tells apart the times that a conversation was opened.
+// Returns the initial state of an open conversation. `visit` distinguishes repeated openings of the same conversation.
 export function opened(name, visit) {
   return {
     name,
@@ -107,7 +108,7 @@ export function opened(name, visit) {
     pins: null,
     /** @type {OpenThread} */
     thread: null,
-    // The reader went back to older messages: new ones must not push them out.
+    // The user has scrolled back to older messages, so new messages must not evict them.
     isReadingBack: false,
     isGoingToEnd: false,
   };
@@ -135,12 +136,13 @@ export function openedThread(root, visit) {
 /** @param {OpenThread} thread */
 export const oldestReply = ({ root, messages }) => messages.find(message => message.seq !== root);
 
-// Whether a message is a reply in the thread. Only servers tell `root`, so one's own reply is recognized by what it answers.
+// Returns whether a message is a reply in the thread. Only servers set `root`, so the user's own reply is matched by
+// `replyTo`.
 /** @param {OpenThread} thread @param {Message} message */
 export const belongsTo = (thread, { root, replyTo }) =>
   (root ?? replyTo) === thread.root || (replyTo !== null && thread.messages.some(each => each.seq === replyTo));
 
-// Adds a message to the open thread if it belongs there. A long thread drops its oldest reply for it.
+// Adds a message to the open thread if it belongs there. A full thread evicts its oldest reply.
 /** @param {State} state @param {Message} message @returns {State} */
 export function withReply(state, name, message) {
   const thread = state.open?.name === name && state.open.thread;
@@ -148,7 +150,7 @@ export function withReply(state, name, message) {
   if (thread.hasOlder && message.seq < oldestReply(thread)?.seq) return state;
   const known = thread.messages.find(each => each.seq === message.seq);
   if (thread.hasNewer && !known) return state;
-  // A server's copy has more than one's own.
+  // Keep the server's copy, which has more fields than the local one.
   if (known?.root) return state;
   const all = merge(thread.messages, [message]);
   const isFull = !known && all.length > MESSAGES_MAX;
@@ -175,9 +177,9 @@ export function fromConversation(item, draft) {
     readSeq: item.read_seq,
     /** @type {number[]} The newest messages of the timeline that may be unread, ascending. See unread.js. */
     recentSeqs: item.unread_seqs ?? seqsUpTo(item.last_seq, Math.min(item.unread, UNREAD_LISTED_MAX)),
-    // Up to here, the server has not searched for unread messages.
+    // The server has not searched for unread messages at or below this seq.
     unsearchedSeq: item.unsearched_seq ?? 0,
-    // A server of version 1.1 only counts, so `recentSeqs` includes thread replies and ignored messages.
+    // A 1.1 server returns only a count, so `recentSeqs` includes thread replies and ignored messages.
     isEstimated: item.unread_seqs === undefined,
     last: last && {
       seq: last.seq,
@@ -196,8 +198,8 @@ export function fromConversation(item, draft) {
 
 const seqsUpTo = (last, length) => Array.from({ length }, (_, i) => last - length + 1 + i);
 
-// Puts a page of conversations behind the known ones, or with `replacesAll` in their place. What this page has marked as read,
-// and no server has confirmed yet, stays read.
+// Appends a page of conversations, or replaces all of them if `replacesAll`. Local read positions that no server has
+// confirmed yet are kept.
 /** @param {State} state */
 export function conversationsLoaded(state, items, more, replacesAll, draftOf) {
   const loaded = items.map(item => {
@@ -242,7 +244,7 @@ function withoutConversation(state, name) {
 
 // ---- events
 
-// `isWatched`: a person is at the page. Returns the same state if nothing has changed.
+// Applies a server event. `isWatched` says that the user is present. Returns the same object if nothing has changed.
 /** @param {State} state @returns {State} */
 export function onEvent(state, type, event, isWatched) {
   switch (type) {
@@ -282,7 +284,8 @@ export function onEvent(state, type, event, isWatched) {
   }
 }
 
-// Whether a name has begun a new conversation: that of a closed room, or of a guest who has left, is free for others.
+// Returns whether a message belongs to a new conversation that reuses a known name. The names of closed rooms and
+// former guests can be reused.
 export const isAnother = (known, { seq, time }) => known?.last && seq <= known.last.seq && time > known.last.time;
 
 /** @param {State} state @returns {State} */
@@ -319,7 +322,8 @@ function onMessage(state, event, isWatched) {
   return event.root ? inAllMessages(next, name, messages => withReplyCounted(messages, event)) : next;
 }
 
-// `startsUnread`: the line "New since …" moves to this message.
+// Adds an incoming message to the open conversation. With `startsUnread`, the "New since …" divider moves to this
+// message.
 /** @param {Open} open @param {Message} arrived @returns {Open} */
 function received(open, arrived, startsUnread) {
   const { seq, sender, time } = arrived;
@@ -392,7 +396,7 @@ function onRoom(before, event) {
   if (username === state.me && (what === 'left' || what === 'kicked')) {
     const next = withoutConversation(state, name);
     if (state.open?.name !== name) return next;
-    const message = what === 'left' ? 'You have left this room.' : `${event.by} has removed you from this room.`;
+    const message = what === 'left' ? 'You have left this room.' : `${event.by} removed you from this room.`;
     return { ...next, open: { ...state.open, status: 'refused', error: { code: 'NOT_A_MEMBER', message } } };
   }
   if (state.open?.name !== name || !state.open.room) return state;

@@ -1,7 +1,7 @@
 const PREFIX = 'holdfast.';
 
-// Values as JSON in localStorage or sessionStorage. Where that is forbidden or full, they live as long as the page: nothing else
-// may use these areas.
+// Stores JSON values in localStorage or sessionStorage. If the storage is blocked or full, values are kept in memory
+// until the page closes. All access to these storage areas must go through this class.
 export class Storage {
   #area = null;
   #memory = new Map();
@@ -10,7 +10,7 @@ export class Storage {
     try {
       this.#area = open();
     } catch {
-      // Forbidden by the user's settings.
+      // Blocked by the browser's settings.
     }
   }
 
@@ -39,7 +39,7 @@ export class Storage {
     try {
       this.#area?.removeItem(PREFIX + name);
     } catch {
-      // See the constructor.
+      // Storage is blocked.
     }
   }
 
@@ -51,16 +51,16 @@ export class Storage {
         if (key.startsWith(PREFIX + prefix)) names.add(key.slice(PREFIX.length));
       }
     } catch {
-      // See the constructor.
+      // Storage is blocked.
     }
     return [...names];
   }
 
-  // The name of a key in an event of the browser, or null if the key is not ours.
+  // Returns the name for the key of a `storage` event, or null if the key is not ours.
   static nameOf(key) {
     return key?.startsWith(PREFIX) ? key.slice(PREFIX.length) : null;
   }
 }
 
-// What belongs to this device instead of an account, such as the theme.
+// Holds per-device settings, such as the theme.
 export const deviceStorage = new Storage(() => localStorage);

@@ -1,10 +1,10 @@
 /** @import { Environment } from './environment.js' */
 /** @import { State } from './state.js' */
 
-// When many events come at once, the page need not be drawn for each.
+// Minimum interval between notifications, so that a burst of events causes one render.
 const FRAME_MS = 16;
 
-// The present state and who wants to know of its changes: at once after a rest, and then once a frame.
+// Holds the current state and notifies subscribers: immediately after an idle period, and otherwise once per frame.
 export class Store {
   #env;
   #listeners = new Set();
@@ -27,7 +27,7 @@ export class Store {
     if (this.#isDue) return;
     this.#isDue = true;
     const wait = this.#toldAt + FRAME_MS - this.#env.monotonic();
-    // Timers of hidden pages can be a minute late.
+    // Timers in hidden tabs can fire a minute late.
     if (wait > 0 && this.#env.isVisible()) this.#env.setTimeout(() => this.#tell(), wait);
     else queueMicrotask(() => this.#tell());
   }

@@ -11,7 +11,7 @@ const TYPING_SHOWN_MS = 6_000;
 
 const MEMBER_CHANGES = new Set(['created', 'joined', 'invited', 'left', 'kicked', 'closed']);
 
-// Keeps the state as the servers have it: what is read from them, and their events.
+// Keeps the local state in sync with the servers, using reads and events.
 export class Sync {
   #env;
   #store;
@@ -20,7 +20,8 @@ export class Sync {
   #draftOf;
   #refreshes = 0;
 
-  // Events since a read was sent: its answer may be older than they are.
+  // For each read in flight, the events received since it was sent. They are reapplied, because the response may
+  // predate them.
   #journals = new Set();
 
   constructor({ env, store, requests, timers, drafts }) {
@@ -31,7 +32,7 @@ export class Sync {
     this.#draftOf = name => drafts.get(name);
   }
 
-  // Makes apply(state, answer) the state, and resolves with the answer.
+  // Sends a read request, replaces the state with apply(state, response), and resolves with the response.
   async read(type, payload, apply = (state, _) => state) {
     const journal = [];
     this.#journals.add(journal);
@@ -72,12 +73,13 @@ export class Sync {
     if (after && moreConversations) await this.#readConversations({ after, limit: CONVERSATIONS_PAGE });
   }
 
-  // A server may end a page early. The rows after it stay as they are until the following pages have been read.
+  // Reloads the conversation list. A server may return a short page; the remaining rows stay unchanged until their page
+  // is loaded.
   async #refreshConversations() {
     const refresh = ++this.#refreshes;
     const known = this.#store.state.conversations.length;
     let range = { after: undefined, limit: Math.min(CONVERSATIONS_MAX, Math.max(CONVERSATIONS_PAGE, known)) };
-    // A later refresh may be for other preferences.
+    // A later refresh supersedes this one, because the preferences may have changed.
     const isOutdated = () => refresh !== this.#refreshes && this.#store.state.conversations.length > 0;
     while (range.limit > 0 && !isOutdated()) {
       const { conversations, more } = await this.#readConversations(range, isOutdated);
@@ -101,7 +103,7 @@ export class Sync {
     });
   }
 
-  // PRESENCE tells changes only, and only while there is a connection.
+  // Reloads presence after a reconnect. PRESENCE events report only changes and are not replayed.
   refreshPresence() {
     this.#timers.once('presence', PRESENCE_PAUSE_MS, () => this.#learnPresence());
   }
@@ -115,7 +117,7 @@ export class Sync {
     return this.read('USERS', { pattern: username, limit: 1 }, withUser);
   }
 
-  // A failure leaves the room's name in sight.
+  // Loads a room's title. If that fails, the UI keeps showing the room's name.
   loadTitle(name) {
     return this.read('ROOMS', { pattern: name, limit: 1 }, (state, { rooms: [room] }) => ({
       ...state,
@@ -141,21 +143,21 @@ export class Sync {
     if (type === 'ROOM' && event.change === 'invited' && event.username === me) {
       this.#announceInvitation(event);
     }
-    // A new group sets a preference of its members.
+    // Creating a group also sets a preference for each member.
     if (type === 'ROOM' && event.username === me && MEMBER_CHANGES.has(event.change)) {
       this.#timers.once('preferences', REFRESH_PAUSE_MS, () => this.loadPreferences());
     }
     const left = type === 'PRESENCE' && !event.online && event.username;
     const met = type === 'MESSAGE' && event.conversation.startsWith('@') && event.conversation.slice(1);
     const { presence } = this.#store.state;
-    // Servers tell nobody that a guest has come whose name a guest before had.
+    // Servers send no PRESENCE event for a guest who reuses the name of an earlier guest.
     const isNew = met && (event.sender === met ? !own(presence, met) : !Object.hasOwn(presence, met));
     if (left || isNew) {
       this.#timers.once(`presence ${left || met}`, PRESENCE_PAUSE_MS, () => this.#learnPresenceOf(left || met));
     }
   }
 
-  // Whether only a server can say how the list of conversations is after this event.
+  // Returns whether the conversation list must be reloaded after this event.
   #isListStale(type, event, me) {
     const known = conversationOf(this.#store.state, event.conversation);
     if (type === 'MESSAGE') return !known || isAnother(known, event);

@@ -4,7 +4,7 @@ import { fromServer, merge } from './messages.js';
 import { oldestReply, openedThread } from './state.js';
 
 const PAGE = 100;
-// Replies that are shown before a linked one.
+// Number of replies to show before a linked reply.
 const AROUND = 30;
 
 // Loads the thread that is shown beside the open conversation. Events keep it up to date: see state.js.
@@ -59,7 +59,7 @@ export class Thread {
     if (thread?.hasNewer && !thread.isLoading) await this.#page(thread.visit, { after: thread.messages.at(-1)?.seq });
   }
 
-  // Goes to the end, where new replies appear.
+  // Jumps to the newest replies.
   async showNewest() {
     const thread = this.#thread;
     if (thread?.hasNewer) await this.#page(thread.visit, {}, { messages: [], hasNewer: false });
@@ -80,7 +80,7 @@ export class Thread {
     return thread?.visit === visit && thread.hasOlder && seq < oldestReply(thread)?.seq;
   }
 
-  /** @param {Partial<OpenThread>} reset Replaces what was loaded before, if the page does not continue it. */
+  /** @param {Partial<OpenThread>} reset discards the loaded replies, for a page that is not adjacent to them */
   async #page(visit, range, reset = {}) {
     const { name, thread } = this.#store.state.open;
     const apply = (state, { first, messages, more, muted, can_broadcast: canBroadcast }) => {

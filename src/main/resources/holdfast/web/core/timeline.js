@@ -7,15 +7,14 @@ import { isIgnored, markedUnread, unreadOf } from './unread.js';
 const PAGE = 50;
 const AROUND = 30;
 
-// The open conversation: its pages of history. What is asked for one visit is not shown in the next.
+// Loads the history of the open conversation, page by page. Responses for an earlier visit are ignored.
 export class Timeline {
   #store;
   #read;
   #unsentOf;
   #visits = 0;
 
-  // `read(type, payload, apply)` asks a server, makes apply(state, answer) the state, and resolves with the answer.
-  // `unsentOf(name)`: one's own messages that wait.
+  // `read` is Sync.read. `unsentOf(name)` returns the user's unsent messages in a conversation.
   /** @param {Store} store */
   constructor(store, read, unsentOf) {
     this.#store = store;
@@ -23,7 +22,7 @@ export class Timeline {
     this.#unsentOf = unsentOf;
   }
 
-  // Begins at the message `seq`, else at the first unread one or the end.
+  // Opens a conversation at message `seq` if given, otherwise at the first unread message or at the end.
   async open(name, seq) {
     const open = this.#open;
     if (open?.name === name && open.status === 'ready' && (!seq || open.messages.some(message => message.seq === seq)))
@@ -37,7 +36,7 @@ export class Timeline {
     this.#store.change({ open: null });
   }
 
-  // Loads everything anew, as after a long absence. `isReset`: what was known is not true any more.
+  // Reloads the history, for example after a long disconnection. `isReset` means that the loaded messages are invalid.
   async reload(isReset) {
     const open = this.#open;
     if (!open) return;
@@ -68,7 +67,7 @@ export class Timeline {
     });
   }
 
-  // Goes to the end, where new messages appear.
+  // Jumps to the newest messages.
   async showNewest() {
     const open = this.#open;
     if (!open) return;
@@ -76,7 +75,7 @@ export class Timeline {
     if (open.hasNewer) await this.#page(open, { limit: PAGE }, toEnd);
   }
 
-  // Moves the line "New since …" to the message that the user has marked as unread.
+  // Moves the "New since …" divider to the message that the user has marked as unread.
   showUnreadFrom(seq) {
     this.#change(this.#open.visit, { firstUnread: seq, unreadSince: null, keepsMark: true });
   }
@@ -100,13 +99,13 @@ export class Timeline {
     if (open?.visit === visit) this.#store.change({ open: { ...open, ...changes } });
   }
 
-  // `marked`: where the user has marked the conversation as unread.
+  // `marked` is the seq from which the user has marked the conversation as unread.
   async #load(seq, marked = null) {
     const { name, visit } = this.#open;
     const { readSeq = 0 } = conversationOf(this.#store.state, name) ?? {};
     const isMarked = marked !== null && marked <= readSeq;
     const unread = unreadOf(this.#store.state, name);
-    // With many unread messages, reading begins at the first of them instead of at the end.
+    // If there are many unread messages, start at the first one instead of at the end.
     const middle = seq ?? (unread.isTruncated ? (isMarked ? marked : readSeq + 1) : null);
     if (isMarked) this.#change(visit, { firstUnread: marked, unreadSince: null });
     this.#change(visit, { isLoading: true });
@@ -144,8 +143,8 @@ export class Timeline {
     }
   }
 
-  // Reads a page of the timeline. A server skips only a limited number of thread replies per request, and one of version 1.1
-  // skips none, so the read continues until it has found a message.
+  // Reads a page of the timeline, and continues until it finds a message. A page can be empty because a server skips
+  // only a limited number of thread replies per request, and a 1.1 server skips none.
   async #history({ name, visit }, range, apply) {
     const shown = messages => messages.map(fromServer).filter(message => isInTimeline(name, message));
     const { messages, more, next } = await this.#read(
@@ -165,7 +164,7 @@ export class Timeline {
     }));
   }
 
-  // Where the line "New since …" stands. It stays until the reader leaves.
+  // Places the "New since …" divider. It stays in place until the user leaves the conversation.
   #markUnread(visit) {
     const open = this.#open;
     if (open?.visit !== visit || open.firstUnread) return;

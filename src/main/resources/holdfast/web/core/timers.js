@@ -1,4 +1,4 @@
-// Named timers for what is done a little later. Failures are of no interest: what matters is asked for again.
+// Named timers for deferred actions. Failures are ignored, because anything important is requested again later.
 export class Timers {
   #env;
   #running = new Map();
@@ -7,12 +7,12 @@ export class Timers {
     this.#env = env;
   }
 
-  // Does something once, though it is asked for several times meanwhile.
+  // Runs the action after `ms`, unless a timer with this name is already pending.
   once(name, ms, action) {
     if (!this.#running.has(name)) this.#start(name, ms, action);
   }
 
-  // Does something when it was not asked for during `ms`.
+  // Runs the action after `ms`, replacing any pending timer with this name.
   last(name, ms, action) {
     this.#env.clearTimeout(this.#running.get(name));
     this.#start(name, ms, action);
@@ -27,7 +27,7 @@ export class Timers {
     try {
       await action();
     } catch {
-      // See above.
+      // Ignored; see the class comment.
     }
   }
 

@@ -8,7 +8,7 @@
 // - it notified this account and has not been on the screen (MENTIONS, MARK_SEEN).
 // A reply that is only in its thread can meet only the second condition, so threads need no read position.
 
-// The number of a timeline's unread messages that servers list. With that many, there may be older ones.
+// Servers list at most this many unread messages per timeline. A full list may omit older ones.
 export const UNREAD_LISTED_MAX = 100;
 
 /**
@@ -27,16 +27,16 @@ export const isIgnored = (preferences, sender) => (preferences.ignore ?? '').spl
 
 export const isMuted = (preferences, name) => preferences[`mute.${name}`] !== undefined;
 
-// Whether every message in the timeline notifies, not only mentions.
+// Returns whether every message in the timeline triggers a notification, not only mentions.
 export const wantsAll = (preferences, name) => !name.startsWith('#') || preferences[`notify.${name}`] === 'all';
 
-// The `seq` from which the user has marked a conversation as unread, or null.
+// Returns the `seq` from which the user has marked a conversation as unread, or null.
 export const markedUnread = (preferences, name) => Number(preferences[`unread.${name}`]) || null;
 
-// Whether a preference changes the unread messages that servers list.
+// Returns whether a preference affects which unread messages the servers list.
 export const affectsUnread = preference => preference === 'ignore' || preference.startsWith('unread.');
 
-// The read position, moved back by "Mark as unread".
+// Returns the read position, moved back by "Mark as unread".
 /** @param {Conversation} conversation */
 export const positionOf = ({ name, readSeq }, preferences) =>
   Math.min(readSeq, (markedUnread(preferences, name) ?? Infinity) - 1);
@@ -50,14 +50,14 @@ export const alertCount = state => [...byConversation(state).values()].reduce((s
 /** @param {State} state */
 export const unreadMentions = state => [...byConversation(state).values()].flatMap(one => one.mentions);
 
-// The seqs of a thread's unread replies, ascending.
+// Returns the seqs of a thread's unread replies, ascending.
 /** @param {State} state */
 export const unreadReplies = (state, name, root) =>
   unreadOf(state, name)
     .mentions.filter(({ message }) => message.root === root)
     .map(({ message }) => message.seq);
 
-// Every badge asks after every change of the state, so the last result is kept.
+// Caches the last result, because every badge recomputes on every state change.
 /** @type {{ inputs: any[], result: Map<string, Unread> }} */
 let cached = { inputs: [], result: new Map() };
 
@@ -76,7 +76,7 @@ function compute({ conversations, mentions: { items }, preferences }) {
       return [one.name, one.recentSeqs.filter(seq => seq > position)];
     }),
   );
-  // In a large room, servers do not track who has seen an @all. The read position decides.
+  // In a large room, servers do not track who has seen an @all, so the read position is used instead.
   const notified = items.filter(
     ({ conversation, message, isUnseen, isUntracked }) =>
       (isUnseen || (isUntracked && timelines.get(conversation)?.includes(message.seq))) &&
@@ -99,8 +99,9 @@ function compute({ conversations, mentions: { items }, preferences }) {
 }
 
 /**
- * Returns the read position after the messages `shown` (ascending seqs) of the open conversation were on the screen, or null if
- * that would skip unread ones. Reaching the end of the timeline reads all of it. The position passes what is not drawn.
+ * Returns the new read position after the user has seen the messages `shown` (ascending seqs) of the open conversation,
+ * or null if advancing would skip unread messages. Reaching the end marks the whole timeline as read. The position also
+ * moves past messages that are not rendered.
  *
  * @param {State} state
  * @param {number[]} shown

@@ -1,16 +1,16 @@
-// Notices that the page's server has another version of the web client.
+// Detects when the page's server has a different version of the web client.
 
 const VERSION_HEADER = 'Holdfast-Web-Version';
 
 const FIRST_CHECK_MS = 60_000;
 const INTERVAL_MIN_MS = 1_000;
 const INTERVAL_MAX_MS = 10 * 60_000;
-// While the server is down: it is probably being upgraded.
+// Maximum interval while the server is down, which probably means that it is being upgraded.
 const INTERVAL_UNREACHABLE_MS = 10_000;
 const TIMEOUT_MS = 10_000;
 
 /**
- * Polls the page's server at growing intervals. Returns a function that starts again with the shortest one.
+ * Polls the page's server at growing intervals. Returns a function that resets the interval to the minimum.
  *
  * @param {Pick<import('./environment.js').Environment, 'fetch' | 'setTimeout' | 'clearTimeout'>} env
  * @param {string} ownVersion

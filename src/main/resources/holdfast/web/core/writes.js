@@ -8,7 +8,8 @@ const UNREACHED_MAX = 20; // Messages.
 const SEARCH_PAGE = 200;
 const SEARCH_PAGES_MAX = 25;
 
-// One's own messages and other small changes: kept in the outbox and repeated until a server has said what became of them.
+// Sends the user's messages and other small writes. Each stays in the outbox and is retried until a server reports its
+// outcome.
 export class Writes {
   #env;
   #store;
@@ -34,7 +35,7 @@ export class Writes {
 
   send(name, text, { replyTo, isBroadcast, attachments }) {
     if (this.#outbox.records.length >= UNSENT_MAX) {
-      throw new RequestError({ code: 'LIMIT', message: `${UNSENT_MAX} messages wait for a connection already.` });
+      throw new RequestError({ code: 'LIMIT', message: `${UNSENT_MAX} messages are already waiting for a connection.` });
     }
     const afterSeq = conversationOf(this.#store.state, name)?.lastSeq ?? 0;
     const files = attachments.length > 0 ? this.#files.keep(attachments) : undefined;
@@ -61,7 +62,7 @@ export class Writes {
     this.#submit(again).catch(() => {});
   }
 
-  // A message that a server may have already is deleted there, once it has said so.
+  // Discards an unsent message. If a server turns out to have applied it, the message is then deleted.
   discard(key) {
     const record = this.#outbox.records.find(each => each.key === key);
     if (!record) return;
@@ -78,7 +79,7 @@ export class Writes {
 
   #isUnwanted = key => this.#outbox.records.some(record => record.key === key && record.isUnwanted);
 
-  // Sends again what a reload or another page has left.
+  // Resends the writes left behind by a reload or by another tab.
   resume(records) {
     records
       .filter(record => !record.error)
@@ -132,12 +133,12 @@ export class Writes {
     }
   }
 
-  // The message joins the queue of requests only when its files are safe, so that later texts do not wait for them.
+  // Queues the message only after its files are replicated, so that later text messages do not wait for the upload.
   async #afterUpload({ key, payload }, request) {
     const check = () => {
       if (!this.#outbox.records.some(record => record.key === key))
         throw new RequestError({ code: 'NOT_LOGGED_IN', message: '' });
-      // An earlier attempt may have been done.
+      // An earlier attempt may have been applied.
       if (this.#isUnwanted(key)) throw new RequestError({ code: 'FORGOTTEN', message: '' });
     };
     for (;;) {
@@ -146,7 +147,7 @@ export class Writes {
       try {
         return await request();
       } catch (error) {
-        // The server has changed, and the new one lacks a file.
+        // After a failover, the new server may lack a file. Upload it again.
         if (error.code !== 'FILE_MISSING') throw error;
       }
     }
@@ -171,13 +172,13 @@ export class Writes {
     }
     this.#store.set(withReply(this.#store.state, conversation, message));
     this.show();
-    // A server of version 1.1 rejects the request. The message is sent all the same.
+    // A 1.1 server rejects UNREACHED, which does not affect the message.
     this.#checkReach(conversation, message).catch(() => {});
   }
 
-  // Asks whether a message has addressees that it cannot reach.
+  // Asks the server which recipients the message did not reach.
   async #checkReach(conversation, { seq, text, replyTo }) {
-    // Of several direct messages in a row, the last one is enough.
+    // For consecutive direct messages, checking the last one is enough.
     const mayMiss = conversation.startsWith('#')
       ? replyTo !== null || text?.includes('@')
       : this.unsentOf(conversation).every(one => one.error);
@@ -189,7 +190,7 @@ export class Writes {
     });
   }
 
-  // Without a login the record waits for the next one.
+  // Records a rejection. After NOT_LOGGED_IN, the record stays in the outbox until the next sign-in.
   #onRefused(record, error) {
     const { key, type } = record;
     if (error.code === 'NOT_LOGGED_IN') return;
@@ -199,8 +200,8 @@ export class Writes {
     this.show();
   }
 
-  // The servers do not remember whether an earlier attempt was done. One's own messages show their request_id, and the other
-  // kinds of writes can be done twice.
+  // Handles FORGOTTEN: the servers no longer know whether an earlier attempt was applied. A message is looked up in the
+  // history by its request_id. All other writes are idempotent and are simply resent.
   async #onForgotten(record, error) {
     const found = record.type === 'SEND' ? await this.#find(record) : null;
     if (found) {
@@ -212,7 +213,7 @@ export class Writes {
       throw error;
     }
     if (this.#isUnwanted(record.key)) return this.#end(record);
-    // An attempt with an old `index` would be refused again.
+    // PING fetches a current `index`. A retry with the old one would be rejected again.
     await this.#requests.add({ type: 'PING' });
     const renewed = { requestId: this.#env.randomId(), since: this.#requests.index };
     this.#outbox.change(record.key, renewed);
@@ -220,7 +221,8 @@ export class Writes {
     return this.#attempt({ ...record, ...renewed });
   }
 
-  // Returns the message, null if it was not sent, or undefined if there are too many messages to tell.
+  // Searches the history for the record's message. Returns it, null if it was never sent, or undefined if the search
+  // limit is reached.
   async #find(record) {
     let after = record.afterSeq;
     for (let page = 0; page < SEARCH_PAGES_MAX; page++) {

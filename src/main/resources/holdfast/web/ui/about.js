@@ -1,4 +1,4 @@
-// The panel about a room or a person.
+// The details panel of a room or a user.
 
 /** @import { Open } from '../core/state.js' */
 import { conversationOf } from '../core/state.js';
@@ -18,7 +18,7 @@ export const About = ({
   open,
 }) => html`
   <${Panel} name=${open.name} panel="about" heading="About ${title(open.name)}">
-    <section><a class="button" href=${searchAddress(`in:${open.name} has:file `)}>Pictures and files</a></section>
+    <section><a class="button" href=${searchAddress(`in:${open.name} has:file `)}>Images and files</a></section>
     ${isRoom(open.name) ? html`<${AboutRoom} open=${open} />` : html`<${AboutPerson} name=${open.name} />`}
   <//>`;
 
@@ -42,7 +42,7 @@ function AboutRoom({ open }) {
       <${Invite} name=${name} isOwner=${room.role === 'owner'} memberCount=${room.memberCount} />
       <${Bans} name=${name} memberCount=${room.memberCount} />`}
     ${room?.role === 'owner' && html`<${Webhooks} room=${name} />`}
-    <section><${Confirmed} label="Leave ${title(name)}" question=${room?.private ? 'You need a new invitation to come back.' :
+    <section><${Confirmed} label="Leave ${title(name)}" question=${room?.private ? 'You need a new invitation to rejoin.' :
       'You can join again at any time.'} run=${leave} /></section>`;
 }
 
@@ -73,7 +73,7 @@ function Topic({ name, room }) {
     </section>`;
 }
 
-/** A box to tick, with a sentence below it. It changes at once, and back if change(on) resolves to false. */
+/** A checkbox with a hint below it. It toggles immediately, and reverts if change(on) resolves to false. */
 export function Switch({ label, hint, checked, change }) {
   const [shown, setShown] = useState(checked);
   useEffect(() => setShown(checked), [checked]);
@@ -100,7 +100,7 @@ const setRoom = (room, options) => attempt(client.request('SET_ROOM', { room, ..
 
 function Title({ name }) {
   const saved = useChat(state => conversationOf(state, name)?.title ?? '');
-  // What is typed stays when the saved title arrives or changes meanwhile.
+  // Keeps the user's input even if the saved title loads or changes in the meantime.
   const [draft, setDraft] = useState(undefined);
   const save = async event => {
     event.preventDefault();
@@ -122,9 +122,9 @@ function Posting({ name }) {
   const change = restricted => on => setRoom(name, { posting: on ? restricted : 'members' });
   return html`
     <section>
-      ${posting !== 'nobody' && html`<${Switch} label="Read-only" hint="Only moderators post. Everyone can react."
+      ${posting !== 'nobody' && html`<${Switch} label="Read-only" hint="Only moderators can post. Everyone can react."
         checked=${posting === 'moderators'} change=${change('moderators')} />`}
-      <${Switch} label="Archived" hint="Nobody posts. The history is kept." checked=${posting === 'nobody'} change=${change('nobody')} />
+      <${Switch} label="Archived" hint="Nobody can post. The history is kept." checked=${posting === 'nobody'} change=${change('nobody')} />
     </section>`;
 }
 
@@ -153,13 +153,13 @@ function AboutPerson({ name }) {
   return html`
     ${user && html`<p class="hint">${user.online ? 'Online now.' : `Last seen ${moment(user.last_seen)}.`}</p>`}
     <${Mute} name=${name} />
-    <section><${Switch} label="Ignore" hint="Hides what ${person} writes, in rooms, too. Nobody is told."
+    <section><${Switch} label="Ignore" hint="Hides messages from ${person}, including in rooms. They are not notified."
       checked=${ignored.includes(person)} change=${ignore} /></section>
-    ${user && html`<section><${Switch} label="Block" hint="${person} cannot write to you directly any more."
+    ${user && html`<section><${Switch} label="Block" hint="${person} can no longer send you direct messages."
       checked=${user.blocked ?? false} change=${block} /></section>`}`;
 }
 
-/** A button that asks once more before it does something. */
+/** A button that asks for confirmation before it acts. */
 export function Confirmed({ label, question, run }) {
   const [asks, setAsks] = useState(false);
   if (!asks) return html`<button type="button" class="button danger" onClick=${() => setAsks(true)}>${label}</button>`;

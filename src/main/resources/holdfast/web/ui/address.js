@@ -1,11 +1,11 @@
-// Addresses behind the '#': what is shown, so that links, the back key and reloading work.
+// Hash routing. The URL fragment identifies the view, so that links, the back button and reloading work.
 //   #/  #/town  #/@bob  #/town/123  #/town/about  #/town/pins  #/town/thread/120  #/town/thread/120/123
 //   #/-/mentions  #/-/admin/people/bob  #/join/CODE  #/claim/NAME/CODE  #/ticket/TICKET  #/search/WORDS
 
 import { useEffect, useState } from '/lib/preact.js';
 import { focusMessageBox, hasMouse, REPLY_BOX } from './viewport.js';
 
-const PANELS = ['about', 'pins']; // What can be shown beside a conversation.
+const PANELS = ['about', 'pins']; // Panels that can be shown beside a conversation.
 
 /** Returns { page: 'list' | 'conversation' | 'join' | 'claim' | 'ticket' | 'search' | 'mentions' | 'admin', … }. */
 export function parseAddress(hash) {
@@ -45,21 +45,21 @@ function decode(part) {
   }
 }
 
-// The room #search keeps its sign, or its address would be that of a search.
+// The room #search keeps its '#', because its address would otherwise be that of the search view.
 const encode = name => encodeURIComponent(name.replace(/^#(?!search$)/, '')).replace('%40', '@');
 
-/** The address of a conversation, or of a message or a panel in it. */
+/** Returns the address of a conversation, or of a message or panel in it. */
 export const conversationAddress = (name, part = null) => `#/${encode(name)}${part ? '/' + part : ''}`;
 export const threadAddress = (name, root, reply = null) =>
   conversationAddress(name, `thread/${root}${reply ? '/' + reply : ''}`);
-/** The address of a message: in its thread if it is a reply in a room. */
+/** Returns the address of a message. For a reply in a room, the address opens its thread. */
 export const messageAddress = (name, { seq, root = null }) =>
   root && name.startsWith('#') ? threadAddress(name, root, seq) : conversationAddress(name, seq);
 export const MENTIONS_ADDRESS = '#/-/mentions';
 export const adminAddress = (section, item = '') => `#/-/admin/${section}${item && '/' + encodeURIComponent(item)}`;
 
 export const searchAddress = query => `#/search/${encodeURIComponent(query)}`;
-/** Whether this page's address leads other devices to themselves instead of here. */
+/** Returns whether the page was loaded from a loopback address, which other devices cannot use. */
 export const isOnlyHere = () => /^(localhost|.*\.localhost|127\..*|\[::1\])$/.test(location.hostname);
 export const joinLink = code => `${location.origin}/#/join/${code}`;
 export const ticketLink = ticket => `${location.origin}/#/ticket/${ticket}`;
@@ -83,15 +83,15 @@ export function useAddress() {
   return address;
 }
 
-// As in chat.css: list and conversation side by side, and a panel beside them.
+// Breakpoints from chat.css: the widths at which the list, the conversation and a panel fit side by side.
 export const WIDE = matchMedia('(min-width: 48rem)');
 const ROOM_FOR_PANEL = matchMedia('(min-width: 72rem)');
 const ROOM_FOR_THREAD = matchMedia('(min-width: 62rem)');
 
-/** Whether a panel hides all of the conversation in this window. */
+/** Returns whether a panel covers the whole conversation at this window size. */
 export const hidesConversation = panel =>
   panel === 'thread' ? !ROOM_FOR_THREAD.matches : Boolean(panel) && !WIDE.matches;
 
-/** Shows or hides a panel. Where it covers the conversation, the back key closes it. */
+/** Shows or hides a panel. If the panel covers the conversation, the back button closes it. */
 export const togglePanel = (name, panel, shown) =>
   go(conversationAddress(name, panel === shown ? null : panel), { replace: ROOM_FOR_PANEL.matches || panel === shown });

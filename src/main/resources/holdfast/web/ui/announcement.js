@@ -1,4 +1,4 @@
-// What the operators tell everybody. It stays until it is dismissed on this device.
+// Shows the latest operator announcement until it is dismissed on this device.
 
 import { deviceStorage } from '../core/storage.js';
 import { html, useState } from '/lib/preact.js';
@@ -6,11 +6,11 @@ import { useChat } from './client.js';
 import { IconButton } from './parts.js';
 import { moment } from './time.js';
 
-const DISMISSED = 'announcements-dismissed'; // Storage key: time of the newest one dismissed, ms.
+const DISMISSED = 'announcements-dismissed'; // Storage key: time of the newest dismissed announcement, in ms.
 
 export function Announcement() {
   const [dismissed, setDismissed] = useState(() => deviceStorage.get(DISMISSED) ?? 0);
-  // The notice of a password reset comes last, even if it is older than others.
+  // A password reset notice is listed last, even if it is older than other announcements.
   const newest = useChat(state => state.announcements.findLast(({ time }) => time > dismissed));
   if (!newest) return null;
   const dismiss = () => {

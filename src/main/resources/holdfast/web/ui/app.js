@@ -1,4 +1,4 @@
-// The page: signing in, or the chat.
+// The root component, which shows either the sign-in form or the chat.
 
 import { html, useEffect } from '/lib/preact.js';
 import { client, useChat } from './client.js';
@@ -10,7 +10,7 @@ import { useParser } from './markdown.js';
 import { SignIn } from './sign-in.js';
 import { checkVersionSoon, UpdateOffer } from './update.js';
 
-// A rolling upgrade ends every connection at least once.
+// Checks for a new version after each reconnect, since a rolling upgrade closes every connection at least once.
 let known = client.state.connection;
 client.subscribe(() => {
   const { connection } = client.state;

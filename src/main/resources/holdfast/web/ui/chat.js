@@ -1,4 +1,4 @@
-// The list of conversations and, beside it, a conversation, a search or the mentions.
+// The main layout: the conversation list, and beside it a conversation, the search or the mentions.
 
 import { deviceStorage } from '../core/storage.js';
 import { alertCount } from '../core/unread.js';
@@ -17,9 +17,9 @@ import { badge } from './parts.js';
 import { Sidebar } from './sidebar.js';
 import { UpdateOffer } from './update.js';
 
-const LAST_OPEN = 'last-open'; // Storage key: the conversation to begin with.
+const LAST_OPEN = 'last-open'; // Storage key: the conversation to open at startup.
 
-/** A link to a message may name another server, where the reader is not signed in: it is followed here. */
+/** Opens links to messages in this tab, because they may point to another server where the user is not signed in. */
 function followLink(event) {
   const link = event.target.closest?.('a[target="_blank"]');
   const isOurs =
@@ -31,7 +31,7 @@ function followLink(event) {
   go(link.hash);
 }
 
-/** A link to a reply may name only its `seq`. It then leads on to the thread. */
+/** Opens a conversation. A link that has only the `seq` of a reply is redirected to its thread. */
 async function openConversation({ name, seq, panel }) {
   const { hash } = location;
   const root = seq && (await client.threadOf(name, seq).catch(() => null));
@@ -60,7 +60,7 @@ export function Chat({ address }) {
     if (!isShown) openConversation(address);
   }, [page, name, seq, code]);
 
-  // Beside an empty place for a conversation the list looks lost: begin with the last one.
+  // In a wide window, open the most recent conversation instead of leaving the main area empty.
   useEffect(() => {
     if (page === 'list' && WIDE.matches && first)
       go(conversationAddress(deviceStorage.get(LAST_OPEN) ?? first), { replace: true });
@@ -102,7 +102,7 @@ const Welcome =
   () => html`
   <section class="empty" aria-labelledby="welcome">
     <h2 id="welcome">Welcome</h2>
-    <p>Rooms are for many, and everything in them can be read later. Or write to one person.</p>
+    <p>Join a room to chat with a group and read its history, or send a direct message.</p>
     <div class="buttons">
       <button type="button" class="button primary" onClick=${openRooms}>Find a room</button>
       <button type="button" class="button" onClick=${openPeople}>Write to somebody</button>

@@ -7,16 +7,16 @@ import { Logo } from './logo.js';
 import { RevealButton } from './sign-in.js';
 import { ConnectionStatus } from './status.js';
 
-const PASSWORD_MIN = 8; // Characters, as the servers demand.
-const NOT_VALID = 'This link was used already, or has expired. Sign in, or ask for a new link.';
+const PASSWORD_MIN = 8; // Characters, as the servers require.
+const NOT_VALID = 'This link has already been used or has expired. Sign in, or ask for a new link.';
 
-/** Lets an imported person choose a password, and signs them in. */
+/** Lets an imported user choose a password, and signs them in. */
 export function Claim({ name, secret }) {
   const [error, setError] = useState(null);
   const [busy, setBusy] = useState(false);
   const [visible, setVisible] = useState(false);
   const notice = useRef();
-  // A phone's keyboard may cover it.
+  // Scroll the error into view, because a phone's keyboard may cover it.
   useEffect(() => notice.current?.scrollIntoView({ block: 'nearest' }), [error]);
   const submit = async event => {
     event.preventDefault();

@@ -1,4 +1,4 @@
-// The client of this page, and how components see its state.
+// The page's client instance, and the hooks through which components read its state.
 
 /** @import { State } from '../core/state.js' */
 import { own } from '../core/messages.js';
@@ -10,7 +10,7 @@ import { roomLabel } from './titles.js';
 export const client = createClient();
 
 /**
- * Returns a part of the client's state, and draws the component again when that part changes.
+ * Returns a part of the client's state, and re-renders the component when that part changes.
  *
  * @template T
  * @param {(state: State) => T} select
@@ -31,25 +31,28 @@ export function useChat(select) {
   return value;
 }
 
-/** Returns an account's real name and face, as far as it has them. */
+/** Returns an account's real name and avatar. Either may be missing. */
 export function useProfile(username) {
   useLayoutEffect(() => client.wantProfile(username), [username, client.state.me]);
   return useChat(state => own(state.profiles, username)) ?? {};
 }
 
-/** An account's real name if it is loaded, else ''. */
+/** Returns an account's real name, or '' if it has none or is not loaded. */
 export const realName = username => own(client.state.profiles, username)?.name ?? '';
 
 export const isRoom = name => name.startsWith('#');
 
-/** The name of a message's sender as people read it: a guest who has left is anna~3f to the servers. */
+/** Returns a sender's display name, without the suffix that servers give a former guest (anna~3f). */
 export const senderName = name => name.replace(/~.*/, '');
 
-/** The name as people read it: 'bob' for a person; a room's title, with its name if that is needed to tell it apart; or '#town'. */
+/**
+ * Returns a conversation's display name: 'bob' for a user; for a room, its title (plus its name if ambiguous) or
+ * '#town'.
+ */
 export const title = name =>
   isRoom(name) ? roomLabel(client.state, name) : name.slice(1).replace(/~.*/, ' (has left)');
 
-/** A room's `title`, or null if the user is not in it. */
+/** Returns a room's `title`, or null if the user is not a member. */
 export const ownRoomTitle = name => (conversationOf(client.state, name) ? title(name) : null);
 
 /** Returns `title(name)`, and loads the title of a room that is not among the conversations. */

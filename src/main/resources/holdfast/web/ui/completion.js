@@ -1,4 +1,4 @@
-// Completes @people, #rooms and :emoji: while one types.
+// Autocompletion of @users, #rooms and :emoji:.
 
 import { html } from '/lib/preact.js';
 import { client, isRoom, realName } from './client.js';
@@ -9,10 +9,10 @@ import { folded } from './folding.js';
 import { hasInTitle } from './titles.js';
 
 const CHOICES_MAX = 6;
-const PROFILES_MAX = 200; // Members of a room who can be found by their real names.
+const PROFILES_MAX = 200; // Maximum number of room members that can be found by real name.
 const BEGUN = /(?:^|[\s(])([@#:])([\p{L}\p{M}\p{N}_.+-]*)$/u;
 
-/** People of the open conversation: members if they are loaded, else who wrote. */
+/** Returns the candidates for a mention: recent senders, loaded room members, and direct message partners. */
 function people() {
   const { open, conversations, me } = client.state;
   const known = [
@@ -27,7 +27,7 @@ function people() {
 
 let loadedVisit = null;
 
-/** Loads the open room's members with their real names, once per visit, for the letters that follow. */
+/** Loads the open room's members and their real names, once per visit, for use as the user keeps typing. */
 async function loadMembers() {
   const { visit } = client.state.open;
   if (visit === loadedVisit) return;
@@ -36,7 +36,7 @@ async function loadMembers() {
   client.state.open?.members?.slice(0, PROFILES_MAX).forEach(({ username }) => client.wantProfile(username));
 }
 
-/** People whose account's name begins with the word, then those with such a word in their real name. */
+/** Returns the users whose username starts with the word, followed by those with a matching word in their real name. */
 function matching(word) {
   const all = people();
   if (all.includes(word)) return all.filter(name => name.startsWith(word) && name !== word).slice(0, CHOICES_MAX);
@@ -44,7 +44,9 @@ function matching(word) {
   return [...new Set([...all.filter(name => name.startsWith(word)), ...byRealName])].slice(0, CHOICES_MAX);
 }
 
-/** The user's rooms whose name begins with the word, then those with it in their title. A complete name needs no choice. */
+/**
+ * Returns the user's rooms whose name starts with the word, followed by title matches. An exact match is not suggested.
+ */
 function matchingRooms(word) {
   const rooms = client.state.conversations.filter(one => isRoom(one.name));
   const byName = rooms.filter(one => one.name.startsWith('#' + word));
@@ -53,7 +55,7 @@ function matchingRooms(word) {
   return [...new Set([...byName, ...byTitle])].filter(one => one !== exact).slice(0, CHOICES_MAX);
 }
 
-/** Returns what the word before the cursor may become, or null. */
+/** Returns the completions for the word before the cursor, or null if there are none. */
 export function complete(before) {
   const [, sign, word] = BEGUN.exec(before) ?? [];
   if (!sign || (sign === ':' && word.length < 2)) return null;
@@ -85,7 +87,7 @@ const choicesAt = (items, at, replaced) => ({
   items,
   at,
   replaced,
-  /** Handles a key; returns whether it was for the choices. */
+  /** Handles a key press. Returns true if the suggestion list consumed it. */
   onKey(event, set, insert) {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     if (step) set(choicesAt(items, (at + step + items.length) % items.length, replaced));

@@ -1,4 +1,4 @@
-// The box to write in.
+// The message input box.
 
 /** @import { Message } from '../core/messages.js' */
 import { conversationOf } from '../core/state.js';
@@ -15,13 +15,13 @@ import { Icon, IconButton } from './parts.js';
 import { plain } from './text.js';
 import { focusMessageBox } from './viewport.js';
 
-const DRAFT_MS = 250; // A pause in typing after which a draft is kept.
-const LENGTH_MAX = 8192; // Characters of a message.
-const COMMAND = /^\/(?!me\s)[a-z]+(?=\s|$)/i; // Of the console, IRC or Slack.
-const LENGTH_SHOWN = 7500; // From here on the box tells how many are left.
+const DRAFT_MS = 250; // The draft is saved after this pause in typing.
+const LENGTH_MAX = 8192; // Characters per message.
+const COMMAND = /^\/(?!me\s)[a-z]+(?=\s|$)/i; // A slash command, as in the console, IRC or Slack.
+const LENGTH_SHOWN = 7500; // From this length on, the number of remaining characters is shown.
 
 /**
- * Holds which message of a list is being answered or edited. `box` is the id of the list's message box.
+ * Tracks which message in a list is being replied to or edited. `box` is the id of the list's message box.
  *
  * @param {Message[]} messages
  */
@@ -62,7 +62,7 @@ export function Composer(props) {
 }
 
 /**
- * With `root`, it writes replies in that thread, and has a draft and attachments of its own.
+ * The message box. With `root`, it sends replies to that thread and has its own draft and attachments.
  *
  * @param {{ id: string, name: string, root?: number, canBroadcast?: boolean, typing: string[], replyTo: Message, endReply: () => void, editLast: () => void }} props
  */
@@ -97,7 +97,7 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
     suggest();
     if (hasEmojiName(value)) loadEmoji().then(() => target.value === value && target.matches(':focus') && suggest());
   };
-  /** Puts text in place of the last characters before the cursor. */
+  /** Inserts text, replacing the last `replaced` characters before the cursor. */
   const insert = (words, replaced = 0) => {
     const { selectionStart: at, selectionEnd: end, value } = box.current;
     box.current.focus();
@@ -178,7 +178,7 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
     </form>`;
 }
 
-/** What was typed as a command may be meant for one person. */
+/** Asks for confirmation before sending text that looks like a command, since it may have been meant to be private. */
 function askToSend(name, text, sendText) {
   const send = () => {
     closeDialog();
@@ -187,21 +187,21 @@ function askToSend(name, text, sendText) {
   openDialog(
     'Send this as a message?',
     html`
-    <p>This page has no commands. ${isRoom(name) ? `Everyone in ${title(name)}` : title(name)} would read:</p>
+    <p>The web client has no slash commands. ${isRoom(name) ? `Everyone in ${title(name)}` : title(name)} would read:</p>
     <p class="removed card" dir="auto">${text}</p>
     <footer class="dialog-foot"><button type="button" class="button quiet" autofocus onClick=${closeDialog}>Cancel</button><button
       type="button" class="button" onClick=${send}>Send</button></footer>`,
   );
 }
 
-/** Returns how to keep a draft: after a pause in typing, and at the latest when one leaves. */
+/** Returns a function that saves the draft after a pause in typing, or when the user leaves. */
 function useDraft(name) {
   const waiting = useRef(null);
   const timer = useRef();
   const keepNow = () => {
     clearTimeout(timer.current);
     if (waiting.current !== null) client.setDraft(name, waiting.current);
-    // A text stays to be kept once more at the end: another tab may have sent its own, and so removed the draft.
+    // Keep non-empty text to save it again on exit, because another tab may have deleted the draft by sending its own.
     waiting.current ||= null;
   };
   useEffect(() => {

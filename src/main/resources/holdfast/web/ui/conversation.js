@@ -1,4 +1,4 @@
-// A conversation: its head, its messages, the box to write in, and a panel beside them.
+// A conversation: its header, messages, message box and side panel.
 
 import { unreadOf } from '../core/unread.js';
 import { html, useEffect } from '/lib/preact.js';
@@ -48,7 +48,9 @@ export function Conversation({ name, address }) {
     ${hasThread && html`<${ThreadPanel} key=${address.root} open=${open} address=${address} ignored=${ignored} />`}`;
 }
 
-/** Leads to unread mentions that reading on in the timeline does not reach: those in threads, and those that were skipped. */
+/**
+ * Links to unread mentions that the user will not reach by reading on: those in threads, and those that were skipped.
+ */
 function Missed({ name, openRoot }) {
   const { timeline, mentions } = useChat(state => unreadOf(state, name));
   const missed = mentions.filter(({ message }) => !timeline.includes(message.seq) && message.root !== openRoot);
@@ -58,7 +60,7 @@ function Missed({ name, openRoot }) {
   return html`<a class="missed" href=${address} onClick=${again}>${count(missed.length, 'unread message')} for you<b>Show</b></a>`;
 }
 
-/** Says why a conversation cannot be shown, and what to do. */
+/** Explains why a conversation cannot be shown, and what the user can do. */
 function Refused({ name, error }) {
   const isInvited = useChat(state => state.invitedTo.includes(name));
   const shown = useChat(() => title(name));
@@ -77,16 +79,16 @@ function Refused({ name, error }) {
   if (error?.code === 'NOT_A_MEMBER' && isRoom(name)) {
     const decline = () => attempt(client.leaveRoom(name).then(() => go('#/')));
     return html`<div class="empty"><h2>${isInvited ? `You are invited to ${shown}` : sentence(error).slice(0, -1).replace(name, () => shown)}</h2>
-      <p>Join it to read and to write.</p>
+      <p>Join it to read and send messages.</p>
       <button type="button" class="button primary" onClick=${act(() => client.joinRoom(name))}>Join ${shown}</button>
       ${isInvited && html`<button type="button" class="button" onClick=${decline}>No, thanks</button>`}</div>`;
   }
   if (error?.code === 'NO_SUCH_ROOM') {
-    return html`<div class="empty"><h2>There is no room ${name}</h2><p>It was closed, was never made, or is private. If there is none, you can make it.</p>
+    return html`<div class="empty"><h2>There is no room ${name}</h2><p>It was closed, never existed, or is private. If the name is free, you can create it.</p>
       <button type="button" class="button primary" onClick=${act(() => client.createRoom(name, {}))}>Create ${name}</button></div>`;
   }
   return html`<div class="empty"><h2>${error?.code === 'NO_SUCH_USER' ? `Nobody is named ${title(name)}` :
-    'This cannot be shown'}</h2><p>${error?.code === 'NO_SUCH_USER' ?
+    'This conversation cannot be shown'}</h2><p>${error?.code === 'NO_SUCH_USER' ?
       'Check the spelling, or choose “Write to somebody” in the list.' : sentence(error)}</p>
-    <button type="button" class="button" onClick=${() => go('#/')}>To the list</button></div>`;
+    <button type="button" class="button" onClick=${() => go('#/')}>Back to the list</button></div>`;
 }

@@ -1,5 +1,5 @@
-// Views that the first screen does not need. They load right after it is shown, not on demand: by then the page's server may
-// be dead.
+// Views that the first screen does not need. They load right after it is shown rather than on demand, because the
+// page's server may be down by the time they are needed.
 
 import { h, html, useEffect, useState } from '/lib/preact.js';
 import { Logo } from './logo.js';
@@ -7,13 +7,13 @@ import { Logo } from './logo.js';
 const loaders = [];
 
 /**
- * Returns a component that stands for the one that `load` resolves with. If loading has failed by the time that the
- * view is needed, the page reloads: browsers never ask again for a module's failed dependency.
+ * Returns a lazy wrapper for the component that `load` resolves with. If loading has failed by the time the
+ * view is needed, the page reloads: browsers never retry a module's failed dependency.
  *
  * @template T
- * @param {(suffix: string) => Promise<T>} load gets a suffix for the module's URL
+ * @param {(suffix: string) => Promise<T>} load receives a suffix for the module's URL
  * @param {object} [options]
- * @param {() => unknown} [options.placeholder] what is shown until then
+ * @param {() => unknown} [options.placeholder] rendered while loading
  * @param {boolean} [options.isInAddress] whether a reload leads back to the view
  * @returns {T}
  */
@@ -53,7 +53,7 @@ const Missing = ({ problem }) =>
 
 const splash = () => html`<p class="splash"><${Logo} size=${44} /></p>`;
 
-/** Requests all of the chat's modules at once, which the server has listed in the page. */
+/** Loads the chat. Activating the preload links that the server put in the page fetches all its modules in parallel. */
 function loadChat(suffix) {
   document.head.append(/** @type {HTMLTemplateElement} */ (document.getElementById('chat-modules')).content);
   return import(`./chat.js${suffix}`);

@@ -1,9 +1,10 @@
-// Emoji by name. The common ones come with the page; Unicode's complete list is fetched when it is first needed.
+// Emoji lookup by name. Common emoji are built in; the complete Unicode list is fetched on first use.
 
 import BUILT_IN from './emoji.json' with { type: 'json' };
 
 const LIGHT_TONE = '\u{1F3FB}';
-// A name between white space or punctuation: `root:x:0:0` contains none. Code is matched too, in order to skip it.
+// Matches a shortcode between white space or punctuation, so `root:x:0:0` has none. Also matches code, in order to skip
+// it.
 const NAME = /```[\s\S]+?```|`[^`\n]+`|(?<![^\s(])((?::[a-z0-9_+-]+:)+)(?![^\s.,!?)])/g;
 const SEQUENCE =
   /\p{RI}{2}|[#*\d]\uFE0F?\u20E3|\p{ExtPict}(?:[\p{EMod}\uFE0F\u{E0020}-\u{E007F}]|\u200D\p{ExtPict})*/gu;
@@ -19,7 +20,7 @@ const fromPair = ([emoji, name]) => ({ emoji, label: name.replace(/_/g, ' '), na
 
 /** @type {{ name: string, emoji: Emoji[] }[]} */
 let groups = [{ name: 'Common', emoji: BUILT_IN.common.map(fromPair) }];
-/** @type {Emoji[]} In the order of precedence: a name that the console knows means the same here. */
+/** @type {Emoji[]} Built-in names come first, so that they mean the same as in the console. */
 let all = [...groups[0].emoji, ...BUILT_IN.others.map(fromPair)];
 let loading = null;
 
@@ -47,14 +48,17 @@ async function fetchList() {
 const bare = emoji => emoji.replaceAll('\uFE0F', '');
 
 /**
- * Returns the emoji in a skin tone from 1 to 5; 0 is none.
+ * Returns the emoji in a skin tone from 1 to 5, or unchanged if `tone` is 0.
  *
  * @param {Emoji} entry
  */
 export const inTone = ({ emoji, light }, tone) =>
   tone > 0 && light ? light.replaceAll(LIGHT_TONE, String.fromCodePoint(LIGHT_TONE.codePointAt(0) + tone - 1)) : emoji;
 
-/** Returns the best matches first, each emoji once. `rank` gives a number, or -1 for no match. */
+/**
+ * Returns the matching emoji, best first and without duplicates. `rank` returns a rank (lower is better), or -1 for no
+ * match.
+ */
 function ranked(rank) {
   const seen = new Set();
   return all
@@ -74,7 +78,7 @@ const rankOfName = (names, word) =>
 export const emojiNamed = word => ranked(({ names }) => rankOfName(names, word));
 
 /**
- * Returns the emoji that the query itself contains, as from a keyboard, or else those with a matching name or keywords.
+ * Returns the emoji typed in the query itself, if any, or else those with a matching name or keyword.
  *
  * @returns {Emoji[]}
  */
@@ -101,5 +105,5 @@ function emojiFor(code, name, tone = '1') {
 export const withEmoji = text =>
   text.replace(NAME, (match, run) => (run ? run.replace(NAME_WITH_TONE, emojiFor) : match));
 
-/** Whether a text has the beginning of a name, so that the complete list will be needed. */
+/** Returns whether a text contains the start of a shortcode, in which case the complete list is needed. */
 export const hasEmojiName = text => /(?<![^\s(]):[a-z0-9_+-]{2}/.test(text);

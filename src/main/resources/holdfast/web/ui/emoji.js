@@ -12,10 +12,13 @@ const HAND = { emoji: '✋', light: '✋🏻', label: 'hand', names: [] };
 const COLUMNS = 8; // As in chat.css.
 const RESULTS_MAX = 200;
 
-/** The skin tone chosen on this device. */
+/** Returns the skin tone chosen on this device. */
 export const skinTone = () => deviceStorage.get(TONE) ?? 0;
 
-/** Moves the focus among an element's buttons with the arrow keys. Each such element is one stop for Tab. */
+/**
+ * Returns a handler that moves the focus among an element's buttons with the arrow keys. The element is a single tab
+ * stop.
+ */
 const arrowKeys = columns => event => {
   const step = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -columns, ArrowDown: columns }[event.key];
   if (!step) return;

@@ -1,4 +1,4 @@
-// Pictures and files: in a message, and above the box to write in before they are sent.
+// Image and file attachments, both in messages and in the tray above the message box.
 
 /** @import { FileInfo } from '../core/files.js' */
 /** @import { Message } from '../core/messages.js' */
@@ -12,17 +12,17 @@ import { hasMouse } from './viewport.js';
 
 const FILES_MAX = 10;
 const BYTES_MAX = 100 << 20;
-const BOX = { width: 400, height: 280, sideMin: 48, stripMin: 160 }; // The room of a single picture, px.
+const BOX = { width: 400, height: 280, sideMin: 48, stripMin: 160 }; // Bounds for a single image, in px.
 const SWIPE_MIN = 60; // px
 const RETRY_MS = 2_000;
-const RETRIES_MAX = 5; // At one server.
+const RETRIES_MAX = 5; // Per server.
 
 export function sizeText(bytes) {
   if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} KB`;
   return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
 }
 
-/** Shortens a long name before its ending, which tells a program from a document. */
+/** Truncates a long name but keeps its extension visible, because that distinguishes a program from a document. */
 export function FileName({ name }) {
   const [, stem, ending = ''] = /^(.*?)(\.[^.]{1,16}[.\s]{0,4})?$/su.exec(name);
   return html`<span class="file-name" dir="ltr"><bdi>${stem}</bdi><bdi dir="ltr">${ending}</bdi></span>`;
@@ -47,7 +47,7 @@ export function Attachments({ message: { key, files, status } }) {
     ${status === 'sending' && html`<${Progress} id=${key} />`}`;
 }
 
-/** The address of a file at the server in use, once it is known. A change of `attempt` asks again. */
+/** Returns a file's URL on the connected server, or null until it is known. Changing `attempt` requests it again. */
 function useAddress(file, id, isSent, attempt = 0) {
   const connection = useChat(state => state.connection);
   const [address, setAddress] = useState(null);
@@ -61,7 +61,7 @@ function useAddress(file, id, isSent, attempt = 0) {
   return address;
 }
 
-/** An address of the page's own for a blob, as long as the component lives. */
+/** Returns an object URL for a blob. The URL is revoked when the component unmounts. */
 function useBlobAddress(load, id) {
   const [address, setAddress] = useState(null);
   useEffect(() => {
@@ -73,7 +73,7 @@ function useBlobAddress(load, id) {
 }
 
 /**
- * A picture that is loaded stays when the server changes. One that fails is tried again.
+ * An image that keeps its source across a failover once it has loaded, and retries if loading fails.
  *
  * @param {{ file: FileInfo, id: string, isSent: boolean }} props
  */
@@ -93,7 +93,7 @@ function Image({ file, id, isSent }) {
 }
 
 /**
- * Has its size before it is loaded, so that nothing moves.
+ * A clickable image preview. It reserves its space before loading, so that the layout does not shift.
  *
  * @param {{ file: FileInfo, isSent: boolean, siblings: FileInfo[] }} props
  */
@@ -110,7 +110,7 @@ function Picture({ file, isSent, siblings }) {
     );
     const pictures = lists.find(list => list.some(one => one.file === file.file)) ?? siblings;
     const first = pictures.findIndex(one => one.file === file.file);
-    openDialog('Picture', html`<${Viewer} pictures=${pictures} first=${first} isSent=${isSent} />`, { wide: true });
+    openDialog('Image', html`<${Viewer} pictures=${pictures} first=${first} isSent=${isSent} />`, { wide: true });
   };
   return html`
     <button type="button" class="picture ${isTall(file) ? 'tall' : ''}" title=${file.name} onClick=${enlarge}
@@ -121,13 +121,13 @@ function Picture({ file, isSent, siblings }) {
 const isTall = file => isStrip(file) && file.height > file.width;
 
 /**
- * Shows one of `pictures`. A click zooms to its full size; arrow keys and swipes move to the others.
+ * Shows one of `images`. A click zooms to full size; arrow keys and swipes move between images.
  *
- * @param {{ pictures: FileInfo[], first: number, isSent: boolean }} props
+ * @param {{ images: FileInfo[], first: number, isSent: boolean }} props
  */
 function Viewer({ pictures, first, isSent }) {
   const [at, setAt] = useState(first);
-  const [zoom, setZoom] = useState(null); // The point to center, as fractions of the picture.
+  const [zoom, setZoom] = useState(null); // The point to center, as fractions of the image.
   const frame = useRef();
   const touched = useRef(null);
   const file = pictures[at];
@@ -160,14 +160,15 @@ function Viewer({ pictures, first, isSent }) {
       <${FileCard} key=${file.file} file=${file} isSent=${isSent} />
       <span class="viewer-controls"><${IconButton} icon="search" label="Zoom" aria-pressed=${zoom !== null} onClick=${() => setZoom(zoom ? null : { x: 0.5, y: 0 })} />
       ${pictures.length > 1 && html`
-        <${IconButton} icon="back" label="Previous picture" aria-disabled=${at === 0} onClick=${() => move(-1)} />
+        <${IconButton} icon="back" label="Previous image" aria-disabled=${at === 0} onClick=${() => move(-1)} />
         <small aria-live="polite">${at + 1} of ${pictures.length}</small>
-        <${IconButton} icon="next" label="Next picture" aria-disabled=${at === pictures.length - 1} onClick=${() => move(1)} />`}</span>
+        <${IconButton} icon="next" label="Next image" aria-disabled=${at === pictures.length - 1} onClick=${() => move(1)} />`}</span>
     </footer>`;
 }
 
 /**
- * A video loads its length and first frame when it comes into view, audio nothing before it is started. After a change of the server it continues where it was.
+ * Plays audio or video, and resumes at the same position after a failover. A video loads its duration and first frame
+ * when it scrolls into view; audio loads nothing until it is played.
  *
  * @param {{ file: FileInfo }} props
  */
@@ -210,7 +211,7 @@ function FileCard({ file, isSent }) {
       <${Icon} name="file" /><${FileName} name=${file.name} /> <small>${sizeText(file.size)}</small></a>`;
 }
 
-/** Says what an unsent message with files waits for. */
+/** Shows the upload progress of an unsent message. */
 function Progress({ id }) {
   const upload = useChat(state => state.uploads[id]);
   const isConnected = useChat(state => state.connection.status === 'connected');
@@ -220,7 +221,7 @@ function Progress({ id }) {
     : held < size
       ? `Uploading, ${Math.floor((100 * held) / size)} %`
       : copies < needed
-        ? `Waiting for copies: on ${copies} of the ${needed} servers needed`
+        ? `Replicating: stored on ${copies} of ${needed} required servers`
         : 'Sending';
   return html`
     <p class="upload"><progress max=${size} value=${held} aria-label="Upload" /> ${why}
@@ -231,12 +232,15 @@ function Progress({ id }) {
 
 const hasFiles = event => event.dataTransfer?.types.includes('Files');
 
-// Otherwise the browser leaves the chat to show a file that was dropped.
+// Stops the browser from navigating to a dropped file.
 for (const type of ['dragover', 'drop']) addEventListener(type, event => hasFiles(event) && event.preventDefault());
 
-const attachedTo = new Map(); // By account and conversation: files wait with the draft while another conversation is open.
+const attachedTo = new Map(); // By account and conversation: attachments are kept while another conversation is open.
 
-/** What the user has pasted, dropped or chosen. `take()` resolves with what is to be sent, and empties the list. */
+/**
+ * Tracks the files that the user has pasted, dropped or chosen. `take()` resolves with the attachments and clears the
+ * list.
+ */
 export function useAttached(name, box) {
   const place = `${client.state.me} ${name}`;
   const [items, setItems] = useState(attachedTo.get(place) ?? []); // { file, ready: a promise, prepared: its value }
@@ -246,11 +250,11 @@ export function useAttached(name, box) {
   const change = next => setItems(attachedTo.set(place, next).get(place));
   const remove = file => change(latest().filter(item => item.file !== file));
   const addOne = (file, refusals) => {
-    // One after the other: a decoded photo takes 50 MB.
+    // Prepare files sequentially, because a decoded photo takes 50 MB.
     const ready = last.current
       .then(() => prepare(file))
       .then(prepared => {
-        if (prepared.blob.size === 0) throw new RangeError(`${file.name} is empty, or is a folder.`);
+        if (prepared.blob.size === 0) throw new RangeError(`${file.name} is empty or is a folder.`);
         if (prepared.blob.size > BYTES_MAX) throw new RangeError(`${file.name} is larger than 100 MB.`);
         change(latest().map(item => (item.file === file ? { ...item, prepared } : item)));
         return prepared;
@@ -268,14 +272,15 @@ export function useAttached(name, box) {
   const add = files => {
     const room = FILES_MAX - latest().length;
     if (client.state.isGuest) return toast('Guests cannot send files. Choose a password in the settings first.');
-    if (files.length > room) toast(`A message can have ${FILES_MAX} files at most.`);
+    if (files.length > room) toast(`A message can have at most ${FILES_MAX} files.`);
     const refusals = [];
     [...files].slice(0, room).forEach(file => addOne(file, refusals));
     box.current.focus();
     return files.length <= room;
   };
   useEffect(() => {
-    // Of two message boxes, a thread's takes what lands in its panel, and everything while the other is hidden.
+    // A thread's message box takes the files dropped in its panel, or all files while the panel covers the
+    // conversation.
     const isMine = ({ target }) => {
       const isForThread =
         target.closest?.('.thread') || (document.querySelector('.thread') && hidesConversation('thread'));
@@ -283,7 +288,7 @@ export function useAttached(name, box) {
     };
     const onDrop = event =>
       isMine(event) && hasFiles(event) && !document.querySelector('dialog[open]') && add(event.dataTransfer.files);
-    // Office programs copy a picture of the text along with it.
+    // Office programs put an image of copied text on the clipboard too. Paste only the text.
     const onPaste = event => {
       const { files, types } = event.clipboardData;
       if (!isMine(event) || files.length === 0 || (types.includes('text/plain') && types.includes('text/html'))) return;
@@ -337,7 +342,7 @@ function Thumbnail({ blob }) {
   return address && html`<img src=${address} alt="" />`;
 }
 
-/** On a phone it offers the camera, too. */
+/** The attach button. On a phone it also offers the camera. */
 export function AttachButton({ add }) {
   const chooser = useRef();
   const camera = useRef();
@@ -350,7 +355,7 @@ export function AttachButton({ add }) {
       ? chooser.current.click()
       : openMenu(event.currentTarget, 'Attach', [
           { label: 'Take a photo', icon: 'camera', run: () => camera.current.click() },
-          { label: 'Choose pictures or files', icon: 'file', run: () => chooser.current.click() },
+          { label: 'Choose images or files', icon: 'file', run: () => chooser.current.click() },
         ]);
   return html`
     <${IconButton} icon="clip" label="Attach" onClick=${open} />

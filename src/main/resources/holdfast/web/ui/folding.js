@@ -1,8 +1,8 @@
-// Text without case and accents, for searches and names.
+// Case and accent folding, for searches and names.
 
 const LETTERS = { æ: 'ae', œ: 'oe', þ: 'th', đ: 'd', ð: 'd', ħ: 'h', ł: 'l', ŋ: 'n', ø: 'o', ŧ: 't', ς: 'σ', '’': "'" };
 
-/** The text as searches compare it, without case and accents: Łódź is lodz. Servers do the same (SearchWords.java). */
+/** Returns the text without case and accents: Łódź becomes lodz. Servers fold the same way (SearchWords.java). */
 export const folded = text =>
   text
     .toLowerCase()
@@ -14,7 +14,10 @@ export const folded = text =>
 
 const NAME_MAX = 32;
 
-/** Turns any text into the name of an account or room: "Anna Müller" becomes anna.muller. Empty without Latin letters or digits. */
+/**
+ * Derives a username or room name: "Anna Müller" becomes anna.muller. Returns '' if the text has no Latin letters or
+ * digits.
+ */
 export const suggestedName = (text, separator) =>
   folded(text)
     .replace(/[^a-z0-9_.\s-]/g, '')

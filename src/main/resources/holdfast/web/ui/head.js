@@ -1,4 +1,4 @@
-// The head of a conversation: its name, its topic or where the other person is, and its panels.
+// The header of a conversation: its name, its topic or the other user's presence, and the panel buttons.
 
 /** @import { Open } from '../core/state.js' */
 import { own } from '../core/messages.js';
@@ -18,7 +18,7 @@ export function Head({ name, open, panel }) {
     person === me ? 'Notes to yourself' : online ? 'Online' : lastSeen ? `Last seen ${moment(lastSeen)}` : '';
   const room = open?.room;
   const heading = useTitle(name);
-  // Titles are not unique, so the room's name stays in sight.
+  // Titles are not unique, so the room's name is shown too.
   const below = person
     ? presence
     : [heading !== name && !heading.endsWith(`(${name})`) && name, room?.topic].filter(Boolean).join(' · ');

@@ -5,9 +5,9 @@ import { client, sentence } from './client.js';
 import { conversationAddress, go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 
-const NOT_VALID = 'This invitation is not valid, or not any more. Ask for a new link.';
+const NOT_VALID = 'This invitation is not valid or has expired. Ask for a new link.';
 
-/** Returns { room, text, error }: who invites to which room, since a code tells nobody anything. */
+/** Looks up an invite code. Returns { room, text, error }, where `text` says who invites the user to which room. */
 export function useInvitation(code) {
   const [answer, setAnswer] = useState({ room: null, text: 'You are invited', error: null });
   useEffect(() => {
@@ -22,9 +22,9 @@ export function useInvitation(code) {
   return answer;
 }
 
-let registeredWith = null; // The code of the account that is being made: this alone uses it.
+let registeredWith = null; // The code used for sign-up. Signing up redeems it, so it is not offered again.
 
-/** Makes an account with an invitation code, and opens the code's room. */
+/** Creates an account with an invite code, and opens the code's room. */
 export async function registerInvited(name, password, code, realName) {
   const { room } = await client.request('INVITATION', { invite_code: code });
   registeredWith = code;
@@ -37,7 +37,7 @@ export async function registerInvited(name, password, code, realName) {
   }
 }
 
-/** Asks whether to use a code for the account that is signed in: any web page can open a link. */
+/** Asks the signed-in user to confirm before redeeming a code, because any website can open an invitation link. */
 export function askInvitation(code) {
   if (code === registeredWith) return;
   go('#/', { replace: true });

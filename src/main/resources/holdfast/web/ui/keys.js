@@ -1,4 +1,4 @@
-// Keys that work everywhere. Single letters are left to screen readers.
+// Global keyboard shortcuts. Single letters are not used, because screen readers need them.
 
 import { unreadOf } from '../core/unread.js';
 import { client, isRoom } from './client.js';
@@ -7,7 +7,7 @@ import { openSwitcher } from './open.js';
 import { alphabetical } from './titles.js';
 import { focusMessageBox } from './viewport.js';
 
-/** Goes to the next or previous unread conversation, or to the neighbour in the list if all is read. */
+/** Goes to the next or previous unread conversation, or to the adjacent one if nothing is unread. */
 function step(direction) {
   const { conversations } = client.state;
   const ordered = WIDE.matches ? alphabetical(conversations) : conversations;

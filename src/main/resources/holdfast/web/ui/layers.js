@@ -1,12 +1,11 @@
-// What lies above the page: dialogs, popups such as menus, and short messages.
-// One of each kind at a time; <Layers> draws them.
+// Overlays: dialogs, popups such as menus, and toasts. At most one of each kind is open; <Layers> renders them.
 
 import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { IconButton, Icon } from './parts.js';
 import { hasMouse } from './viewport.js';
 
 const TOAST_MS = 6000;
-const EDGE = 8; // Distance that a popup keeps from the window's edges and from its anchor, px.
+const EDGE = 8; // A popup's margin from the window's edges and from its anchor, in px.
 
 /** @type {(layers: object) => void} */
 let change = () => {};
@@ -18,8 +17,8 @@ function set(layer, value) {
   change({ ...open });
 }
 
-// On phones "back" closes what is open: an entry of its own in the history stands for that. When it was closed in another way, the
-// entry stays, and the next "back" passes it over.
+// On phones, opening an overlay pushes a history entry, so that "back" closes the overlay. If it is closed in another
+// way, the entry remains and the next "back" skips it.
 let isAbove = history.state?.layer === 'above';
 
 function standAbove() {
@@ -41,9 +40,9 @@ addEventListener('popstate', ({ state }) => {
   closeDialog();
 });
 
-/** Shows a dialog. Content: elements for its inside. Escape and a click beside it close it. */
+/** Shows a dialog. Escape or a click outside it closes it. */
 export const openDialog = (title, content, { wide = false } = {}) => set('dialog', { title, content, wide });
-/** The focus returns to where it was. */
+/** Closes the dialog and restores the previous focus. */
 export function closeDialog() {
   document.querySelector('dialog')?.close();
   set('dialog', null);
@@ -58,10 +57,10 @@ export const openPopup = (anchor, content, { label, onToggle = null }) =>
 export const closePopup = () => set('popup', null);
 export const isPopupOpen = () => open.popup !== null;
 
-/** Says something for a few seconds, such as why an action failed. */
+/** Shows a message for a few seconds, such as why an action failed. */
 export const toast = text => set('toast', { text });
 
-/** Shows a menu. Items: { label, icon, danger, run }; what is false is left out. */
+/** Shows a menu. Each item is { label, icon, danger, run }; falsy items are skipped. */
 export const openMenu = (anchor, label, items, { onToggle = null } = {}) =>
   openPopup(anchor, html`<${Menu} anchor=${anchor} label=${label} items=${items.filter(Boolean)} />`, {
     label,
@@ -84,14 +83,14 @@ function Menu({ anchor, label, items }) {
     </div>`;
 }
 
-/** Whether a click came from Enter or the space bar. */
+/** Returns whether a click came from Enter or the space bar. */
 const isByKeyboard = click => click.detail === 0;
 
 export function Layers() {
   const [{ dialog, popup, toast: shown }, setOpen] = useState({ ...open });
   change = setOpen;
   const message = shown && html`<${Toast} ...${shown} />`;
-  // What is outside an open dialog lies behind it, and cannot be used.
+  // A modal dialog covers and disables everything outside it, so the toast is rendered inside the dialog.
   return html`
     ${dialog && html`<${Dialog} key=${dialog.title} ...${dialog} message=${message} />`}
     ${popup && html`<${Popup} key=${popup.anchor} ...${popup} />`}
@@ -105,7 +104,7 @@ function Dialog({ title, content, wide, message }) {
     element.current.querySelector('[autofocus]')?.focus();
   }, []);
   const beside = event => event.target === element.current && closeDialog();
-  // The event comes late: another dialog may be open by then.
+  // The close event is asynchronous, so another dialog may be open by the time it fires.
   const onClose = event => event.currentTarget.isConnected && closeDialog();
   return html`
     <dialog ref=${element} class="dialog ${wide ? 'wide' : ''}" aria-labelledby="dialog-title" onClose=${onClose}
@@ -165,7 +164,7 @@ function Popup({ anchor, content, label, onToggle }) {
   return html`<div ref=${element} class="popup" role="dialog" aria-label=${label}>${content}</div>`;
 }
 
-/** Whether Tab, or Shift+Tab, leads to another control within the element. */
+/** Returns whether Tab, or Shift+Tab, leads to another control within the element. */
 function hasTabStop(element, isBackwards) {
   const controls = [...element.querySelectorAll('input, select, button')];
   const at = controls.indexOf(document.activeElement);
@@ -173,7 +172,7 @@ function hasTabStop(element, isBackwards) {
   return ahead.some(control => control.getAttribute('tabindex') !== '-1');
 }
 
-/** Moves the focus to the next or previous button in an element, around its ends. */
+/** Moves the focus to the next or previous button in an element, wrapping around at the ends. */
 export function moveFocus(element, step) {
   const buttons = [...element.querySelectorAll('button:not(:disabled), a[href]')];
   const at = buttons.indexOf(document.activeElement);

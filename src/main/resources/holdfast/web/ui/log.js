@@ -1,4 +1,4 @@
-// The messages of a conversation or a thread: where they are scrolled to, what is loaded, what counts as read.
+// The message list of a conversation or thread. It manages the scroll position, paging, and marking messages as read.
 
 /** @import { Open } from '../core/state.js' */
 import { isInTimeline } from '../core/messages.js';
@@ -10,14 +10,14 @@ import { badge, Icon } from './parts.js';
 import { Message, replyCount } from './message.js';
 import { day, sameDay, since } from './time.js';
 
-const GROUP_MS = 5 * 60 * 1000; // Messages of one sender within this time stand together.
-const AT_END = 48; // So near to the end counts as being there, px.
+const GROUP_MS = 5 * 60 * 1000; // Messages from one sender within this time are grouped.
+const AT_END = 48; // A scroll position within this many px of the end counts as the end.
 const SEEN_DELAY_MS = 150;
-// Parts of the open conversation that are drawn here.
+// The fields of the open conversation that this component renders.
 const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room'];
 
 /**
- * With `root`, it shows that thread: `open` then has the thread's messages, the root first.
+ * With `root`, the list shows that thread, and `open` holds the thread's messages, starting with the root.
  *
  * @extends {Component<{ open: Open, root?: number, address: any, peerReadSeq: number, ignored: string, editing: number, actions: object }>}
  */
@@ -27,7 +27,7 @@ export class Log extends Component {
     this.observer = new ResizeObserver(() => (this.atEnd ? this.scrollToEnd() : this.onScroll()));
     this.observer.observe(this.box);
     this.observer.observe(this.list);
-    // Also a message that is not drawn here can move the read position.
+    // A message that is not rendered here can also move the read position.
     let { mentions, conversations } = client.state;
     const onChange = () => {
       if (mentions !== client.state.mentions || conversations !== client.state.conversations) this.look();
@@ -51,11 +51,11 @@ export class Log extends Component {
   }
 
   /**
-   * Remembers the place of the first message that begins on the screen, so that it stays there whatever changes above it.
-   * The first one loaded is no good for that: it loses its head when it joins older ones of its sender.
+   * Records the position of the first message that starts on screen, so that it stays in place when content above it
+   * changes. Skips the first loaded message, which loses its header when it is grouped with older messages.
    */
   getSnapshotBeforeUpdate() {
-    if (this.atEnd) return null; // Reading places would have the browser lay out everything once more.
+    if (this.atEnd) return null; // Reading offsets would force another layout.
     const top = this.box.scrollTop;
     const [, ...rest] = [...this.list.children].filter(row => row.dataset.key);
     const anchor = rest.find(row => row.offsetTop > top);
@@ -82,7 +82,7 @@ export class Log extends Component {
     if (row) this.box.scrollTop = row.offsetTop - offset;
   }
 
-  /** Shows the message of the address, else the first unread one, else the end. */
+  /** Scrolls to the message in the address if there is one, otherwise to the first unread message or to the end. */
   place() {
     const { open, address } = this.props;
     const target = address.seq && this.list.querySelector(`[data-seq="${address.seq}"]`);
@@ -108,9 +108,9 @@ export class Log extends Component {
     if (this.box) this.scrollToEnd();
   };
 
-  /** Leaving the end takes a movement upwards: when messages come in, the end itself moves away. */
+  /** Only scrolling up clears `atEnd`. The distance is not enough, because incoming messages move the end away. */
   onScroll = () => {
-    if (!this.box) return; // Browsers report a scroll after the page has gone on, too.
+    if (!this.box) return; // Browsers can fire a scroll event after the component has unmounted.
     const { scrollTop, scrollHeight, clientHeight } = this.box;
     if (scrollHeight - scrollTop - clientHeight < AT_END) this.atEnd = !this.props.open.hasNewer;
     else if (scrollTop < this.top) this.atEnd = false;
@@ -119,7 +119,7 @@ export class Log extends Component {
     this.look();
   };
 
-  /** Soon loads what is about to be needed, and marks what is on the screen as read. */
+  /** After a short delay, loads nearby messages and marks the visible ones as read. */
   look = () => {
     this.timer ??= setTimeout(() => {
       this.timer = null;
@@ -137,7 +137,7 @@ export class Log extends Component {
       root ? client.loadNewerReplies() : client.loadNewer();
   }
 
-  /** Reports the messages whose ends are on the screen. */
+  /** Reports the messages whose bottom edge is on screen. */
   markRead() {
     const top = this.box.scrollTop;
     const end = top + this.box.clientHeight + 1;
@@ -149,7 +149,7 @@ export class Log extends Component {
     client.markShown(seen, { inThread: Boolean(this.props.root), isAtEnd: this.atEnd });
   }
 
-  /** Has screen readers say what others wrote just now: only sender and text. */
+  /** Announces the sender and text of other users' new messages to screen readers. */
   announce(before) {
     const last = before.findLast(message => message.seq)?.seq ?? 0;
     const { open, root, ignored } = this.props;
@@ -163,12 +163,15 @@ export class Log extends Component {
       this.speaker.textContent = fresh.map(message => `${senderName(message.sender)}: ${message.text}`).join('\n');
   }
 
-  /** A long message that is shown in full at the end keeps its place: it is read from where it was cut. */
+  /**
+   * Stops following the end when a long message is expanded, so that the user can continue reading where it was cut
+   * off.
+   */
   onClick = event => {
     if (event.target.classList.contains('unfold')) this.atEnd = false;
   };
 
-  /** The arrow keys go from message to message. */
+  /** Moves the focus between messages with the arrow keys. */
   onKeyDown = event => {
     const row = event.target;
     if (!row.classList.contains('message')) return;
@@ -203,10 +206,10 @@ export class Log extends Component {
   }
 }
 
-/** The messages with days, the line of the unread ones, and what each message needs to know of others. */
+/** Renders the messages, with date separators and the unread divider. */
 function rows({ open, root, address, peerReadSeq, ignored, editing, actions }) {
   const { me } = client.state;
-  // An unsent reply waits in its thread. One that has failed is shown in the timeline, too, so that it is noticed.
+  // An unsent reply appears only in its thread. A failed one also appears in the timeline, so that the user notices it.
   const belongsHere = message => root || isInTimeline(open.name, message) || message.error;
   const messages = open.messages.filter(
     message => belongsHere(message) && !ignored.split(' ').includes(message.sender),
@@ -245,7 +248,7 @@ function rows({ open, root, address, peerReadSeq, ignored, editing, actions }) {
 }
 
 /**
- * What stands above the first message.
+ * Returns the heading and the explanation shown above the first message.
  *
  * @param {Open} open
  */
@@ -258,7 +261,7 @@ function beginning({ name, room, messages }) {
     ];
   }
   if (title(name) === client.state.me)
-    return ['Notes to yourself', 'Only you read what you write here, on all your devices.'];
+    return ['Notes to yourself', 'Only you can read what you write here, on all your devices.'];
   return [`You and ${title(name)}`, 'Other people in the chat cannot read this.'];
 }
 

@@ -4,8 +4,8 @@ import { useEffect, useState } from '/lib/preact.js';
 
 const NESTING_MAX = 4; // Markers at the start of one line. The parser recurses for each.
 
-// `>_<`, `>5` and `>>>` are no quotes. Unlike in CommonMark, a line without a marker or indentation ends the block:
-// in a chat, the line below a quote is the answer.
+// `>_<`, `>5` and `>>>` are not quotes. Unlike in CommonMark, a line without a marker or indentation ends the block,
+// because in a chat the line below a quote is the reply.
 const QUOTE = /(?:>(?=[ \p{L}\n]|$).*(?:\n|$))+/u;
 const ITEM = /(?:[-*]|\d{1,3}[.)]) +\S.*(?:\n|$)/u;
 const LIST = new RegExp(`${ITEM.source}(?:${ITEM.source}| {2,}\\S.*(?:\\n|$))*`, 'u');
@@ -20,7 +20,7 @@ const UNUSED_RULES = ['code', 'def', 'fences', 'heading', 'hr', 'html', 'lheadin
 let lex = null;
 let loading = null;
 
-/** Loads the parser. It is not among the page's first files, so that a slow line shows the page sooner. */
+/** Loads the parser. It is loaded separately, so that the first screen appears sooner on a slow network. */
 export async function loadParser(suffix = '') {
   /** @type {typeof import('/lib/marked.js')} */
   const { Lexer, Marked } = await import('/lib/marked.js' + suffix);
@@ -29,7 +29,7 @@ export async function loadParser(suffix = '') {
   lex = lines => new Lexer(defaults).blockTokens(lines);
 }
 
-/** Starts to load the parser, and renders the component again when it is there. Returns whether it is. */
+/** Starts loading the parser, and re-renders the component when it arrives. Returns whether it is loaded. */
 export function useParser() {
   const [isLoaded, setLoaded] = useState(lex !== null);
   useEffect(() => {
@@ -38,10 +38,10 @@ export function useParser() {
   return isLoaded;
 }
 
-/** Whether a text may have blocks, so that it looks different once the parser is loaded. */
+/** Returns whether a text may contain blocks, and so may render differently once the parser is loaded. */
 export const hasBlocks = text => text.search(BLOCKS) >= 0;
 
-/** Whether `parse` can be used for the blocks of a text. If not, the text is shown as it was typed. */
+/** Returns whether `parse` can be used for the blocks of a text. If not, the text is shown as it was typed. */
 export const canParse = text => lex !== null && hasBlocks(text) && !TOO_DEEP.test(text) && !DIFF.test(text);
 
 /** Returns marked's tokens for a match of BLOCKS. */

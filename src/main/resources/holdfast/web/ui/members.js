@@ -1,4 +1,4 @@
-// A room's members: who is there, roles, invitations, bans.
+// A room's members: presence, roles, invitations and bans.
 
 /** @import { Open } from '../core/state.js' */
 import { html, useEffect, useState } from '/lib/preact.js';
@@ -13,9 +13,9 @@ import { NameButton } from './person.js';
 import { folded } from './folding.js';
 import { brief, moment } from './time.js';
 
-const FILTER_FROM = 12; // With so many members there is a field to find one.
-const SIGN_IN_MS = 2000; // Who comes by an invitation link signs in within this time after joining.
-const REFRESH_MS = 15_000; // Servers do not tell when members come and go.
+const FILTER_FROM = 12; // A filter field is shown from this many members on.
+const SIGN_IN_MS = 2000; // A user who joins by an invitation link signs in within this time.
+const REFRESH_MS = 15_000; // Servers do not push the presence of room members.
 const CODE_LENGTH = 16; // 32 letters to choose from: 80 bits.
 const LETTERS = 'abcdefghijkmnpqrstuvwxyz23456789';
 const RANK = { owner: 0, moderator: 1, member: 2 };
@@ -89,7 +89,10 @@ export function Invite({ name, isOwner, memberCount }) {
 export const newCode = () =>
   Array.from(crypto.getRandomValues(new Uint8Array(CODE_LENGTH)), byte => LETTERS[byte % LETTERS.length]).join('');
 
-/** Links that bring people without an account into the room. Servers keep only a digest, so a link is shown once. */
+/**
+ * Invitation links for people without an account. Servers store only a digest of the code, so a link is shown only
+ * once.
+ */
 function InviteLinks({ name, memberCount }) {
   const [found, , again] = useRequest('INVITE_CODES', { room: name }, memberCount);
   const [link, setLink] = useState(null);
@@ -104,7 +107,7 @@ function InviteLinks({ name, memberCount }) {
       toast(sentence(error));
     }
   };
-  const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('The link is copied.')));
+  const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('Link copied.')));
   const end = id =>
     attempt(client.request('SET_INVITE_CODE', { invite_code: id, room: name, uses: 0 }, { write: true }).then(again));
   return html`
@@ -113,11 +116,11 @@ function InviteLinks({ name, memberCount }) {
         <label class="field"><span class="label">Invitation link</span>
           <span class="with-button"><input class="input" readonly value=${link} onFocus=${event => event.target.select()} /><button
             type="button" class="button" onClick=${copy}>Copy</button></span>
-          <span class="hint">It is shown only now. Whoever has it can make an account and is in the room.</span>
-          ${isOnlyHere() && html`<span class="notice warn">It works on this computer only. For others, whoever runs the servers has to
-            let them in with “holdfast open”. Then open this page at its new address.</span>`}</label>`
+          <span class="hint">It is shown only once. Anyone who has it can create an account and join the room.</span>
+          ${isOnlyHere() && html`<span class="notice warn">It works on this computer only. To allow other devices, the server operator must
+            run “holdfast open”. Then open this page at its new address.</span>`}</label>`
       : html`
-        <p class="hint">A link brings in people who have no account yet. It is good for 7 days.</p>
+        <p class="hint">Use a link to invite people who have no account yet. It is valid for 7 days.</p>
         <div class="with-button">
           <select class="input" aria-label="Number of people" value=${uses}
             onChange=${event => setUses(Number(event.target.value))}>

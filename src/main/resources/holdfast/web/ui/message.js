@@ -1,4 +1,4 @@
-// One message: its text, its reactions, and what can be done with it.
+// A single message: its text, reactions and actions.
 
 /** @import { Message as MessageData } from '../core/messages.js' */
 import { namesOf } from '../core/files.js';
@@ -19,9 +19,9 @@ import { clock, full } from './time.js';
 import { Unreached } from './unreached.js';
 import { hasMouse } from './viewport.js';
 
-const FOLD_OPAQUE_PART = 0.8; // Of a folded text's height, as in chat.css. The rest fades out.
+const FOLD_OPAQUE_PART = 0.8; // Fraction of a collapsed text's height that does not fade out, as in chat.css.
 
-/** Draws a message again only when something about it has changed. */
+/** Re-renders a message only when one of its props has changed. */
 export class Message extends Component {
   shouldComponentUpdate(next) {
     return Object.keys(next).some(name => next[name] !== this.props[name]);
@@ -32,7 +32,7 @@ export class Message extends Component {
   }
 }
 
-/** Waits for something that a server does, and tells the user if it fails. Resolves to whether it was done. */
+/** Waits for a request and shows a toast if it fails. Resolves to true on success. */
 export const attempt = promise =>
   promise.then(
     () => true,
@@ -59,14 +59,14 @@ function MessageRow({
   actions,
 }) {
   const [isUnderMouse, setUnderMouse] = useState(false);
-  const [hasFocus, setFocus] = useState(false); // It, or something in it.
-  const [hasPopup, setPopup] = useState(false); // Its menu or its emoji are open, and have the focus.
+  const [hasFocus, setFocus] = useState(false); // The message or one of its descendants.
+  const [hasPopup, setPopup] = useState(false); // Its menu or emoji picker is open and has the focus.
   const hasParser = useParser();
   const [isUnfolded, setUnfolded] = useState(false);
   const { seq, sender, text, time, edited, status } = message;
   const own = sender === me;
   const isFolded = !isUnfolded && !isTarget && !isEditing && text !== null && isLong(text, innerWidth);
-  const mentionsMe = !root && isFor(message, me); // In a thread, nearly every reply would be marked.
+  const mentionsMe = !root && isFor(message, me); // In a thread, nearly every reply would be highlighted.
   const names = [
     'message',
     grouped && 'grouped',
@@ -82,7 +82,7 @@ function MessageRow({
     event.preventDefault();
     setUnfolded(true);
   };
-  // After a touch browsers report a mouse, too, which may be above a neighbour by then.
+  // After a touch, browsers also emulate mouse events, which may land on a neighbouring message.
   const hover = isOver => event =>
     event.pointerType === 'mouse' && hasMouse() && !(isOver && isPopupOpen()) && setUnderMouse(isOver);
   return html`
@@ -115,7 +115,10 @@ function MessageRow({
     </article>`;
 }
 
-/** Whether a link of a folded message ends where the text fades out. Its host may be hidden, so it must not be followed yet. */
+/**
+ * Returns whether a link in a collapsed message extends into the faded part. Its host may be hidden, so it must not be
+ * opened yet.
+ */
 function isCutOff(link) {
   if (!link) return false;
   const { top, height } = link.closest('.text').getBoundingClientRect();
@@ -123,7 +126,8 @@ function isCutOff(link) {
 }
 
 /**
- * What there is to say of the sender. The name of a guest who has left, like anna~3f, may be another's by now.
+ * Returns a note about the sender, such as "guest". The name of a former guest (anna~3f) may now belong to another
+ * user.
  *
  * @param {MessageData} message
  */
@@ -137,8 +141,8 @@ const toggle = (message, emoji, me) =>
   attempt(client.react(message.seq, emoji, own(message.reactions, emoji)?.includes(me) ?? false));
 
 /**
- * The text as written, with what there is to say of it behind. A browser that translates it puts elements of its own in the
- * place of text, so this is never drawn again: its key has what can change.
+ * The formatted text, followed by its status. It never re-renders, because a browser's translation replaces its text
+ * nodes. Instead, its key includes everything that can change.
  *
  * @extends {Component<{ message: MessageData, me: string }>}
  */
@@ -160,7 +164,10 @@ class Text extends Component {
   }
 }
 
-/** On touch screens a message keeps its toolbar as long as it has the focus, and the toolbar covers others. */
+/**
+ * Drops the focus on touch screens, where a focused message keeps its toolbar open and the toolbar covers other
+ * messages.
+ */
 const leaveOnTouch = () => hasMouse() || document.activeElement.blur();
 
 /** @param {MessageData} message */
@@ -246,7 +253,7 @@ function Toolbar({ message, conversation, role, own, me, actions, inThread, onPo
 }
 
 const REPLIERS_SHOWN = 3;
-const REPLIES_COUNTED_MAX = 1_000; // By servers.
+const REPLIES_COUNTED_MAX = 1_000; // Servers stop counting at this number.
 
 export const replyCount = ({ replies }) =>
   replies >= REPLIES_COUNTED_MAX ? `${REPLIES_COUNTED_MAX}+ replies` : count(replies, 'reply', 'replies');
@@ -285,7 +292,7 @@ function Reactions({ message, me }) {
 }
 
 /**
- * Says why a message was not sent, beside its text.
+ * Shows why a message was not sent.
  *
  * @param {{ message: MessageData, conversation: string }} props
  */
@@ -294,7 +301,7 @@ function Failure({ message: { key, status, error }, conversation }) {
   return html`
     <p class="failure" role="alert">
       <span>${status === 'refused' ? `Not sent. ${sentence(error)}` :
-        'No server has confirmed this. It may have been sent: a second try does not double it.'}</span>
+        'No server has confirmed this message. It may already have been sent.'}</span>
       ${error?.code === 'NOT_A_MEMBER' && isRoom(conversation) ? html`<button type="button" class="link-button"
         onClick=${() => attempt(client.joinRoom(conversation).then(() => client.retry(key)))}>Join and send</button>` : html`<button
         type="button" class="link-button" onClick=${() => client.retry(key)}>Try again</button>`}
@@ -302,7 +309,7 @@ function Failure({ message: { key, status, error }, conversation }) {
     </p>`;
 }
 
-const fetched = new Map(); // Originals of replies that are not among the loaded messages.
+const fetched = new Map(); // Caches quoted messages that are not among the loaded ones.
 
 function useOriginal(conversation, seq, original) {
   const id = `${conversation}/${seq}`;
@@ -321,7 +328,7 @@ function useOriginal(conversation, seq, original) {
   return original ?? found;
 }
 
-/** Shows what a reply answers, and leads to it in its thread. */
+/** Shows the message that a reply refers to, as a link to it. */
 function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
   const message = useOriginal(conversation, seq, original);
   const address = root
@@ -378,13 +385,13 @@ function EditBox({ message, end }) {
 
 const FITS_ITSELF = CSS.supports('field-sizing', 'content');
 
-/** Makes a text field as high as its text, in browsers where the style sheet cannot. */
+/** Resizes a text area to fit its content, in browsers that lack CSS field-sizing. */
 export function fit(box) {
   if (FITS_ITSELF) return;
   box.style.height = 'auto';
   box.style.height = `${box.scrollHeight + box.offsetHeight - box.clientHeight}px`;
 }
 
-/** Whether a key sends: Enter, but not with Shift, and not on touch screens. */
+/** Returns whether a key press sends the message: Enter without Shift, except on touch screens. */
 export const sends = event =>
   event.key === 'Enter' && !event.shiftKey && !matchMedia('(hover: none) and (pointer: coarse)').matches;

@@ -1,5 +1,5 @@
-// Notifications of the system, for direct messages, mentions and replies in conversations that nobody looks at. The page shows them while
-// it is open. Otherwise the servers push them to the service worker.
+// System notifications for direct messages, mentions and replies in conversations that the user is not viewing. The
+// page shows them while it is open. Otherwise the servers push them to the service worker.
 
 import { deviceStorage } from '../core/storage.js';
 import { isInTimeline } from '../core/messages.js';
@@ -13,17 +13,17 @@ import { plain } from './text.js';
 
 const WANTED = 'notifications'; // Storage key: 'on' when the user asked for them on this device.
 const TEXT_MAX = 160; // Characters.
-const TOLD_MS = 5000; // Other tabs learn of a message within this time.
-const NOTIFIED = 'notified'; // A cache; see worker.js.
+const TOLD_MS = 5000; // Other tabs receive the same message within this time.
+const NOTIFIED = 'notified'; // Name of a cache that is shared with worker.js.
 
 export const canNotify = () => 'Notification' in globalThis;
-// The permission comes last: asking for it goes to another process of the browser.
+// The permission is checked last, because reading it calls into another browser process.
 export const notifies = () =>
   canNotify() && deviceStorage.get(WANTED) === 'on' && Notification.permission === 'granted';
 
 /**
- * Whether a page can show notifications without a service worker. Chrome on Android cannot. The probe shows nothing:
- * where the constructor works, it refuses `renotify` without a `tag`.
+ * Returns whether a page can show notifications without a service worker. Chrome on Android cannot. The probe displays
+ * nothing: a working constructor rejects `renotify` without a `tag`.
  */
 function hasConstructor() {
   try {
@@ -34,10 +34,13 @@ function hasConstructor() {
   }
 }
 
-/** Whether this device can show notifications, at least while the page is open. */
+/** Resolves to whether this device can show notifications, at least while the page is open. */
 const canShow = async () => canNotify() && (hasConstructor() || (await activeWorker()) !== null);
 
-/** Switches them on or off; returns whether they are on. Asks for permission, so call it on a click. */
+/**
+ * Turns notifications on or off, and returns whether they are on. Call it from a click handler, because it asks for
+ * permission.
+ */
 export async function setNotifications(on) {
   if (on && (await Notification.requestPermission()) !== 'granted') return false;
   deviceStorage.set(WANTED, on ? 'on' : 'off');
@@ -51,13 +54,13 @@ export const showsText = preferences => preferences['notify.text'] !== 'off';
 export const needsHomeScreen = () => navigator.maxTouchPoints > 1 && navigator['standalone'] === false;
 
 const UNTRUSTED =
-  'This browser does not trust the certificate of the page. Whoever runs the servers can give it a public name and certificate.';
+  'This browser does not trust the certificate of the page. Ask the server operator to set up a public host name and certificate.';
 
 /** @type {Promise<string | null>} Resolves to the reason why push does not work, if any. */
 let lastSync = Promise.resolve(null);
 
 /**
- * Returns when this device is notified, once they are on, and the reason if that is not always.
+ * Returns when this device can show notifications and, unless that is 'always', the reason.
  *
  * @returns {Promise<{ when: 'always' | 'open' | 'never', why: string | null }>}
  */
@@ -67,7 +70,7 @@ export async function reach() {
   return { when: why ? 'open' : 'always', why };
 }
 
-/** Brings the browser's push subscription and that of the login session in line with the user's choice. */
+/** Updates the push subscription, in the browser and on the servers, to match the user's choice. */
 export function syncPush() {
   const inTurn = () => navigator.locks?.request('push', subscribe) ?? subscribe();
   lastSync = lastSync
@@ -82,15 +85,16 @@ export function syncPush() {
 async function subscribe() {
   const { me, isGuest } = client.state;
   if (!me || !notifies()) return unsubscribe();
-  if (isGuest) return 'Guests get none when it is closed. Choose a password to keep your name.';
-  if (!navigator.serviceWorker) return isSecureContext ? 'This browser has no push notifications.' : UNTRUSTED;
+  if (isGuest) return 'Guests do not get push notifications. Choose a password to keep your account.';
+  if (!navigator.serviceWorker) return isSecureContext ? 'This browser does not support push notifications.' : UNTRUSTED;
   const worker = await activeWorker();
   if (!worker) return UNTRUSTED;
-  if (!worker.pushManager) return 'This browser has no push notifications.';
+  if (!worker.pushManager) return 'This browser does not support push notifications.';
   const { key, endpoint } = await client.request('PUSH');
   const old = await worker.pushManager.getSubscription();
   if (old && old.endpoint === endpoint) return null;
-  // The servers do not know it: it is of another session or cluster, or its push service has ended it.
+  // The servers do not know this subscription: it belongs to another session or cluster, or the push service has
+  // cancelled it.
   await old?.unsubscribe();
   const fresh = (await worker.pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key })).toJSON();
   await client.request(
@@ -101,7 +105,7 @@ async function subscribe() {
   return null;
 }
 
-/** The browser comes first, since that works without a server. */
+/** Unsubscribes in the browser first, because that works even without a server. */
 async function unsubscribe() {
   const worker = await navigator.serviceWorker?.getRegistration();
   const old = await worker?.pushManager?.getSubscription();
@@ -110,7 +114,10 @@ async function unsubscribe() {
   return null;
 }
 
-/** Compares the subscriptions whenever the page connects: browsers end theirs without an event. Signing out ends it. */
+/**
+ * Syncs the push subscription on every connect, because browsers cancel subscriptions silently. Unsubscribes on
+ * sign-out.
+ */
 export function usePush() {
   const isConnected = useChat(state => state.connection.status === 'connected');
   const isGuest = useChat(state => state.isGuest);
@@ -120,7 +127,10 @@ export function usePush() {
   useEffect(() => syncPush, []);
 }
 
-/** Offers notifications once there was something to notify of: browsers refuse a page that asks for them unexpectedly. */
+/**
+ * Offers notifications after the first message that would trigger one. Browsers block pages that ask for permission
+ * unprompted.
+ */
 export function Offer() {
   const isDue = useChat(
     state =>
@@ -150,10 +160,10 @@ export function Offer() {
 const lockName = place => `shown ${place}`;
 /** @type {(value?: any) => void} */
 let release = () => {};
-/** @type {string[]} The conversation that the user looks at, and `name/root` for its open thread. */
+/** @type {string[]} The conversation that the user is viewing, and `name/root` for its open thread. */
 let held = [];
 
-/** Lets other tabs know, by locks, what the user looks at in this one. */
+/** Holds a lock for each conversation that the user is viewing in this tab, so that other tabs can see it. */
 function tellTabs() {
   const open = client.attention.isPresent && client.state.open;
   const places = !open ? [] : open.thread ? [open.name, `${open.name}/${open.thread.root}`] : [open.name];
@@ -167,7 +177,10 @@ function tellTabs() {
   places.forEach(place => navigator.locks?.request(lockName(place), { mode: 'shared' }, () => left));
 }
 
-/** Takes back the notification of a conversation that is shown or read. The badge of the app counts the others. */
+/**
+ * Closes the notification of a conversation that is shown or read, and sets the app badge to the number of remaining
+ * ones.
+ */
 async function closeNotifications(name) {
   const all = (await (await navigator.serviceWorker.getRegistration())?.getNotifications()) ?? [];
   all.filter(({ tag }) => tag === name).forEach(one => one.close());
@@ -180,7 +193,10 @@ async function isShown(name, message) {
   return held.includes(place) || locks.some(lock => lock.name === lockName(place));
 }
 
-/** Whether this tab is the first one to tell of a message: it holds a lock until the others have seen it, too. */
+/**
+ * Resolves to whether this tab is the first to notify of a message. The first tab holds a lock until the others have
+ * received it.
+ */
 const isFirst = (name, { seq }) =>
   new Promise(resolve => {
     if (!navigator.locks) resolve(true);
@@ -198,7 +214,10 @@ const isFirst = (name, { seq }) =>
         .catch(() => resolve(true));
   });
 
-/** Whether the service worker has not notified of a message yet. It will not sound for it from now on. */
+/**
+ * Records a message as notified, so that the service worker stays silent for it. Resolves to false if it was already
+ * recorded.
+ */
 async function isNews(name, { seq, time }) {
   const cache = await caches.open(NOTIFIED);
   const key = `/${NOTIFIED}/${encodeURIComponent(name)}`;
@@ -213,7 +232,7 @@ async function notify(name, message) {
   if (!(await isNews(name, message).catch(() => true))) return;
   const { sender, text } = message;
   const address = messageAddress(name, message);
-  // The account's name comes first: a lock screen cuts off the end.
+  // The username comes first, because a lock screen truncates the end.
   const who = realName(sender) ? `@${sender} (${realName(sender)})` : senderName(sender);
   const heading = isRoom(name) ? `${who} in ${title(name)}` : who;
   const body = showsText(client.state.preferences) ? plain(text).slice(0, TEXT_MAX) : 'New message';
@@ -237,12 +256,15 @@ async function notify(name, message) {
       shown.close();
     };
   } catch {
-    // Android has no constructor. The worker may still be installing.
+    // Android does not support the Notification constructor. The worker may still be installing.
     (await activeWorker())?.showNotification(heading, options);
   }
 }
 
-/** Shows notifications for arriving messages, and takes them back once these are read on any device. Returns how to stop. */
+/**
+ * Shows notifications for incoming messages, and closes them once the messages are read on any device. Returns a
+ * function that stops this.
+ */
 export function followMessages() {
   let alerting = [];
   const look = () => {

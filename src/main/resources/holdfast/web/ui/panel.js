@@ -1,4 +1,4 @@
-// What panels beside a conversation have in common.
+// Shared parts of the panels beside a conversation.
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client } from './client.js';
@@ -16,7 +16,7 @@ export function Panel({ name, panel, heading, children }) {
     </aside>`;
 }
 
-/** Asks the servers, and again on demand or when `changes` is another object: returns [payload or null, error or null, again]. */
+/** Sends a read request, and repeats it when `changes` changes. Returns [payload or null, error or null, reload]. */
 export function useRequest(type, payload, changes = null) {
   const [round, setRound] = useState(0);
   const [answer, setAnswer] = useState([null, null]);

@@ -1,9 +1,9 @@
-// Small things that many components show: icons, names, avatars, presence.
+// Small shared components: icons, names, avatars and presence.
 
 import { html } from '/lib/preact.js';
 import { senderName, useProfile } from './client.js';
 
-// Drawn on 20 by 20, as lines.
+// Stroked paths on a 20 by 20 grid.
 const ICONS = {
   at: 'M13 10a3 3 0 1 0-6 0 3 3 0 0 0 6 0Zm0-3v4a2 2 0 0 0 4 0v-1a7 7 0 1 0-2.8 5.6',
   back: 'M12 4.5 6.5 10l5.5 5.5',
@@ -47,10 +47,10 @@ export const Icon = ({
   <svg class="icon ${name === 'more' ? 'dotted' : ''}" viewBox="0 0 20 20" width=${size} height=${size} aria-hidden="true"><path
     d=${ICONS[name]} /></svg>`;
 
-/** '1 member', '2 members'. */
+/** Formats a count: '1 member', '2 members'. */
 export const count = (number, thing, things = `${thing}s`) => `${number} ${number === 1 ? thing : things}`;
 
-/** A button that shows only an icon; its label is its name and its tip. */
+/** A button that shows only an icon. Its label is both its accessible name and its tooltip. */
 export const IconButton = ({
   icon,
   label,
@@ -62,7 +62,7 @@ export const IconButton = ({
 
 const BADGE_MAX = 99;
 
-/** A number of unread messages. Beyond this limit it is not known exactly. */
+/** Formats an unread count. Counts above BADGE_MAX are not known exactly. */
 export const badge = number => (number > BADGE_MAX ? `${BADGE_MAX}+` : String(number));
 
 const TONES = 8;
@@ -81,21 +81,21 @@ export function Avatar({ name, online = undefined, small = false }) {
 }
 
 /**
- * A person's name. Anybody can choose any real name, so it never appears without the account's name, and only the real name is
- * cut off where space is short. `otherwise` is shown for an account without a real name.
+ * A user's name. Real names can be chosen freely, so the username is always shown too, and only the real name is
+ * truncated. `otherwise` is shown for an account without a real name.
  */
 export function Name({ of, otherwise = senderName(of) }) {
   const { name } = useProfile(of);
   return html`<${Names} name=${name} username=${of} otherwise=${otherwise} />`;
 }
 
-/** Shows a real name that the caller knows, as `Name` does. */
+/** Like `Name`, for a caller that already has the real name. */
 export const Names = ({ name, username, otherwise = username }) =>
   name
     ? html`<span class="names"><bdi class="real-name">${name}</bdi> <bdi class="username">@${username}</bdi></span>`
     : html`<bdi>${otherwise}</bdi>`;
 
-/** The sign before a conversation's name in lists. */
+/** The icon or avatar before a conversation's name in lists. */
 export const Sign = ({ name, online = undefined, isPrivate = false }) =>
   name.startsWith('#')
     ? html`<span class="sign" aria-hidden="true"><${Icon} name=${isPrivate ? 'lock' : 'hash'} size=${16} /></span>`

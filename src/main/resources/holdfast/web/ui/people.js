@@ -1,4 +1,4 @@
-// Finding people by their account's name or real name, and choosing whom to write to.
+// Finding users by username or real name, and starting a conversation with them.
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, realName, sentence, useChat } from './client.js';
@@ -17,7 +17,7 @@ const GROUP_MAX = 20;
 
 const sought = text => folded(text).trim().replace(/^@/, '');
 
-/** Accounts whose name begins with the word, then those whose real name contains it. */
+/** Returns the accounts whose username starts with the word, followed by those whose real name contains it. */
 async function find(word) {
   const name = [...word].slice(0, NAME_MAX).join('');
   const questions = [/^[a-z0-9_.-]*$/.test(name) && { pattern: name + '*' }, name && { name }].filter(Boolean);
@@ -25,7 +25,7 @@ async function find(word) {
   return [...new Map(answers.flatMap(({ users }) => users).map(user => [user.username, user])).values()];
 }
 
-/** Returns the accounts that match what was typed (null at first, and for a text of null), and the error if that fails. */
+/** Returns { users, error } for the typed text. `users` is null until the first response, and if `text` is null. */
 export function usePeople(text) {
   const [found, setFound] = useState({ users: null, error: null });
   const word = text === null ? null : sought(text);
@@ -47,8 +47,8 @@ export function usePeople(text) {
 }
 
 /**
- * A field for one person, with suggestions. `run` gets the account's name, and resolves to whether it succeeded. Real names are
- * not unique, so they only lead to suggestions.
+ * A form for choosing one user, with suggestions. `run` receives the username and resolves to whether it succeeded.
+ * Real names are not unique, so they only produce suggestions.
  */
 export function PersonForm({ label, action, run }) {
   const [text, setText] = useState('');
@@ -76,7 +76,7 @@ export function PersonForm({ label, action, run }) {
       </ul>`}`;
 }
 
-/** Whether a private room that the user is in has exactly these members. */
+/** Returns whether the room is private, includes the user, and has exactly these members. */
 async function hasMembers(room, usernames) {
   const { rooms } = await client.request('ROOMS', { pattern: room, limit: 1 });
   if (!rooms[0]?.member || !rooms[0].private || rooms[0].posting) return false;
@@ -84,7 +84,10 @@ async function hasMembers(room, usernames) {
   return members.map(member => member.username).join() === usernames.join();
 }
 
-/** Returns the room of the user and these people, like #anna-bob-cat. Creates it unless it exists with exactly these members. */
+/**
+ * Returns a group room for the user and `others`, such as #anna-bob-cat. Creates it unless one exists with exactly
+ * these members.
+ */
 async function groupWith(others) {
   const all = [client.state.me, ...others].sort();
   const title = [...all.map(name => realName(name).split(' ')[0] || name).join(', ')].slice(0, TITLE_MAX).join('');
@@ -110,7 +113,7 @@ export function People() {
   const me = useChat(state => state.me);
   const isGuest = useChat(state => state.isGuest);
   const [text, setText] = useState('');
-  const [group, setGroup] = useState(null); // The chosen accounts; null: a click chooses one person.
+  const [group, setGroup] = useState(null); // The selected usernames, or null when choosing a single user.
   const [busy, setBusy] = useState(false);
   const { users, error } = usePeople(text);
   const choose = username => {
@@ -120,7 +123,7 @@ export function People() {
     setText('');
   };
   const shown = users?.filter(user => !group || user.username !== me);
-  // The list may still show the matches of an earlier text, and its first entry is only one of several.
+  // Searches again instead of taking the first list entry, which may be stale or one of several matches.
   const submit = async event => {
     event.preventDefault();
     const word = sought(text);

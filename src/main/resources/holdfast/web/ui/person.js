@@ -1,4 +1,4 @@
-// Shows who a name stands for.
+// The dialog with a user's profile.
 
 import { html } from '/lib/preact.js';
 import { client, senderName, useProfile } from './client.js';
@@ -11,7 +11,9 @@ import { moment } from './time.js';
 export const showPerson = username =>
   openDialog(`About ${senderName(username)}`, html`<${Person} username=${username} />`);
 
-/** A name that opens `showPerson`. It is no tab stop: the keyboard gets there by a menu. */
+/**
+ * A name that opens the user's profile. It is not a tab stop, because keyboard users reach the profile through a menu.
+ */
 export const NameButton = ({ of }) =>
   html`<button type="button" class="name-button" tabindex="-1" onClick=${() => showPerson(of)}><${Name} of=${of} /></button>`;
 

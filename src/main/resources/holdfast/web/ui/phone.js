@@ -1,4 +1,4 @@
-// Settings: a link with a ticket, which signs in another device once.
+// Settings: a single-use link that signs in another device.
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, useChat } from './client.js';
@@ -7,8 +7,8 @@ import { toast } from './layers.js';
 import { attempt } from './message.js';
 import { showUnconfirmed } from './sso.js';
 
-const VALID_MS = 60_000; // As the servers have it.
-const QUIET = 4; // Empty modules around a QR code, without which cameras do not find it.
+const VALID_MS = 60_000; // Must match the servers' ticket lifetime.
+const QUIET = 4; // Width of the blank border that scanners need around a QR code, in modules.
 
 const isLoopback = host => /^((.+\.)?localhost|127(\.\d+){3}|\[::1\])$/.test(host);
 
@@ -28,13 +28,13 @@ export function Phone({ children }) {
       setLink(ticketLink(ticket));
     }, showUnconfirmed);
   };
-  const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('The link is copied.')));
+  const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('Link copied.')));
   const isHereOnly = isLoopback(location.hostname);
   return html`
     <section>
       <h3>Use on your phone</h3>
-      ${isHereOnly && html`<p class="hint">Other devices cannot use the address of this page, ${location.host}. “holdfast open”,
-        where the servers run, prints one for them: open that one here, too. This page gives you a link for another browser on this
+      ${isHereOnly && html`<p class="hint">Other devices cannot use the address of this page, ${location.host}. To get an address that they can use,
+        run “holdfast open” on the server, and open that address here too. Until then, the link only works in another browser on this
         machine.</p>`}
       ${!link ? html`<form class="form" onSubmit=${create}>
           ${children}
@@ -47,11 +47,11 @@ export function Phone({ children }) {
         <label class="field"><span class="label">${isHereOnly ? 'Link' : 'Scan the code, or open this link'}</span>
           <span class="with-button"><input class="input" readonly value=${link} onFocus=${event => event.target.select()} /><button
             type="button" class="button" onClick=${copy}>Copy</button></span>
-          <span class="hint">It signs in one device as you, within a minute. Show it to nobody else.</span></label>`}
+          <span class="hint">It signs in one device as you and expires in a minute. Do not share it.</span></label>`}
     </section>`;
 }
 
-/** The QR code of a link, which the server encodes. A server of version 1.0 cannot: then the link stands alone. */
+/** The QR code of a link, encoded by the server. Renders nothing with a 1.0 server, which lacks QR_CODE. */
 function Code({ text }) {
   const [rows, setRows] = useState(null);
   useEffect(() => {

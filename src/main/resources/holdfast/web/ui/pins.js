@@ -1,4 +1,4 @@
-// The panel of a room's pinned messages, and the dialog of one's own saved ones.
+// The panel of a room's pinned messages, and the dialog of the user's saved messages.
 
 /** @import { Open } from '../core/state.js' */
 import { fromServer } from '../core/messages.js';
@@ -26,7 +26,7 @@ export function Pins({ open }) {
     <${Panel} name=${name} panel="pins" heading="Pinned">
       ${!pins ? html`<p class="hint">Loading…</p>`
         : pins.length === 0 ? html`<p class="hint">Nothing is pinned. ${canModerate(room) ?
-          'Pin what everybody should find: choose “More” at a message.' : 'Moderators pin what everybody should find.'}</p>`
+          'To pin a message, choose “More” on it.' : 'Moderators can pin important messages here.'}</p>`
         : html`<ul class="cards">
             ${pins.map(({ seq, sender, text, time }, at) => html`
               <li key=${seq} class="card">
@@ -60,7 +60,7 @@ export function Saved() {
     attempt(client.request('SAVE', { conversation, seq, remove: true }, { write: true }).then(load));
   if (!saved) return html`<p class="hint">Loading…</p>`;
   if (saved.length === 0)
-    return html`<p class="hint">Nothing is saved. Choose “More” at a message to keep it here, for you only.</p>`;
+    return html`<p class="hint">Nothing is saved. Choose “More” on a message to save it here. Only you can see it.</p>`;
   return html`<ul class="cards">
     ${saved.map(({ conversation, seq, sender, text, time }, at) => html`
       <li key=${`${conversation}/${seq}`} class="card">

@@ -1,4 +1,4 @@
-// Setting one's real name and face.
+// Settings: the user's real name and avatar.
 
 import { html, useRef } from '/lib/preact.js';
 import { client, useProfile } from './client.js';
@@ -10,13 +10,13 @@ import { Avatar } from './parts.js';
 const NAME_MAX = 48;
 const FACE_PIXELS = 128;
 const FACE_BYTES_MAX = 8192;
-// Of the JPEG; the first one that fits is used.
+// JPEG qualities to try. The first one that fits the size limit is used.
 const QUALITIES = [0.9, 0.8, 0.6, 0.4, 0.2, 0.05];
 
-/** Cuts the square in the middle of a picture; returns it as a JPEG in base64, upright and without the camera's metadata. */
+/** Crops an image to its central square. Returns it as a base64 JPEG, upright and without camera metadata. */
 async function cutFace(file) {
   const picture = await createImageBitmap(file).catch(() => {
-    throw new Error('This browser cannot open that picture. Choose a .jpg or .png file.');
+    throw new Error('This browser cannot open that image. Choose a .jpg or .png file.');
   });
   const side = Math.min(picture.width, picture.height);
   const canvas = Object.assign(document.createElement('canvas'), { width: FACE_PIXELS, height: FACE_PIXELS });
@@ -26,7 +26,7 @@ async function cutFace(file) {
   context.fillRect(0, 0, FACE_PIXELS, FACE_PIXELS);
   // As a protection against fingerprinting, some browsers return noise instead of what was drawn.
   if (context.getImageData(0, 0, 4, 1).data.some(value => value < 250)) {
-    throw new Error('This browser does not let the page read pictures. Allow canvas access, and try again.');
+    throw new Error('This browser does not let the page read images. Allow canvas access, and try again.');
   }
   context.imageSmoothingQuality = 'high';
   context.drawImage(

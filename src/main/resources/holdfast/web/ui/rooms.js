@@ -9,7 +9,7 @@ import { folded } from './folding.js';
 import { literalName, nameForTitle, roomsCalled } from './titles.js';
 
 const ROOMS_PAGE = 200;
-const ROOMS_MAX = 20_000; // Whose titles are compared.
+const ROOMS_MAX = 20_000; // Maximum number of rooms to load for matching titles.
 const SHOWN_MAX = 50;
 const CREATE_ATTEMPTS = 3;
 export const TITLE_MAX = 80; // Characters.
@@ -28,14 +28,16 @@ async function loadRooms(onPage = _ => {}) {
 
 const randomSuffix = () => crypto.getRandomValues(new Uint32Array(1))[0].toString(36);
 
-/** Creates a room for what was typed, and returns its name. A text that differs from the name becomes the title. */
+/**
+ * Creates a room from the typed text, and returns its name. If the text differs from the name, it becomes the title.
+ */
 async function create(text, options) {
   for (let attempt = 1; ; attempt++) {
     const room = nameForTitle(text, randomSuffix(), attempt > 1);
     try {
       await client.createRoom(room, options);
     } catch (error) {
-      // The name belongs to a room with another title, which matters only if the user has asked for that very name.
+      // The name belongs to a room with another title. Try another name, unless the user asked for exactly this one.
       if (error.code === 'ROOM_EXISTS' && !literalName(text) && attempt < CREATE_ATTEMPTS) continue;
       throw error;
     }
@@ -51,7 +53,7 @@ async function create(text, options) {
 
 const POSTING = { moderators: 'read-only', nobody: 'archived' };
 
-/** A room's sign, title, name and topic, for a row of a list. */
+/** A room's icon, title, name and topic, for a list row. */
 export function RoomSummary({ room }) {
   const details = [room.title && room.room, POSTING[room.posting], room.topic].filter(Boolean).join(' · ');
   return html`
@@ -135,7 +137,7 @@ export function Rooms() {
     </ul>
     ${rooms && (typed ? exact : shown).length === 0 && html`<p class="hint">
       ${typed ? `There is no room ${literalName(text) ?? `“${text.trim()}”`} yet. “Join” creates it.` :
-        'There are no rooms yet. Enter a name, and you make the first one.'}</p>`}
+        'There are no rooms yet. Enter a name to create the first one.'}</p>`}
     <footer class="dialog-foot">
       <button type="button" class="button" onClick=${openForm}><${Icon} name="plus" size=${16} />Create a room</button>
     </footer>`;
@@ -170,7 +172,7 @@ function NewRoom({ name }) {
         maxlength=${TITLE_MAX} autocapitalize="none" autocomplete="off" spellcheck=${false} autofocus value=${fields.name}
         onInput=${set('name')} /></div>
       <div class="field"><label for="room-topic">Topic</label><input id="room-topic" class="input" dir="auto" maxlength="512"
-        placeholder="What it is about, if you like" value=${fields.topic} onInput=${set('topic')} /></div>
+        placeholder="What the room is about (optional)" value=${fields.topic} onInput=${set('topic')} /></div>
       <label class="switch"><input type="checkbox" checked=${fields.isPrivate} onChange=${set('isPrivate')} />
         <span>Private<small>Only people you invite can join or see it.</small></span></label>
       <footer class="dialog-foot"><button type="button" class="button quiet" onClick=${closeDialog}>Cancel</button><button

@@ -1,4 +1,4 @@
-// Searching in all messages that one may see: #/search/WORDS. Servers understand "from:anna" and "in:#town" among the words.
+// Message search: #/search/WORDS. The servers interpret filters such as "from:anna" and "in:#town".
 
 import { namesOf } from '../core/files.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
@@ -12,22 +12,22 @@ import { marked } from './text.js';
 import { moment } from './time.js';
 import { hasMouse } from './viewport.js';
 
-const TYPED_MS = 300; // A pause in typing begins the search.
+const TYPED_MS = 300; // The search starts after this pause in typing.
 const FILTER = /(?<!\S)(?:in:["“”„‟«»][^"“”„‟«»]*["“”„‟«»]?|(?:from|in):\S*|has:file(?!\S))/gi;
 const BEGUN_FILTER = /(?<!\S)(from|in):[@#]?([\p{L}\p{M}\p{N}_.-]{0,32})$/iu;
 const SUGGESTIONS_MAX = 6;
-const RESULTS_MIN = 10; // A search that a server ends early continues until it has this many new messages.
+const RESULTS_MIN = 10; // If a server ends a search early, continue until this many new results are found.
 
-/** @typedef {{ messages: any[], next?: string, error?: Error & { code?: string }, busy?: boolean }} Found */
+/** @typedef {{ messages: any[], next?: string, error?: Error & { code?: string }, busy?: boolean }} SearchResults */
 
 export function Search({ query }) {
   const [text, setText] = useState(query);
-  const [{ messages, next, error, busy }, setFound] = useState(/** @type {Found} */ ({ messages: null }));
+  const [{ messages, next, error, busy }, setFound] = useState(/** @type {SearchResults} */ ({ messages: null }));
   const filters = (query.match(FILTER) ?? []).filter(filter => !/:[@#]?$/.test(filter));
   const words = query.replace(FILTER, ' ').trim();
   const isAsked = words !== '' || filters.some(filter => /^(from|has)/i.test(filter));
   const begun = BEGUN_FILTER.exec(text);
-  // Beginnings of words count, or a search while one types would find nothing at most letters.
+  // Match word prefixes. Otherwise a search-as-you-type would find nothing until each word is complete.
   const asked = /["“”„‟«»]/.test(words) ? words : words.replace(/[\p{L}\p{N}](?=\s|$)/gu, '$&*');
   const box = useRef();
   const round = useRef(0);
@@ -45,7 +45,7 @@ export function Search({ query }) {
     return () => clearTimeout(timer);
   }, [text]);
 
-  /** Asks until there is a page to show: a server may answer early with less. */
+  /** Loads results until there are enough to show, because a server may return a partial page. */
   const load = async (found, before = null) => {
     const mine = ++round.current;
     const wanted = (found?.length ?? 0) + RESULTS_MIN;
@@ -94,10 +94,10 @@ export function Search({ query }) {
       <div class="results" aria-live="polite" aria-busy=${busy}>
         ${begun && html`<${Suggestions} isPerson=${begun[1].toLowerCase() === 'from'} word=${folded(begun[2])} choose=${completeFilter} />`}
         ${error && !(begun && /^(NO_SUCH|BAD_REQUEST)/.test(error.code)) && html`<p class="notice bad">${sentence(error)}</p>`}
-        ${!isAsked && html`<div class="empty"><h2>Find what was written</h2>
-          <p>All words must be in a message. <code>plan</code> finds “planning”, too; <code>"plan b"</code> finds exactly this phrase.</p>
+        ${!isAsked && html`<div class="empty"><h2>Search messages</h2>
+          <p>A message must contain all the words. <code>plan</code> finds “planning”, too; <code>"plan b"</code> finds exactly this phrase.</p>
           <p><code>from:anna</code> finds one person’s messages; <code>in:#room</code> or <code>in:@anna</code> searches one conversation.
-            <code>has:file</code> finds pictures and files.</p></div>`}
+            <code>has:file</code> finds images and files.</p></div>`}
         ${messages?.length === 0 && !busy && html`<div class="empty"><h2>Nothing found</h2>
           <p>Try fewer words.</p></div>`}
         <ul class="cards">

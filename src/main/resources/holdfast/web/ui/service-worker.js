@@ -1,5 +1,5 @@
-// Registers the service worker, which opens the page when its server is gone and shows notifications. It needs a trusted
-// certificate or this machine.
+// Registers the service worker, which serves the web client while its server is down and shows notifications. Browsers
+// allow it only with a trusted certificate or on localhost.
 
 import { toast } from './layers.js';
 
@@ -7,7 +7,7 @@ const BACKOFF_MIN_MS = 1_000;
 const BACKOFF_MAX_MS = 5 * 60_000;
 const PATIENCE_MS = 20_000;
 
-// The user is told once, after this many failed installations.
+// The user is notified once, after this many failed installations.
 const QUIET_FAILURES = 3;
 const NOT_INSTALLED =
   'Holdfast could not store its files in this browser, and will try again. Until then, push notifications do not work.';

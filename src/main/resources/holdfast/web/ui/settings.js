@@ -1,4 +1,4 @@
-// Settings: the profile, this device, notifications, the password, where one is signed in, the account.
+// The settings dialog: profile, appearance, notifications, password, sessions and account.
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, sentence, useChat } from './client.js';
@@ -15,7 +15,7 @@ import { setTheme, theme } from './theme.js';
 import { full, moment } from './time.js';
 import { hasMouse } from './viewport.js';
 
-// Servers list a sign-in about a second after it.
+// A new session appears in the servers' list after about a second.
 const LISTED_MS = 2_000;
 
 const THEMES = { system: 'System', light: 'Light', dark: 'Dark' };
@@ -24,7 +24,7 @@ export function Settings() {
   const me = useChat(state => state.me);
   const isGuest = useChat(state => state.isGuest);
   const isSso = useChat(state => state.isSso);
-  const [passwords, setPasswords] = useState(0); // How often a password was set: each time the devices are others.
+  const [passwords, setPasswords] = useState(0); // Counts password changes. Each one reloads the session list.
   const onPassword = () => setPasswords(count => count + 1);
   const signOut = () => {
     closeDialog();
@@ -51,10 +51,10 @@ export function Settings() {
 
 const KEYS = [
   ['Ctrl K', 'go to a conversation, or search'],
-  ['Alt ↑  Alt ↓', 'the next conversation with something new'],
-  ['↑', 'in the empty box: edit your last message'],
-  ['Shift Enter', 'a new line'],
-  ['Esc', 'back to the box'],
+  ['Alt ↑  Alt ↓', 'go to the previous or next unread conversation'],
+  ['↑', 'edit your last message (in an empty message box)'],
+  ['Shift Enter', 'start a new line'],
+  ['Esc', 'return to the message box'],
 ];
 
 const Keys =
@@ -112,15 +112,18 @@ function Notifications() {
         change=${change} />`
         : html`<p class="hint">${needsHomeScreen()
           ? 'Add this page to your home screen first: tap Share, then Add to Home Screen. Open it from there and sign in.'
-          : 'This browser has no notifications for this page. It may not trust its certificate.'}</p>`}
+          : 'This browser cannot show notifications for this page. It may not trust its certificate.'}</p>`}
       ${on && reached && html`<p class=${reached.why ? 'notice warn' : 'hint'} role="status">${REACH[reached.when]} ${reached.why}</p>`}
       ${on && reached?.when !== 'never' && html`<${Switch} label="Show the message text" hint="Otherwise they show only who wrote, on all your devices." checked=${hasText}
         change=${wanted => attempt(client.setPreference('notify.text', wanted ? undefined : 'off'))} />`}
-      ${refused && html`<p class="notice warn" role="alert">The browser does not allow it. Its settings for this page can.</p>`}
+      ${refused && html`<p class="notice warn" role="alert">The browser has blocked notifications. You can allow them in its site settings.</p>`}
     </section>`;
 }
 
-/** Without a service worker the page does not load while its server is down, so people need the others' addresses beforehand. */
+/**
+ * Lists the other servers' addresses. Without a service worker, the web client cannot load while its server is down, so
+ * users need them in advance.
+ */
 function OtherAddresses() {
   const servers = useChat(state => state.servers);
   const others = [...new Set(servers.map(({ web }) => web))].filter(web => web && web !== location.origin);
@@ -138,10 +141,10 @@ function OtherAddresses() {
 /** Tells password managers whose password it is. */
 const Username = ({ name }) => html`<input type="text" autocomplete="username" value=${name} readonly hidden />`;
 
-/** What stands in a form's fields, by their names. Browsers and password managers fill them in without an event. */
+/** Returns a form's values by field name. They are read on submit, because autofill may not fire input events. */
 const entered = submit => Object.fromEntries(new FormData(submit.target));
 
-/** A guest becomes a member. */
+/** Lets a guest keep the account by setting a password. */
 function KeepAccount({ me }) {
   const submit = event => {
     event.preventDefault();
@@ -150,7 +153,7 @@ function KeepAccount({ me }) {
   return html`
     <form class="form" onSubmit=${submit}>
       <h3>Keep the name</h3>
-      <p class="hint">Guests are gone soon after they close the page, and their name is free for others. With a password you keep it,
+      <p class="hint">A guest account is deleted soon after you close the page, and others can then take its name. Set a password to keep your name
         and your rooms.</p>
       <${Username} name=${me} />
       <div class="field"><label for="keep-password">Password</label><input id="keep-password" name="password" class="input"
@@ -174,7 +177,7 @@ function Password({ me, onChanged }) {
       setError(null);
       onChanged();
       syncPush();
-      toast('The password is changed. All other devices are signed out.');
+      toast('Password changed. All other devices are signed out.');
     } catch (failure) {
       setError(failure.code === 'BAD_CREDENTIALS' ? 'The current password is wrong.' : sentence(failure));
     }
@@ -241,7 +244,7 @@ function DeleteAccount({ me, isSso }) {
   return html`
     <form class="form" onSubmit=${submit}>
       <h3>Delete the account</h3>
-      <p class="hint">For good: you leave all rooms, and nobody gets your name again. What you wrote stays.</p>
+      <p class="hint">This cannot be undone. You leave all rooms, and your username can never be used again. Your messages are kept.</p>
       ${!isSso && html`
         <${Username} name=${me} />
         <div class="field"><label for="delete-password">Your password</label><input id="delete-password" name="password" class="input"

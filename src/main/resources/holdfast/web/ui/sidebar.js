@@ -16,10 +16,15 @@ import { brief } from './time.js';
 import { alphabetical, needsName, titleOf } from './titles.js';
 import { hasMouse } from './viewport.js';
 
-/** Beside a conversation the list keeps its order. A phone shows the last messages, and so the newest first. */
+/**
+ * Sorts the list alphabetically in a wide window. A phone shows message previews, so it lists the newest conversation
+ * first.
+ */
 const listed = conversations => (WIDE.matches ? alphabetical(conversations) : conversations);
 
-/** The conversations in the order that they had when `isHeld` began, and new ones behind, so that nobody hits a neighbour. */
+/**
+ * Freezes the order while `isHeld`, appending new conversations, so that a row does not move just before it is clicked.
+ */
 function useOrder(conversations, isHeld) {
   const places = useRef(new Map());
   const placeOf = ({ name }) => places.current.get(name) ?? places.current.size;
@@ -32,7 +37,7 @@ export function Sidebar({ current, page, children }) {
   const isAlone = page === 'list';
   const isAdministrator = useChat(state => state.isAdministrator);
   const [isPointedAt, setPointedAt] = useState(false);
-  // Without a mouse nobody knows where the finger will be: the order stays as long as the list is open.
+  // A touch screen has no hover, so the order is frozen for as long as the list is open.
   const conversations = useOrder(
     listed(useChat(state => state.conversations)),
     isPointedAt || (isAlone && !hasMouse()),
@@ -55,7 +60,7 @@ export function Sidebar({ current, page, children }) {
       <nav class="sidebar-list" aria-label="Conversations" onPointerEnter=${() => setPointedAt(hasMouse())}
         onPointerLeave=${() => setPointedAt(false)}>
         ${conversations.length === 0 &&
-          html`<p class="hint phone-only">Join a room, or write to one person. Who joins a room can read all that was written there before.</p>`}
+          html`<p class="hint phone-only">Join a room, or send a direct message. Anyone who joins a room can read its history.</p>`}
         <${MentionsRow} isCurrent=${page === 'mentions'} />
         ${isAdministrator && html`
           <a class="row shortcut ${page === 'admin' ? 'current' : ''}" href=${adminAddress('people')} aria-current=${page === 'admin' ? 'page' : null}>
@@ -81,7 +86,7 @@ export function Sidebar({ current, page, children }) {
     </div>`;
 }
 
-/** A room's title. Its name follows if another room looks the same, and is never cut off. */
+/** A room's title. If another room looks the same, the room's name follows and is never truncated. */
 function RoomName({ name }) {
   const shown = useChat(state => titleOf(state, name)) || name.slice(1);
   return useChat(state => needsName(state, name))
@@ -146,7 +151,8 @@ function Row({ conversation, isCurrent, me }) {
   const states = ['row', isCurrent && 'current', unread > 0 && !muted && 'unread', (muted || isArchived) && 'muted']
     .filter(Boolean)
     .join(' ');
-  // The link covers the row; what else stands there is in its label, or less than worth hearing each time.
+  // The link covers the whole row. The other elements are hidden from screen readers, because its label has what
+  // matters.
   return html`
     <li class=${states}>
       <${Sign} name=${name} online=${online} isPrivate=${conversation.isPrivate} />

@@ -1,4 +1,4 @@
-// Signing in and creating an account: one form for both, since both need a name and a password.
+// One form for both signing in and creating an account, since both need a username and a password.
 
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, sentence, useChat } from './client.js';
@@ -12,7 +12,7 @@ import { hasMouse } from './viewport.js';
 const NAME = /^[a-z0-9][a-z0-9_.-]{0,31}$/;
 const NAME_RULE =
   'A username has up to 32 letters (a to z), digits, dots, hyphens or underscores, and begins with a letter or a digit.';
-const PASSWORD_MIN = 8; // Characters, as the servers demand.
+const PASSWORD_MIN = 8; // Characters, as the servers require.
 
 /** Returns what is wrong with a new account's name or password, or null. */
 function objection(name, password) {
@@ -24,21 +24,24 @@ function objection(name, password) {
 function explanation(error, name, inviteCode) {
   switch (error.code) {
     case 'BAD_CREDENTIALS':
-      return 'The name or the password is wrong. New here? Choose “Create account”.';
+      return 'The username or the password is wrong. New here? Choose “Create account”.';
     case 'USERNAME_TAKEN':
       return `The username ${name} is taken. Choose another one, or sign in if it is yours.`;
     case 'PASSWORD_EXPIRED':
-      return 'This password was for one use. Choose your own now.';
+      return 'This was a one-time password. Choose your own now.';
     case 'INVITE_CODE_NEEDED':
       return inviteCode
-        ? 'This invite code is not valid, or not any more. Ask for a new one.'
-        : 'New accounts need an invite code here. Ask a member or whoever runs the servers.';
+        ? 'This invite code is not valid or has expired. Ask for a new one.'
+        : 'New accounts need an invite code here. Ask a member or the server operator.';
     default:
       return sentence(error);
   }
 }
 
-/** One link for each server that this browser does not trust yet, so that it can go on there when this one dies. */
+/**
+ * Links to each server whose certificate this browser has not accepted yet. Failover to a server requires its
+ * certificate.
+ */
 function Untrusted() {
   const server = useChat(state => state.connection.server?.id);
   const [untrusted, setUntrusted] = useState([]);
@@ -53,13 +56,13 @@ function Untrusted() {
   return (
     untrusted.length > 0 &&
     html`
-    <p class="notice warn">If this server dies, the page goes on at another one. This browser has to accept their certificates
-      first. Open once, and come back: ${untrusted.map(({ server_id: id, web }) => html`
+    <p class="notice warn">If this server fails, the page switches to another one, but this browser must accept their certificates
+      first. Open each link once, then return here: ${untrusted.map(({ server_id: id, web }) => html`
         <a key=${id} href="${web}/trusted" target="_blank" rel="noopener">server ${id}</a> `)}</p>`
   );
 }
 
-/** Asks a new user's real name, and suggests an account name from it until the user has typed another one. */
+/** Asks for a new user's real name, and suggests a username from it until the user edits the username. */
 function RealName({ form }) {
   const suggested = useRef('');
   const field = useRef();
@@ -100,7 +103,8 @@ export function SignIn({ invitation, address }) {
   const notice = useRef();
   const signOutReason = useChat(state => state.notice?.text);
   const error = result.error ?? signOutReason ?? invited.error;
-  // A phone's keyboard may cover it. An attempt that fails as the one before shows it again.
+  // Scroll the error into view, because a phone's keyboard may cover it. `result` changes even if the same error
+  // recurs.
   useEffect(() => notice.current?.scrollIntoView({ block: 'nearest' }), [result, error]);
   useEffect(() => form.current?.elements.newPassword?.focus(), [needs.newPassword]);
 
@@ -124,7 +128,7 @@ export function SignIn({ invitation, address }) {
     const realName = fields.realName?.trim();
     if (creates && !name && !isSignUp) return setWantsAccount(true);
     if (!name || (!password && !visits)) {
-      setError(visits ? 'Enter the name that the others shall see.' : 'Enter a username and a password.');
+      setError(visits ? 'Enter the name that others will see.' : 'Enter a username and a password.');
       form.current.elements[name ? 'password' : 'name'].focus();
       return;
     }
@@ -159,7 +163,7 @@ export function SignIn({ invitation, address }) {
         <div>
           <h1>${invitation ? invited.text : 'Holdfast'}</h1>
           <p class="lead">${invitation ? 'Choose a username and a password, and you are in. If you have an account, sign in.' :
-            'Chat that goes on while servers die.'}</p>
+            'Chat that keeps working when servers fail.'}</p>
         </div>
         ${provider && html`
           <div class="sign-in-buttons"><button type="button" class="button primary" disabled=${busy}
@@ -169,7 +173,7 @@ export function SignIn({ invitation, address }) {
         <div class="field">
           <label for="name">${isSignUp ? 'Username' : 'Name'}</label>
           <input id="name" class="input" name="name" autocomplete="username" autocapitalize="none" spellcheck=${false}
-            maxlength="32" autofocus=${!isSignUp} />
+            maxlength="32" autofocus=${!isSignUp} placeholder=${isSignUp ? null : 'Your username'} />
           ${isSignUp && html`<p class="hint">You sign in with it, and others mention you by it.</p>`}
         </div>
         <div class="field">
@@ -197,12 +201,12 @@ export function SignIn({ invitation, address }) {
         ${takesGuests && !invitation && html`
           <button class="link-button" value="guest" disabled=${busy}>Look around as a guest, without a password</button>`}
         ${!invitation && html`
-          <details class="hint"><summary>Forgot the password?</summary>Ask an administrator for a one-time password. An operator gets one
+          <details class="hint"><summary>Forgot the password?</summary>Ask an administrator for a one-time password. An operator can create one
             with <code>./setup_distributed.sh user reset NAME</code></details>`}
         ${address?.page === 'conversation' && servers.length > 1 && html`
           <p class="hint">Are you signed in at another server? Open the link there: ${servers.filter(({ web }) => web && web !==
             location.origin).map(({ server_id: id, web }) => html`<a key=${id} href="${web}/${location.hash}">server ${id}</a> `)}</p>`}
-        ${/* Last, so that no button moves under the pointer. */ error && html`
+        ${/* Rendered last, so that the buttons do not move. */ error && html`
           <p ref=${notice} class="notice bad" role="alert">${error}</p>`}
       </form>
       <${Untrusted} />

@@ -28,7 +28,7 @@ export function AppPassword({ onCreated }) {
       <h3>IRC and the console</h3>
       <p class="hint">They cannot use single sign-on, so they need a generated password. It expires with this sign-in, in 14 days at
         most. To revoke it, sign it out below.</p>
-      ${password ? html`<${Secret} label="Generated password" value=${password}>It is shown only now.<//>`
+      ${password ? html`<${Secret} label="Generated password" value=${password}>It is shown only once.<//>`
         : html`<button type="button" class="button" onClick=${create}>Generate a password</button>`}
     </section>`;
 }

@@ -1,4 +1,5 @@
-// Single sign-on: the trip to the provider and back. Only this tab knows of a sign-in in progress, so any server can finish it.
+// Single sign-on: the redirect to the provider and back. The pending sign-in is stored only in this tab, so any server
+// can finish it.
 
 import { html, useState } from '/lib/preact.js';
 import { randomId } from '../core/environment.js';
@@ -38,9 +39,11 @@ export async function beginSso(purpose = {}) {
   }
 }
 
-/** Finishes a sign-in if the provider has sent the browser here. The code is removed from the address and the history. */
+/**
+ * Finishes a sign-in if the provider has redirected the browser here. Removes the code from the URL and the history.
+ */
 export async function finishSso() {
-  // Some providers ignore the request to answer in the fragment.
+  // Some providers ignore the request to respond in the fragment.
   const response = [location.hash, location.search]
     .map(part => new URLSearchParams(part.slice(1)))
     .find(fields => fields.has('state') && (fields.has('code') || fields.has('error')));
@@ -48,7 +51,7 @@ export async function finishSso() {
   const begun = tabStorage.get('sso');
   tabStorage.remove('sso');
   go(`/${begun?.address ?? ''}`, { replace: true });
-  // Any web page can open such an address with a code for the account of its choice.
+  // The state check stops other websites from opening this URL with a code for an account of their choice.
   if (begun?.state !== response.get('state'))
     return showFailure('This sign-in was not started in this tab. Start again.');
   if (response.has('error')) return showFailure(`The provider did not sign you in (${response.get('error')}).`);
@@ -60,7 +63,8 @@ export async function finishSso() {
     await client.signInBySso({ ...grant, username: purpose.username });
     toast(outcome(purpose));
   } catch (error) {
-    // A server that died may have spent the code. The provider still has its session, and usually asks nothing.
+    // A server may have redeemed the code just before it crashed. The provider still has its session, so a retry is
+    // usually silent.
     if (error.code === 'BAD_CREDENTIALS' && !purpose.isRetry) await beginSso({ ...purpose, isRetry: true });
     else if (error.code === 'USERNAME_TAKEN') askName(sentence(error));
     else showFailure(sentence(error));
@@ -123,7 +127,7 @@ function askName(reason) {
   );
 }
 
-/** Offers to sign in at the provider again, after a request was refused with SIGN_IN_AGAIN. */
+/** Offers to sign in at the provider again, after a request was rejected with SIGN_IN_AGAIN. */
 export function askToReauthenticate() {
   openDialog(
     'Confirm that it is you',
@@ -135,7 +139,7 @@ export function askToReauthenticate() {
   );
 }
 
-/** Shows why a request failed that needs the password or, with single sign-on, a recent sign-in. */
+/** Shows the failure of a request that requires the password or, with single sign-on, a recent sign-in. */
 export function showUnconfirmed(error) {
   if (error.code === 'SIGN_IN_AGAIN') askToReauthenticate();
   else toast(error.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : sentence(error));

@@ -1,10 +1,10 @@
-// One quiet line: whether there is a connection, and to which server.
+// The status line, which shows whether the client is connected and to which server.
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { useChat } from './client.js';
 
-const QUIET_MS = 1000; // A change of server that takes no longer than this is not mentioned.
-const ELECTION_MS = 3000; // Nor is the time without a primary, which an election ends.
+const QUIET_MS = 1000; // A failover shorter than this is not shown.
+const ELECTION_MS = 3000; // A period without a primary shorter than this is not shown.
 
 function useAfter(ms, since, active) {
   const [reached, setReached] = useState(false);
@@ -28,9 +28,9 @@ export function ConnectionStatus() {
   const shown = server ?? last;
   const noServer = navigator.onLine
     ? 'Connecting to a server…'
-    : 'You are offline. What you write is sent later by itself.';
+    : 'You are offline. Your messages will be sent when you reconnect.';
   const text = waits
-    ? 'Too few servers are up. You can read; what you write is sent later by itself.'
+    ? 'Too few servers are up. You can still read, and your messages will be sent later.'
     : refusal
       ? refusal
       : lost || !shown

@@ -1,4 +1,4 @@
-// Ctrl+K: go to any conversation, or search for the words.
+// The quick switcher (Ctrl+K), which goes to a conversation or starts a search.
 
 import { unreadOf } from '../core/unread.js';
 import { html, useState } from '/lib/preact.js';
@@ -15,7 +15,9 @@ const NAME = /^[@#]?[a-z0-9][a-z0-9_.-]{0,31}$/;
 
 const unreadCount = ({ name }) => unreadOf(client.state, name).count;
 
-/** Conversations with the word in their names: those that begin with it first, then unread ones, then as in the list. */
+/**
+ * Returns the conversations whose names contain the word: prefix matches first, then unread ones, then in list order.
+ */
 function matching(conversations, word) {
   const bare = word.replace(/^[@#]/, '');
   return conversations

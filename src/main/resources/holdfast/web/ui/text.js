@@ -1,5 +1,5 @@
-// The text of messages as elements: quotes, lists, links, code, mentions, rooms, *bold*, _italic_, ~struck~. Text never becomes
-// markup. Styles follow Slack, not CommonMark, where *one star* is italic.
+// Renders message text as elements: quotes, lists, links, code, mentions, rooms, *bold*, _italic_ and ~struck~. Text is
+// never interpreted as HTML. Styles follow Slack; in CommonMark, *one star* would be italic.
 
 import { html } from '/lib/preact.js';
 import { conversationAddress } from './address.js';
@@ -7,10 +7,11 @@ import { folded } from './folding.js';
 import { BLOCKS, canParse, parse } from './markdown.js';
 
 const FENCE = /```(?:[\w+-]*\n)?([\s\S]+?)\n?```/g;
-// A block of code stands on lines of its own: the ends of the lines around it are not shown.
+// A code block has its own lines, so the line breaks around it are dropped.
 const BLOCK = new RegExp(`\\n?${FENCE.source}\\n?`, 'g');
 const DIRECTION_MARKS = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
-// `code`, [label](address), or a sign around words of one line: it begins a word and ends one, so that 2*3*4, snake_case and *.js stay as they are.
+// Matches `code`, [label](address), or style markers within one line. A marker must be at a word boundary, so that
+// 2*3*4, snake_case and *.js are left alone.
 const STYLED = new RegExp(
   [
     '`(?<code>[^`\\n]+)`',
@@ -34,7 +35,7 @@ const PADDING = new RegExp(`[${BLANK}][${BLANK}\\p{Cf}\\p{Default_Ignorable_Code
 const MORE_RECIPIENTS = /^(to|cc|bcc)$/i; // Fields of a mailto address (RFC 6068).
 const STACKED_MARKS = /(\p{M}{4})\p{M}+/gu;
 
-/** The text with the searched words marked. */
+/** Returns the text with the search words highlighted. */
 export function marked(text, words) {
   const parts = folded(words)
     .replace(/["“”„‟«»*]/g, ' ')
@@ -63,7 +64,7 @@ export function marked(text, words) {
   return [...shown, text.slice(end)];
 }
 
-/** Cuts a text at each match of a pattern: made(match) for the matches, rest(text) between them. */
+/** Splits a text by a pattern. Maps each match with onMatch(match), and the text between matches with rest(text). */
 function split(text, pattern, made, rest) {
   const parts = [];
   let end = 0;
@@ -90,12 +91,12 @@ const withWords = mention => text =>
     plain => plain,
   );
 
-/** Removes the punctuation of the sentence behind a link or a name. Links may end with a hyphen or an underscore. */
+/** Strips sentence punctuation from the end of a link or a name. Links may end with a hyphen or an underscore. */
 function trimmed(word) {
   if (/^[@#]/.test(word)) return word.replace(/[._-]+$/, '');
   let end = word.length;
   while ('.,:;!?\'"*'.includes(word[end - 1])) end--;
-  let open = 0; // Counted once: a word may have thousands.
+  let open = 0; // Unclosed parentheses. Counted only once, because a word may have thousands.
   for (let i = 0; i < end; i++) open += word[i] === '(' ? 1 : word[i] === ')' ? -1 : 0;
   for (; open < 0 && word[end - 1] === ')'; open++) end--;
   return word.slice(0, end);
@@ -103,7 +104,10 @@ function trimmed(word) {
 
 const ALL = /^@(all|here|channel|everyone)$/i; // Everybody in the room.
 
-/** Draws a name as a mention only if the server lists it for the message. `bare` is the word without final punctuation. */
+/**
+ * Renders a name as a mention only if the server lists it for the message. `bare` is the word without trailing
+ * punctuation.
+ */
 const mentionsOf =
   ({ notifies = [], notifiesAll = false, mentions = [] }, me) =>
   (word, bare) => {
@@ -120,7 +124,9 @@ const mentionsOf =
     ];
   };
 
-/** Draws a room's name as a link, under its title if that is known. A known room's name may end with punctuation. */
+/**
+ * Renders a room's name as a link, labelled with its title if known. The name of a known room may end with punctuation.
+ */
 function roomLink(word, bare, labelOf) {
   const typed = [word, bare].find(each => labelOf(each.toLowerCase())) ?? bare;
   const name = typed.toLowerCase();
@@ -133,24 +139,27 @@ function roomLink(word, bare, labelOf) {
 }
 
 /**
- * Draws a bare address. Its destination follows it, unless the part that is shown has exactly that.
+ * Renders a bare URL. Appends the real destination, unless the visible part already shows exactly that.
  *
- * @param endsInvisibly whether an invisible character ends it, so that the text behind it looks like a part of it
+ * @param endsInvisibly whether an invisible character ends the URL, which makes the following text look like part of it
  */
 function link(address, endsInvisibly) {
   if (!destination(address)) return address;
   const typed = address.replace(/^mailto:/i, '');
   const shown = typed.slice(0, MAX_LINK_LABEL);
-  const rest = typed.slice(MAX_LINK_LABEL); // It is there to be copied.
+  const rest = typed.slice(MAX_LINK_LABEL); // Hidden, but included when the text is copied.
   const text = [shown, rest && html`<span class="link-rest">${rest}</span>`];
   const { 0: head, 1: authority } = typed.match(/^(?:https?:\/\/)?([^/?#]*)/i);
   const isEvident = head.length <= shown.length && authority.toLowerCase() === destination(address).toLowerCase();
   if (!isEvident || endsInvisibly) return withDestination(html`<bdi dir="ltr">${text}</bdi>`, address);
-  // With a direction of its own, so that marks before it cannot show the address backwards.
+  // Set the direction explicitly, so that preceding direction marks cannot reverse the URL.
   return html`<a dir="ltr" href=${address} target="_blank" rel="noopener noreferrer" title=${rest ? address : null}>${text}</a>`;
 }
 
-/** Returns where an address really leads: the host in ASCII, or the mailbox. Null if the address is invalid or names more. */
+/**
+ * Returns a URL's real destination: the ASCII host or the mailbox. Returns null if the URL is invalid or has additional
+ * recipients.
+ */
 function destination(address) {
   try {
     const { host, pathname, protocol, searchParams } = new URL(address);
@@ -166,11 +175,11 @@ const withDestination = (label, address) =>
   html`<a href=${address} target="_blank" rel="noopener noreferrer" title=${address}>${label} <bdi
     class="link-host" dir="ltr" translate="no">(${destination(address)})</bdi></a>`;
 
-/** Returns a label without what could push the destination behind it out of view, or cover it. */
+/** Removes characters from a label that could push the destination after it out of view, or cover it. */
 const cleanLabel = label =>
   plain(label).replace(DIRECTION_MARKS, '').replace(PADDING, ' ').replace(STACKED_MARKS, '$1').trim();
 
-/** Any label can stand for any address, so the destination always follows it. */
+/** Renders a labelled link. The label could be misleading, so the destination always follows it. */
 const labelledLink = (label, address) => withDestination(html`<bdi>${cleanLabel(label)}</bdi>`, address);
 
 const withStyles = mention => text =>
@@ -219,7 +228,7 @@ export const formatted = (text, me, notified = {}, labelOf = () => null) =>
     ),
   );
 
-/** Returns a message's text without the signs that style it, for places that show one line. */
+/** Returns a message's text without style markers, for one-line previews. */
 export const plain = text =>
   text.replace(FENCE, '$1').replace(STYLED, (...match) => {
     const { code, label, address, inner } = match.at(-1);
@@ -227,11 +236,11 @@ export const plain = text =>
     return code ?? plain(inner);
   });
 
-const CHARACTER_WIDTH = 8; // Of the usual text, px.
+const CHARACTER_WIDTH = 8; // Average for body text, in px.
 const ROW_WIDTH_MAX = 880; // px
 const ROWS_MAX = 24;
 
-/** Whether a text takes so many rows of a window that the conversation disappears behind it. Lines of code do not wrap. */
+/** Returns whether a text is long enough to be collapsed. Lines of code do not wrap. */
 export function isLong(text, windowWidth) {
   const width = Math.min(windowWidth, ROW_WIDTH_MAX) / CHARACTER_WIDTH;
   const lines = text.replace(FENCE, (_, code) => code.replace(/.+/g, '')).split('\n');

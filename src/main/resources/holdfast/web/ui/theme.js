@@ -1,4 +1,4 @@
-// The theme is a matter of the device, so it is kept in the browser, not in the account.
+// The theme is a per-device setting, so it is stored in the browser rather than in the account.
 
 import { deviceStorage } from '../core/storage.js';
 

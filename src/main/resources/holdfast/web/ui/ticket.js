@@ -1,4 +1,4 @@
-// Links that sign this device in, once: #/ticket/TICKET. The settings of a device that is signed in show one.
+// Single-use sign-in links: #/ticket/TICKET. A signed-in device creates one in its settings.
 
 import { html } from '/lib/preact.js';
 import { client, sentence } from './client.js';
@@ -6,8 +6,8 @@ import { go, parseAddress } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 
 /**
- * Removes a ticket from the address and from the history, and asks whether to use it: any web page can open a link, and who is
- * signed in to somebody else's account without noticing writes there.
+ * Removes a ticket from the URL and the history, and asks whether to use it. Any website can open such a link, and
+ * could otherwise trick the user into writing in an attacker's account.
  */
 export function askTicket() {
   const { page, ticket } = parseAddress(location.hash);
@@ -24,7 +24,7 @@ export function askTicket() {
   openDialog(
     'Sign in on this device?',
     html`
-    <p>The link is for the account of the person who made it. Go on if you made it yourself, just now, on another device.</p>
+    <p>This link signs you in to the account of the person who created it. Continue only if you just created it yourself on another device.</p>
     <div class="buttons"><button type="button" class="button primary" autofocus onClick=${use}>Sign in</button><button
       type="button" class="button quiet" onClick=${closeDialog}>Cancel</button></div>`,
   );
@@ -38,7 +38,7 @@ async function enterByTicket(ticket) {
   } catch (error) {
     toast(
       error.code === 'BAD_CREDENTIALS'
-        ? 'This link was used, or is too old. Ask for a new one where you are signed in.'
+        ? 'This link has already been used or has expired. Create a new one on a device where you are signed in.'
         : sentence(error),
     );
   }

@@ -1,4 +1,4 @@
-// Dates and times as people write them. The page is in English; the clock follows the device.
+// Date and time formatting. The text is English; the 12-hour or 24-hour clock follows the device.
 
 const hour12 = new Intl.DateTimeFormat(undefined, { hour: 'numeric' }).resolvedOptions().hour12;
 const clockFormat = new Intl.DateTimeFormat('en', { hour: hour12 ? 'numeric' : '2-digit', minute: '2-digit', hour12 });
@@ -15,7 +15,7 @@ const daysAgo = time => Math.round((midnight(Date.now()) - midnight(time)) / DAY
 
 export const sameDay = (a, b) => midnight(a) === midnight(b);
 
-/** 'Today', 'Yesterday', 'Tuesday', 'Tuesday, 15 December', '15 December 2025'. */
+/** Formats a date separator: 'Today', 'Yesterday', 'Tuesday', 'Tuesday, 15 December', '15 December 2025'. */
 export function day(time) {
   const ago = daysAgo(time);
   if (ago === 0) return 'Today';
@@ -25,7 +25,7 @@ export function day(time) {
   return thisYear ? `${weekday.format(time)}, ${date.format(time)}` : longDate.format(time);
 }
 
-/** Short, for lists: '14:02', 'Yesterday', 'Tue', '15 Dec'. */
+/** Formats a time for lists: '14:02', 'Yesterday', 'Tue', '15 Dec'. */
 export function brief(time) {
   const ago = daysAgo(time);
   if (ago === 0) return clock(time);
@@ -33,7 +33,9 @@ export function brief(time) {
   return ago > 0 && ago < 7 ? weekday.format(time).slice(0, 3) : shortDate.format(time);
 }
 
-/** In a sentence: 'at 14:02', 'yesterday at 14:02', 'on Tuesday at 14:02', 'on 15 December 2025'. */
+/**
+ * Formats a time for use in a sentence: 'at 14:02', 'yesterday at 14:02', 'on Tuesday at 14:02', 'on 15 December 2025'.
+ */
 export function moment(time) {
   const ago = daysAgo(time);
   if (ago <= 0) return `at ${clock(time)}`;
@@ -41,12 +43,12 @@ export function moment(time) {
   return ago < 7 ? `on ${weekday.format(time)} at ${clock(time)}` : `on ${longDate.format(time)}`;
 }
 
-/** The day only if it is not today: 'New since 14:02', 'New since Tuesday, 14:02'. */
+/** Formats a time for the "New since" divider, with the day unless it is today: '14:02', 'Tuesday, 14:02'. */
 export function since(time) {
   const ago = daysAgo(time);
   if (ago <= 0) return clock(time);
   return `${ago === 1 ? 'yesterday' : ago < 7 ? weekday.format(time) : date.format(time)}, ${clock(time)}`;
 }
 
-/** Complete, for tips: 'Tuesday, 15 December 2026, 14:02'. */
+/** Formats a time for tooltips: 'Tuesday, 15 December 2026, 14:02'. */
 export const full = time => `${weekday.format(time)}, ${longDate.format(time)}, ${clock(time)}`;

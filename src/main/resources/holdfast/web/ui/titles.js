@@ -1,4 +1,4 @@
-// Room titles, which are not unique: which rooms a text means, and how rooms are told apart.
+// Room titles are not unique. This module resolves typed text to rooms, and disambiguates rooms with the same title.
 
 /** @import { Conversation, State } from '../core/state.js' */
 import { folded, suggestedName } from './folding.js';
@@ -7,16 +7,19 @@ const NAME = /^#?[a-z0-9][a-z0-9_.-]{0,31}$/;
 const SUFFIX_LENGTH_MAX = 8; // With its hyphen.
 const NAME_MAX = 32;
 
-/** The form in which titles are compared. It keeps accents and other marks, as RoomTitles.java does. */
+/** Normalizes a title for comparison. Keeps accents and other marks, as RoomTitles.java does. */
 const titleKey = title => title.normalize('NFKC').toLowerCase().trim().replace(/^#\s*/, '').replace(/\s+/g, ' ');
 
-/** The room's name if the text is written as one: `town` or `#Town`, but not `Town`. Otherwise null. */
+/** Returns the room name if the text is written as one (`town` or `#Town`, but not `Town`), or null otherwise. */
 export function literalName(text) {
   const typed = text.trim().startsWith('#') ? text.trim().toLowerCase() : text.trim();
   return NAME.test(typed) ? typed.replace(/^#?/, '#') : null;
 }
 
-/** Returns the rooms, as ROOMS lists them, that a text means. Only `#name` is never a title. */
+/**
+ * Returns the rooms (items of a ROOMS response) that a text refers to. `#name` matches only by name, other text also by
+ * title.
+ */
 export function roomsCalled(text, rooms) {
   const name = literalName(text);
   const key = titleKey(text);
@@ -26,7 +29,10 @@ export function roomsCalled(text, rooms) {
   );
 }
 
-/** Returns a name for a new room: "Küche" is #kuche, and "Отдел 2" is #room-SUFFIX. `isTaken`: the obvious name is in use. */
+/**
+ * Returns a name for a new room: "Küche" becomes #kuche, and "Отдел 2" becomes #room-SUFFIX. `isTaken` forces the
+ * suffix.
+ */
 export function nameForTitle(text, suffix, isTaken) {
   const isLatin = !/(?![a-z])\p{L}/u.test(folded(text));
   const name = suggestedName(text, '-');
@@ -35,7 +41,10 @@ export function nameForTitle(text, suffix, isTaken) {
   return `#${stem}-${suffix}`;
 }
 
-/** Whether a word of the title begins with the folded word. Scripts without spaces match anywhere. */
+/**
+ * Returns whether a word of the title starts with the folded word. Non-ASCII words match anywhere, since some scripts
+ * have no spaces.
+ */
 export const hasInTitle = (title, word) =>
   /^[\0-\x7f]*$/.test(word) ? ` ${folded(title)}`.includes(` ${word}`) : folded(title).includes(word);
 
@@ -48,7 +57,7 @@ const keyCounts = new WeakMap();
 
 const shownKey = (name, title) => titleKey(title || name);
 
-/** How many rooms of a list are shown under each key. Every row asks after every change, so this is cached. */
+/** Counts the rooms per normalized title. The result is cached, because every row needs it after every change. */
 function countsOf(conversations) {
   if (!keyCounts.has(conversations)) {
     const counts = new Map();
@@ -62,7 +71,7 @@ function countsOf(conversations) {
 }
 
 /**
- * Whether a room's title also stands for another of the user's rooms or invitations.
+ * Returns whether another of the user's rooms or invitations has the same title.
  *
  * @param {State} state
  */
@@ -84,7 +93,7 @@ export const roomLabel = (state, name) =>
 const collator = new Intl.Collator(undefined, { numeric: true });
 
 /**
- * Sorts rooms by what is shown, and people by username: real names arrive later, and would move the rows.
+ * Sorts rooms by their label, and users by username. Real names load later and would make the rows move.
  *
  * @param {Conversation[]} conversations
  */

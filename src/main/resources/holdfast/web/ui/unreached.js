@@ -1,4 +1,4 @@
-// Tells the sender, below a message, which of its addressees it did not reach. Nobody else sees this.
+// Shows the sender, below a message, which recipients it did not reach. Other users do not see this.
 
 import { own } from '../core/messages.js';
 import { html, useState } from '/lib/preact.js';
@@ -17,7 +17,7 @@ export function Unreached({ conversation, seq }) {
   );
 }
 
-/** Only moderators can invite. Others can send a link to a public room, which leads to its "Join" button. */
+/** Offers to invite a non-member. Only moderators can invite; other users can send a link to a public room. */
 function Outsider({ room, seq, username }) {
   const details = useChat(state => state.open?.room);
   const [done, setDone] = useState(null);

@@ -15,7 +15,7 @@ function setOffered(value) {
   render(value);
 }
 
-/** Checks again shortly: a server may have restarted. */
+/** Schedules a version check soon, because a server may have restarted. */
 export const checkVersionSoon = watchVersion(window, OWN_VERSION, async version => {
   if (seen.has(version)) return;
   seen.add(version);

@@ -1,8 +1,11 @@
-// The screen and its keyboard.
+// The viewport and the on-screen keyboard.
 
-const KEYBOARD_MIN = 120; // Less than this is a toolbar of the browser, px.
+const KEYBOARD_MIN = 120; // In px. A smaller change in height is caused by a browser toolbar.
 
-/** On touch screens a focused text field brings up the keyboard, so the focus is not moved there unasked. */
+/**
+ * Returns whether the device has a mouse. On touch screens, focusing a text field opens the keyboard, so callers avoid
+ * it.
+ */
 export const hasMouse = () => matchMedia('(hover: hover)').matches;
 
 /** The id of the message box in a thread's panel. */
@@ -20,7 +23,7 @@ export function followKeyboard() {
   });
 }
 
-/** Hides the keys that an input method handles from all of the page's listeners. Safari marks them only by the code 229. */
+/** Hides key events handled by an input method (IME) from all listeners. Safari marks them only with key code 229. */
 export function leaveKeysToInputMethods() {
   addEventListener('keydown', event => (event.isComposing || event.keyCode === 229) && event.stopPropagation(), true);
 }

@@ -16,8 +16,8 @@ const newSecret = () =>
   Array.from(crypto.getRandomValues(new Uint8Array(SECRET_BYTES)), byte => byte.toString(16).padStart(2, '0')).join('');
 
 /**
- * Returns the page's origin, or that of the connected server if the origin is down. `isUnverified`: programs cannot verify
- * its certificate, which is the cluster's own or does not cover an IP address.
+ * Returns the page's origin, or the connected server's if that is down. `isUnverified` means that programs cannot
+ * verify its certificate, because the cluster issued it or it does not cover an IP address.
  */
 async function reachableOrigin() {
   const isIpAddress = origin => /^https:\/\/([\d.]+|\[.*\])(:\d+)?$/.test(origin);
@@ -55,7 +55,7 @@ export function Webhooks({ room }) {
     <section>
       <h3>Webhooks</h3>
       ${created ? html`<${Instructions} ...${created} />` : html`
-        <p class="hint">A webhook is an address at which monitoring, CI or a script posts to this room.</p>
+        <p class="hint">A webhook is a URL through which monitoring, CI or a script can post to this room.</p>
         <form class="with-button" onSubmit=${create}>
           <input class="input" name="name" aria-label="Name of the webhook" placeholder="alerts" required maxlength=${NAME_MAX}
             autocapitalize="none" autocomplete="off" spellcheck=${false} />
@@ -77,18 +77,18 @@ export function Webhooks({ room }) {
 function Instructions({ address, isUnverified }) {
   const argument = address.includes('[') ? `'${address}'` : address; // Shells expand brackets.
   const tlsConfig = isUnverified ? '\n    http_config:\n      tls_config:\n        insecure_skip_verify: true' : '';
-  const copy = () => attempt(navigator.clipboard.writeText(address).then(() => toast('The address is copied.')));
+  const copy = () => attempt(navigator.clipboard.writeText(address).then(() => toast('Address copied.')));
   return html`
     <div class="with-button">
       <input class="input" readonly aria-label="Address of the webhook" value=${address} onFocus=${event => event.target.select()} />
       <button type="button" class="button" aria-label="Copy the address" onClick=${copy}>Copy</button>
     </div>
-    <p class="hint">It is shown only now. Anyone who has it can post here, for as long as you own this room. Every server accepts the same path.</p>
+    <p class="hint">It is shown only once. Anyone who has it can post here, for as long as you own this room. Every server accepts the same path.</p>
     ${isOnlyHere() && html`<p class="notice warn">It works on this computer only.</p>`}
     <pre class="card example">${`curl ${isUnverified ? '-k ' : ''}-d 'backup done' ${argument}`}</pre>
     ${isUnverified && html`<p class="hint">This address has no public certificate, so senders must skip its verification (-k).
       Use it only in a network that you trust.</p>`}
-    <p class="hint">In a receiver of Alertmanager:</p>
+    <p class="hint">In an Alertmanager receiver:</p>
     <pre class="card example">${`webhook_configs:\n  - url: ${address}${tlsConfig}`}</pre>
     <p class="hint">In Grafana or GitLab, enter it as the URL of a webhook, or of a Slack integration.</p>`;
 }

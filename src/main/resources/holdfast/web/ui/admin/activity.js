@@ -1,4 +1,4 @@
-// Administration: the record of what operators and administrators have done.
+// Administration: the audit log of actions by operators and administrators.
 
 import { html } from '/lib/preact.js';
 import { full } from '../time.js';
@@ -22,7 +22,7 @@ const SENTENCES = {
   resume_writes: () => 'allowed writes again',
 };
 
-/** Says what was done. An action without a sentence is described by its fields. */
+/** Describes a log entry. An unknown action is described by its fields. */
 const describe = entry =>
   SENTENCES[entry.action]?.(entry) ??
   [entry.action.replaceAll('_', ' '), entry.username, entry.room, entry.detail].filter(Boolean).join(', ');

@@ -1,4 +1,4 @@
-// Administration: a text for everybody.
+// Administration: announcements to all users.
 
 import { html } from '/lib/preact.js';
 import { change } from './change.js';

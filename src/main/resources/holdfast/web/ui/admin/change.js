@@ -6,7 +6,10 @@ import { closeDialog, openDialog, toast } from '../layers.js';
 import { attempt } from '../message.js';
 import { askToReauthenticate } from '../sso.js';
 
-/** Makes a change, and asks for the password first if the servers require it. Shows a failure. Resolves to whether it was made. */
+/**
+ * Sends an administrative change, asking for the password if the servers require it, and shows any error. Resolves to
+ * true on success.
+ */
 export async function change(type, payload) {
   const write = () => client.request(type, payload, { write: true });
   try {

@@ -11,7 +11,7 @@ import { Secret, usePages } from './parts.js';
 
 const LINK_DAYS = 7;
 const REGISTRATIONS = {
-  guests: ['Everybody, and guests', 'Guests enter without a password, and are gone when they leave.'],
+  guests: ['Everybody, and guests', 'Guests enter without a password, and their accounts are deleted when they leave.'],
   open: ['Everybody', 'Anybody who can reach this page.'],
   invite: ['Invited people', 'They need a link from an administrator or from the owner of a room.'],
   closed: ['Nobody', 'Administrators create accounts under People.'],
@@ -62,7 +62,7 @@ function Links() {
         </select>
         <button class="button">Create a link</button>
       </form>
-      ${link && html`<${Secret} label="Invitation link" value=${link}>It is valid for ${LINK_DAYS} days, and shown only now.
+      ${link && html`<${Secret} label="Invitation link" value=${link}>It is valid for ${LINK_DAYS} days, and shown only once.
         ${isOnlyHere() && ' It works on this computer only, until an operator runs “holdfast open”.'}<//>`}
       <ul class="people">
         ${items?.map(({ id, uses, until, by }) => html`

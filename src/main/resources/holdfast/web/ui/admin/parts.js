@@ -1,4 +1,4 @@
-// What the sections of the administration page share.
+// Shared parts of the administration sections.
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, sentence } from '../client.js';
@@ -6,8 +6,8 @@ import { toast } from '../layers.js';
 import { attempt } from '../message.js';
 
 /**
- * Loads a list page by page. `after` returns the fields that ask for the page after the given one, or a falsy value at the end.
- * Returns the items (null at first), an element for the end of the list, and a function that loads the list again.
+ * Loads a list page by page. `after(page)` returns the request fields for the next page, or a falsy value at the end.
+ * Returns the items (null until loaded), an element for the end of the list, and a reload function.
  */
 export function usePages(type, payload, field, after) {
   const [pages, setPages] = useState([]);
@@ -36,7 +36,7 @@ export function usePages(type, payload, field, after) {
   };
 }
 
-/** Shows a password or link that the servers do not keep, with a button to copy it. */
+/** Shows a password or link that the servers do not store, with a button to copy it. */
 export function Secret({ label, value, children }) {
   const copy = () => attempt(navigator.clipboard.writeText(value).then(() => toast('Copied.')));
   return html`

@@ -13,7 +13,7 @@ import { Secret, usePages } from './parts.js';
 const CONSONANTS = 'bdfghjkmnprstvwz';
 const VOWELS = 'aeiu';
 
-/** A password that can be read aloud, such as kibamu-taseke-refina: 54 random bits. */
+/** Returns a pronounceable password with 54 random bits, such as kibamu-taseke-refina. */
 function oneTimePassword() {
   const syllables = Array.from(
     crypto.getRandomValues(new Uint8Array(9)),
@@ -24,7 +24,7 @@ function oneTimePassword() {
 
 const OneTimePassword = ({ username, password }) =>
   html`<${Secret} label="One-time password" value=${password}>Give it to ${username}, who signs in with it within 24 hours and
-    chooses a new one. It is shown only now.<//>`;
+    chooses a new one. It is shown only once.<//>`;
 
 function status(account) {
   if (account.disabled) return 'Disabled';
@@ -114,7 +114,7 @@ function Password({ username, onChanged }) {
       <h3>Password</h3>
       ${password ? html`<${OneTimePassword} username=${username} password=${password} />` : html`
         <${Confirmed} label="Reset the password" run=${reset}
-          question="This signs ${username} out everywhere. The one-time password opens the account, so ${username} gets a permanent notice that you reset it." />`}
+          question="This signs ${username} out everywhere. The one-time password gives you access to the account, so ${username} gets a permanent notice that you reset it." />`}
     </section>`;
 }
 

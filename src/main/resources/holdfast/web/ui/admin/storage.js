@@ -1,4 +1,4 @@
-// Administration: who uses the space for files, and deleting files.
+// Administration: file storage usage, and deleting files.
 
 import { html, useState } from '/lib/preact.js';
 import { Confirmed } from '../about.js';
@@ -49,7 +49,10 @@ function Usage() {
     </section>`;
 }
 
-/** Starts from the page whose totals were shown. Later pages have only older files, so nothing newer is deleted. */
+/**
+ * Deletes all matching files, starting from the page whose totals were shown. Later pages have only older files, so
+ * nothing newer is deleted.
+ */
 function DeleteAll({ filter, onDone }) {
   const [first] = useRequest('STORED_FILES', filter);
   const [isBusy, setBusy] = useState(false);
