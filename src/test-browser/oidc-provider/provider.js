@@ -1,8 +1,8 @@
-// A real OpenID provider for SingleSignOnIT. Its sign-in form accepts any name and password. An authentication that was
-// not demanded with max_age is backdated by an hour, so that it is not recent.
+// A real OpenID provider for SingleSignOnIT. Its sign-in form accepts any name and password. Unless max_age is given,
+// an authentication is backdated by an hour, so that it is not recent.
 //
-// Environment: PORT, REDIRECT_URI, CLIENT_SECRET.
-// Prints "listening", and "issued VALUE" for each code and token. The first code is spent without a response: "withheld".
+// Environment: PORT, REDIRECT_URI, CLIENT_SECRET. Prints "listening", and "issued VALUE" for each code and token. It
+// redeems the first code without responding, and prints "withheld".
 
 import Provider from 'oidc-provider';
 

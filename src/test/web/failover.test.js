@@ -3,7 +3,7 @@ import test from 'node:test';
 import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
 import { isSent, ROOM, texts, textsInChat, twoPeople } from './fakes/scenario.js';
 
-test('a message appears at once and keeps its place and its key', async () => {
+test('a message appears at once and keeps its position and its key', async () => {
   const { clock, alice, bob } = await twoPeople();
   alice.send('hello');
   const [before] = alice.state.open.messages;
@@ -18,10 +18,10 @@ test('a killed server delays a message by less than a second', async () => {
   alice.send('still here');
   const delay = await clock.until(() => texts(bob).length === 1, 'the message');
   assert.ok(delay < 1_000, `${delay} ms`);
-  await clock.until(() => isSent(alice), 'the answer', 100);
+  await clock.until(() => isSent(alice), 'the response', 100);
 });
 
-test('a hung server delays a message by less than three seconds, and its late answer changes nothing', async () => {
+test('a hung server delays a message by less than three seconds, and its late response changes nothing', async () => {
   const { clock, cluster, alice, bob } = await twoPeople();
   cluster.server(1).hang();
   alice.send('one');
@@ -42,7 +42,7 @@ test('a reader notices a hung server within six seconds', async () => {
   assert.ok(delay < 6_000, `${delay} ms`);
 });
 
-test('without a primary the page says since when, keeps its server, and asks for a better one ever less', async () => {
+test('without a primary the client shows a warning, stays connected, and probes with back-off', async () => {
   const { clock, cluster, alice, bob } = await twoPeople();
   let asked = 0;
   const { fetch } = cluster;
@@ -64,7 +64,7 @@ test('without a primary the page says since when, keeps its server, and asks for
   await clock.until(() => alice.state.connection.noPrimarySince === null, 'the end of the warning', 5_000);
 });
 
-test('who only reads learns that there is a primary again, though no event says so', async () => {
+test('a client that only reads detects a new primary without an event', async () => {
   const { clock, cluster, bob } = await twoPeople();
   cluster.hasPrimary = false;
   cluster.server(2).kill();
@@ -73,7 +73,7 @@ test('who only reads learns that there is a primary again, though no event says 
   await clock.until(() => bob.state.connection.noPrimarySince === null, 'its end', 5_000);
 });
 
-test('a server that is only slow for a moment is not left', async () => {
+test('a briefly slow server does not cause a failover', async () => {
   const { clock, cluster, alice } = await twoPeople();
   cluster.server(1).hang();
   alice.send('hello');
@@ -84,7 +84,7 @@ test('a server that is only slow for a moment is not left', async () => {
   assert.ok(isSent(alice));
 });
 
-test('a server that was slow for a moment is left as soon as any when it hangs', async () => {
+test('an earlier slow response does not delay the detection of a hang', async () => {
   const { clock, cluster, alice, bob } = await twoPeople();
   cluster.server(1).hang();
   alice.send('one');
@@ -98,7 +98,7 @@ test('a server that was slow for a moment is left as soon as any when it hangs',
   assert.ok(delay < 3_000, `${delay} ms`);
 });
 
-test('a hidden page notices a hung server, though its timers come once a minute', async () => {
+test('a hidden page notices a hung server, although its timers fire once a minute', async () => {
   const { clock, cluster, browsers, alice, bob } = await twoPeople();
   const setTimeout = (callback, ms) => clock.setTimeout(callback, Math.ceil((clock.time + ms) / 60_000) * 60_000 - clock.time);
   const hidden = browsers.bob.open('http://s2', { setTimeout, isVisible: () => false });
@@ -110,7 +110,7 @@ test('a hidden page notices a hung server, though its timers come once a minute'
   assert.ok(delay < 240_000, `${delay} ms`);
 });
 
-test('a slow network is no reason to leave a server', async () => {
+test('a slow network does not cause a failover', async () => {
   const { clock, cluster, alice } = await twoPeople();
   for (const latency of [300, 700, 1_200]) {
     cluster.latency = latency;
@@ -118,7 +118,7 @@ test('a slow network is no reason to leave a server', async () => {
     await clock.advance(20_000);
     alice.subscribe(() => changes.push(alice.state.connection.server.id));
     alice.send(`${latency}`);
-    await clock.until(() => isSent(alice), 'the answer');
+    await clock.until(() => isSent(alice), 'the response');
     await clock.advance(20_000);
     assert.equal(new Set(changes).size, 1, `${latency} ms: ${changes}`);
   }
@@ -130,10 +130,10 @@ test('a page finds a server over a slow network', async () => {
   await clock.advance(20_000);
   cluster.server(1).kill();
   alice.send('hello');
-  await clock.until(() => isSent(alice), 'the answer', 30_000);
+  await clock.until(() => isSent(alice), 'the response', 30_000);
 });
 
-test('a server that stops in order is left without a repeated request', async () => {
+test('a graceful shutdown causes a failover without retries', async () => {
   const { clock, cluster, alice, bob } = await twoPeople();
   const states = new Set();
   alice.subscribe(() => states.add(alice.state.connection.status));
@@ -158,11 +158,11 @@ test('writes wait for a new primary', async () => {
   await clock.advance(8_000);
   assert.deepEqual(textsInChat(cluster), []);
   cluster.hasPrimary = true;
-  await clock.until(() => isSent(alice), 'the answers');
+  await clock.until(() => isSent(alice), 'the responses');
   assert.deepEqual(textsInChat(cluster), ['one', 'two', 'three']);
 });
 
-test('what was written without a network leaves when it is back', async () => {
+test('messages written offline are sent when the network returns', async () => {
   const { clock, cluster, browsers, alice, bob } = await twoPeople();
   browsers.alice.goOffline();
   alice.send('one');
@@ -177,7 +177,7 @@ test('what was written without a network leaves when it is back', async () => {
   assert.deepEqual(textsInChat(cluster), texts(bob));
 });
 
-test('after a day everything is loaded anew instead of event by event', async () => {
+test('after a day the state is reloaded instead of replaying events', async () => {
   const { clock, cluster, browsers, alice, bob } = await twoPeople();
   browsers.alice.goOffline();
   for (let i = 1; i <= 400; i++) bob.send(`m${i}`);
@@ -190,16 +190,16 @@ test('after a day everything is loaded anew instead of event by event', async ()
   assert.equal(alice.state.open.messages.at(-1).text, 'm400');
 });
 
-test('a failed write is repeated before the later ones', async () => {
+test('a failed write is retried before the later ones', async () => {
   const { clock, cluster, alice } = await twoPeople();
   let failures = 3;
   cluster.fail = type => (type === 'SEND' && failures-- > 0 ? { code: 'TIMEOUT', message: 'unknown', retry: true } : undefined);
   for (let i = 1; i <= 20; i++) alice.send(`m${i}`);
-  await clock.until(() => isSent(alice), 'the answers');
+  await clock.until(() => isSent(alice), 'the responses');
   assert.deepEqual(textsInChat(cluster), Array.from({ length: 20 }, (_, i) => `m${i + 1}`));
 });
 
-test('a rate limit is waited for as long as the server says', async () => {
+test('a rate-limited write waits as long as the server demands', async () => {
   const { clock, cluster, alice } = await twoPeople();
   const error = { code: 'RATE_LIMITED', message: 'slowly', retry: true, retry_after_ms: 5_000 };
   cluster.fail = type => (type === 'SEND' && clock.time < limitedUntil ? error : undefined);
@@ -212,13 +212,13 @@ test('a rate limit is waited for as long as the server says', async () => {
   assert.equal(alice.state.connection.server.id, '1');
 });
 
-test('a refused message stays, with its reason, and can be written again', async () => {
+test('a rejected message is kept with its reason and can be retried', async () => {
   const { clock, cluster, alice, bob } = await twoPeople();
   alice.send('  ');
   alice.send('later');
   await clock.advance(100);
   const refused = alice.state.open.messages.at(-1);
-  assert.equal(refused.status, 'refused');
+  assert.equal(refused.status, 'rejected');
   assert.equal(refused.error.code, 'BAD_REQUEST');
   assert.deepEqual(texts(bob), ['later']);
   await alice.discard(refused.key);
@@ -226,7 +226,7 @@ test('a refused message stays, with its reason, and can be written again', async
   assert.deepEqual(textsInChat(cluster), ['later']);
 });
 
-test('a message that waits can be discarded, and is deleted if a server has it already', async () => {
+test('a pending message can be discarded, and is deleted if a server already has it', async () => {
   const { clock, cluster, alice, bob } = await twoPeople();
   cluster.hasPrimary = false;
   alice.send('slip');
@@ -249,31 +249,31 @@ test('a message that waits can be discarded, and is deleted if a server has it a
   assert.equal(texts(alice).includes('done'), false);
 });
 
-test('a message of which the servers have forgotten whether it was done is looked for', async () => {
+test('after FORGOTTEN, an applied message is found in the history', async () => {
   const { clock, cluster, alice } = await twoPeople();
   cluster.server(1).hang();
   alice.send('done');
   const [{ requestId }] = alice.state.open.messages;
   cluster.chat.write('alice', 'SEND', { to: ROOM, text: 'done' }, requestId, '0');
   cluster.chat.forgottenBefore = cluster.chat.index + 1;
-  await clock.until(() => isSent(alice), 'the answer');
+  await clock.until(() => isSent(alice), 'the response');
   assert.deepEqual(textsInChat(cluster), ['done']);
 });
 
-test('a message that was forgotten and not done is sent anew', async () => {
+test('after FORGOTTEN, a message that was not applied is resent', async () => {
   const { clock, cluster, alice } = await twoPeople();
   cluster.chat.forgottenBefore = cluster.chat.index + 1;
   alice.send('new');
   cluster.chat.write('bob', 'SEND', { to: ROOM, text: 'meanwhile' }, 'b-x');
-  await clock.until(() => isSent(alice), 'the answer');
+  await clock.until(() => isSent(alice), 'the response');
   assert.deepEqual(textsInChat(cluster), ['meanwhile', 'new']);
 });
 
-test('who is refused by a proxy is told why', async () => {
+test('the client shows why a proxy rejects it', async () => {
   const { clock, cluster, alice } = await twoPeople();
   const { fetch } = cluster;
-  const answer = { status: 426, headers: new Map([['content-type', 'text/plain']]), text: async () => 'a proxy\n' };
-  cluster.fetch = (address, ...more) => (address.endsWith('/ws') ? Promise.resolve(answer) : fetch.call(cluster, address, ...more));
+  const reply = { status: 426, headers: new Map([['content-type', 'text/plain']]), text: async () => 'a proxy\n' };
+  cluster.fetch = (address, ...more) => (address.endsWith('/ws') ? Promise.resolve(reply) : fetch.call(cluster, address, ...more));
   cluster.connect = () => {
     const socket = { readyState: 0, close: () => {} };
     clock.setTimeout(() => socket.onclose(), 2);
@@ -281,5 +281,5 @@ test('who is refused by a proxy is told why', async () => {
   };
   cluster.server(1).kill();
   cluster.server(1).start();
-  await clock.until(() => alice.state.connection.refusal?.includes('a proxy'), 'the reason');
+  await clock.until(() => alice.state.connection.rejection?.includes('a proxy'), 'the reason');
 });

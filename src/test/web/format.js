@@ -1,12 +1,12 @@
-// Checks the layout of the pages' scripts with Prettier, or restores it.
-// Run as `node format.js FOLDER check|write`, where the folder has Prettier's standalone.mjs, babel.mjs and estree.mjs.
+// Checks or fixes the formatting of the web client's scripts with Prettier. Run as `node format.js DIRECTORY
+// check|write`, where the directory contains Prettier's standalone.mjs, babel.mjs and estree.mjs.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-const [folder, mode] = process.argv.slice(2);
+const [directory, mode] = process.argv.slice(2);
 const [prettier, { parsers }, estree] = await Promise.all(
-  ['standalone.mjs', 'babel.mjs', 'estree.mjs'].map(name => import(resolve(folder, name))),
+  ['standalone.mjs', 'babel.mjs', 'estree.mjs'].map(name => import(resolve(directory, name))),
 );
 
 // Templates (html`…`) stay as they are written: htm drops white space around a line break, so wrapping them would

@@ -8,7 +8,7 @@ import { Clock } from './fakes/clock.js';
 const LOADER = readFileSync(new URL('../../main/resources/holdfast/web/loader.js', import.meta.url), 'utf8');
 const MAIN = '/assets/v1/main.js';
 
-// A tab whose page has just begun to load. `name` is what survives a reload.
+// Returns a tab that has just started loading. `name` is window.name, which survives a reload.
 function openTab({ name = '', respond = () => 200 } = {}) {
   const clock = new Clock();
   const tab = { clock, name, reloads: 0, requests: [], shown: null };
@@ -40,7 +40,7 @@ function openTab({ name = '', respond = () => 200 } = {}) {
   return tab;
 }
 
-test('a lost script reloads the page a few times, and then the user is told', async () => {
+test('a lost script reloads the page a few times, and then shows an error', async () => {
   let name = '';
   const outcomes = [];
   for (let i = 0; i < 5; i++) {
@@ -54,7 +54,7 @@ test('a lost script reloads the page a few times, and then the user is told', as
   assert.deepEqual(outcomes, [...Array(4).fill([1, false]), [0, true]]);
 });
 
-test('without a server the page says so, and reloads only when it is back', async () => {
+test('without a server the page shows an error, and reloads only when the server is back', async () => {
   let status = 502;
   const tab = openTab({ respond: () => status });
   tab.loseScript();
@@ -97,7 +97,7 @@ test('an import is retried under a new URL each time', async () => {
   assert.deepEqual([await loaded, new Set(suffixes).size], ['module', 3]);
 });
 
-test('an upgrade is noticed, also if the server answers a last time and then stays down for long', async () => {
+test('an upgrade is detected even if the server responds once more and then stays down for long', async () => {
   const clock = new Clock();
   const seen = [];
   let version = 'v1';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { isSent, ROOM, texts, textsInChat, twoPeople } from './fakes/scenario.js';
 
-test('a reload in the middle of sending loses nothing and doubles nothing', async () => {
+test('a reload in the middle of sending neither loses nor duplicates messages', async () => {
   const { clock, cluster, browsers, alice } = await twoPeople();
   let page = alice;
   let written = 0;
@@ -19,7 +19,7 @@ test('a reload in the middle of sending loses nothing and doubles nothing', asyn
   assert.deepEqual([...browsers.alice.stored.keys()].filter(key => key.includes('outbox')), []);
 });
 
-test('what a closed tab has not sent is sent by another one', async () => {
+test('another tab sends the unsent messages of a closed tab', async () => {
   const { clock, cluster, browsers, alice, bob } = await twoPeople();
   const second = browsers.alice.open('http://s2');
   second.open(ROOM);
@@ -36,7 +36,7 @@ test('what a closed tab has not sent is sent by another one', async () => {
   assert.deepEqual(textsInChat(cluster), ['from the first tab']);
 });
 
-test('without locks a new page sends what a crashed one has left', async () => {
+test('without locks a new page sends the unsent messages of a crashed one', async () => {
   const { clock, cluster, browsers, alice } = await twoPeople();
   browsers.alice.goOffline();
   alice.send('left');
@@ -47,7 +47,7 @@ test('without locks a new page sends what a crashed one has left', async () => {
   assert.deepEqual(textsInChat(cluster), ['left']);
 });
 
-test('two tabs do not send what the other one is sending', async () => {
+test('a tab does not resend the pending messages of a live tab', async () => {
   const { clock, cluster, browsers, alice } = await twoPeople();
   const second = browsers.alice.open('http://s2');
   second.open(ROOM);
@@ -63,7 +63,7 @@ test('two tabs do not send what the other one is sending', async () => {
   assert.deepEqual(texts(second), textsInChat(cluster));
 });
 
-test('without storage everything works until the page ends', async () => {
+test('without storage everything works until the page is closed', async () => {
   const { clock, cluster, browsers, alice, bob } = await twoPeople();
   browsers.alice.isStorageFull = true;
   alice.setDraft(ROOM, 'half a sent');
@@ -89,7 +89,7 @@ test('a draft belongs to its conversation and survives a reload', async () => {
   assert.equal(page.state.conversations.find(each => each.name === ROOM).draft, 'half a sent');
 });
 
-test('signing out voids the token, in all tabs, and leaves nothing behind', async () => {
+test('signing out revokes the token in all tabs and leaves nothing behind', async () => {
   const { clock, cluster, browsers, alice, within } = await twoPeople();
   const second = browsers.alice.open('http://s2');
   await clock.advance(100);
@@ -102,7 +102,7 @@ test('signing out voids the token, in all tabs, and leaves nothing behind', asyn
   assert.deepEqual([...browsers.alice.stored.keys()], ['holdfast.servers']);
 });
 
-test('who signs out without a network is signed out everywhere once it is back', async () => {
+test('signing out while offline revokes the token when the network returns', async () => {
   const { clock, cluster, browsers, alice } = await twoPeople();
   browsers.alice.goOffline();
   alice.signOut();
@@ -113,21 +113,21 @@ test('who signs out without a network is signed out everywhere once it is back',
   assert.equal(cluster.chat.accounts.get('alice').tokens.size, 0);
 });
 
-test('a token that was voided elsewhere ends the sign-in, and unsent messages wait for the next one', async () => {
+test('a token that was revoked elsewhere ends the session, and unsent messages wait for the next one', async () => {
   const { clock, cluster, browsers, alice, within } = await twoPeople();
   browsers.alice.goOffline();
   alice.send('kept');
   cluster.chat.accounts.get('alice').tokens.clear();
   browsers.alice.goOnline();
   await clock.until(() => alice.state.phase === 'signedOut', 'the end');
-  assert.match(alice.state.notice.text, /^Your sign-in has ended/);
+  assert.match(alice.state.notice.text, /^You were signed out/);
   assert.deepEqual(textsInChat(cluster), []);
   await within(alice.signIn('alice', 'correct horse'));
   await clock.advance(500);
   assert.deepEqual(textsInChat(cluster), ['kept']);
 });
 
-test('a change of the password leaves the other tabs signed in', async () => {
+test('a password change leaves the other tabs signed in', async () => {
   const { clock, browsers, alice, within } = await twoPeople();
   const second = browsers.alice.open('http://s2');
   await clock.advance(200);
@@ -140,7 +140,7 @@ test('a change of the password leaves the other tabs signed in', async () => {
   assert.equal(second.state.open.status, 'ready');
 });
 
-test('a change of the password whose answer gets lost is finished at another server', async () => {
+test('a password change whose response is lost completes on another server', async () => {
   const { clock, cluster, alice } = await twoPeople();
   const change = alice.changePassword('correct horse', 'battery staple');
   await clock.advance(6);
@@ -151,7 +151,7 @@ test('a change of the password whose answer gets lost is finished at another ser
   assert.equal(alice.state.phase, 'signedIn');
 });
 
-test('after a restore everything is loaded anew', async () => {
+test('after a restore the state is reloaded', async () => {
   const { clock, cluster, browsers, alice } = await twoPeople();
   for (let i = 0; i < 10; i++) alice.send(`m${i}`);
   await clock.advance(100);
@@ -165,7 +165,7 @@ test('after a restore everything is loaded anew', async () => {
   assert.equal(alice.state.conversations[0].lastSeq, 5);
 });
 
-test('who writes is online, also under the name of a guest who has left', async () => {
+test('a sender is shown as online, even under the name of a former guest', async () => {
   const { clock, cluster, alice, bob } = await twoPeople();
   cluster.chat.setOnline('bob', false, ['alice']);
   cluster.push();

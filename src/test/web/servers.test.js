@@ -5,7 +5,7 @@ import { reachable, Servers } from '../../main/resources/holdfast/web/core/serve
 const list = (...addresses) => addresses.map((web, index) => ({ server_id: String(index + 1), web }));
 const addresses = (servers, address, serverId) => reachable(servers, address, serverId).map(({ web }) => web);
 
-test('a phone calls the servers of one machine by the host at which it reached the first', () => {
+test('servers on one machine are addressed by the host name that reached the first', () => {
   const servers = list('http://127.0.0.1:8191', 'http://127.0.0.1:8192');
   assert.deepEqual(addresses(servers, 'https://192.168.1.5:8190', '2'), ['https://192.168.1.5:8191', 'https://192.168.1.5:8192']);
 });
@@ -17,7 +17,7 @@ test('servers of other machines keep their addresses', () => {
     ['https://s1.example.org', 'https://s2.example.org']);
 });
 
-test('behind a shared address a silent server is left for another one after two seconds', async () => {
+test('behind a shared address an unresponsive server is abandoned after two seconds', async () => {
   let now = 0;
   let requests = 0;
   const timers = new Map();

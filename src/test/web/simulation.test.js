@@ -4,11 +4,12 @@ import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
 import { randomFrom } from './fakes/random.js';
 import { isSent, ROOM, twoPeople } from './fakes/scenario.js';
 
-// More seeds, or the one that failed: SEEDS=1000 or SEED=17 before `node --test src/test/web/simulation.test.js`.
+// Set SEEDS=1000 for more seeds, or SEED=17 to reproduce a failure: `node --test src/test/web/simulation.test.js`.
 const SEEDS = process.env.SEED ? [Number(process.env.SEED)] : Array.from({ length: Number(process.env.SEEDS ?? 10) }, (_, i) => i + 1);
 const STEPS = 150;
 
-// Draws who writes, and what fails, from the seed; then everything heals, and nothing may be lost, doubled or out of order.
+// Runs a random workload with random faults, then heals all faults and checks that no message is lost, duplicated or
+// reordered.
 async function run(seed) {
   const { clock, cluster, browsers, alice, bob } = await twoPeople();
   const random = randomFrom(seed);
@@ -27,7 +28,7 @@ async function run(seed) {
     written.push(text);
     people[name][tab].send(text);
   };
-  // Changes whatever the page shows.
+  // Edits, deletes or reacts to a message that the page shows.
   const change = name => {
     const page = people[name][random(people[name].length)];
     const shown = page.state.open.messages.filter(message => message.seq && !message.deleted);
@@ -97,7 +98,7 @@ async function run(seed) {
   pages.forEach(page => checkPage(cluster, page));
 }
 
-// The first text of each message; edits add to it.
+// Checks the stored messages by their original text, to which edits only append.
 function checkChat({ chat }, written) {
   const firstTexts = [...chat.outcomes.values()]
     .map(({ content, outcome }) => ({ ...JSON.parse(content), seq: outcome.payload?.seq }))
@@ -113,10 +114,10 @@ function checkChat({ chat }, written) {
   }
 }
 
-// The page shows what a fresh one would.
+// Checks that the page shows the same as a freshly loaded one would.
 function checkPage({ chat }, { state }) {
   const { messages } = chat.HISTORY(state.me, { conversation: ROOM, limit: 300 });
-  // Events that come twice can change the order of names behind an emoji.
+  // Duplicate events can change the order of the names in a reaction.
   const content = ({ seq, text, deleted, reactions }) =>
     [seq, text, deleted, Object.entries(reactions).map(([emoji, names]) => [emoji, [...names].sort()])];
   const shown = state.open.messages.map(content);
@@ -127,4 +128,4 @@ function checkPage({ chat }, { state }) {
   assert.deepEqual([lastSeq, readSeq, unreadOf(state, ROOM).timeline], [expected.last_seq, expected.read_seq, expected.unread_seqs]);
 }
 
-for (const seed of SEEDS) test(`nothing is lost, doubled or out of order, seed ${seed}`, () => run(seed));
+for (const seed of SEEDS) test(`nothing is lost, duplicated or reordered, seed ${seed}`, () => run(seed));

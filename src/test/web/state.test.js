@@ -6,7 +6,7 @@ import { INITIAL, onEvent, opened } from '../../main/resources/holdfast/web/core
 import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
 import { ROOM, texts, textsInChat, twoPeople } from './fakes/scenario.js';
 
-test('nothing lies between a name and the name before it', () => {
+test('nameBefore returns the immediate predecessor of a name', () => {
   assert.equal(nameBefore('b'), 'a'.padEnd(32, 'z'));
   assert.equal(nameBefore('0'), undefined);
   assert.equal(nameBefore('bob-'), 'bob');
@@ -20,7 +20,7 @@ test('an unsent message is never dated before the message above it, although the
   assert.deepEqual(times(160_000), [100_000, 160_000]);
 });
 
-test('an event that comes twice changes nothing the second time', () => {
+test('a duplicate event changes nothing', () => {
   const conversation = { name: ROOM, lastSeq: 0, readSeq: 0, recentSeqs: [], last: null, peerReadSeq: null, draft: '' };
   const events = [
     ['MESSAGE', { conversation: ROOM, seq: 1, sender: 'bob', text: 'hi @alice', time: 1 }],
@@ -41,7 +41,7 @@ test('an event that comes twice changes nothing the second time', () => {
   assert.deepEqual(once.open.messages[0].thread, { replies: 1, repliers: ['bob'], lastSeq: 2 });
 });
 
-test('a name may begin a new conversation, and what comes twice does not', () => {
+test('a reused name starts a new conversation, but a duplicate event does not', () => {
   const message = (seq, text, time) => ['MESSAGE', { conversation: '@anna', seq, sender: 'anna', text, time }];
   const conversation = { name: '@anna', lastSeq: 0, readSeq: 0, recentSeqs: [], last: null, peerReadSeq: null, draft: '' };
   const start = { ...INITIAL, me: 'alice', conversations: [conversation], open: opened('@anna', 1) };
@@ -65,7 +65,7 @@ test('parts of the state that did not change stay the same object', async () => 
   assert.equal(alice.state.preferences, before.preferences);
 });
 
-test('nothing is marked as read that the page has not marked', async () => {
+test('messages are marked as read only when the UI says so', async () => {
   const { clock, cluster, alice, bob } = await twoPeople();
   bob.send('one');
   await clock.advance(10_000);
@@ -73,7 +73,7 @@ test('nothing is marked as read that the page has not marked', async () => {
   assert.equal(unreadOf(alice.state, ROOM).count, 1);
 });
 
-test('the line before new messages stays until one leaves', async () => {
+test('the unread divider stays until the user leaves', async () => {
   const { clock, alice, bob } = await twoPeople();
   alice.close();
   for (const text of ['one', 'two', 'three']) bob.send(text);
@@ -92,7 +92,7 @@ test('the line before new messages stays until one leaves', async () => {
   assert.equal(alice.state.open.firstUnread, 5);
 });
 
-test('at most 300 messages are held, and every other one can be loaded', async () => {
+test('at most 300 messages are held, and the others can be loaded', async () => {
   const { clock, cluster, alice, bob, within } = await twoPeople();
   for (let i = 1; i <= 600; i++) {
     bob.send(`m${i}`);
@@ -145,16 +145,16 @@ test('edits, reactions and deletions of messages that are not loaded change the 
   assert.equal(alice.state.conversations.find(each => each.name === ROOM).last.deleted, true);
 });
 
-test('who is removed from a room sees why', async () => {
+test('a user who is removed from a room sees the reason', async () => {
   const { clock, alice, bob } = await twoPeople();
   alice.request('KICK', { room: ROOM, username: 'bob' }, { write: true });
   await clock.advance(500);
-  assert.equal(bob.state.open.status, 'refused');
-  assert.equal(bob.state.open.error.message, 'alice has removed you from this room.');
+  assert.equal(bob.state.open.status, 'rejected');
+  assert.equal(bob.state.open.error.message, 'alice removed you from this room.');
   assert.deepEqual(bob.state.conversations, []);
 });
 
-test('who is invited to a room is told, and can decline', async () => {
+test('an invited user is notified and can decline', async () => {
   const { clock, alice, bob, within } = await twoPeople();
   alice.request('KICK', { room: ROOM, username: 'bob' }, { write: true });
   alice.request('INVITE', { room: ROOM, username: 'bob' }, { write: true });
@@ -175,24 +175,24 @@ test('a message in a new conversation brings it into the list', async () => {
   assert.equal(unreadOf(bob.state, '@alice').count, 0);
 });
 
-test('a room that does not exist is refused with the reason', async () => {
+test('opening a nonexistent room fails with the reason', async () => {
   const { alice, within } = await twoPeople();
   await within(alice.open('#nowhere'));
-  assert.equal(alice.state.open.status, 'refused');
+  assert.equal(alice.state.open.status, 'rejected');
   assert.equal(alice.state.open.error.code, 'NO_SUCH_ROOM');
 });
 
-test('many events at once are told once a frame, the first one at once', async () => {
+test('a burst of events notifies subscribers immediately and then once per frame', async () => {
   const { clock, alice, bob } = await twoPeople();
   await clock.advance(100);
-  const told = [];
-  alice.subscribe(() => told.push(clock.time));
+  const notifications = [];
+  alice.subscribe(() => notifications.push(clock.time));
   const begin = clock.time;
   alice.send('hello');
   await clock.advance(0);
-  assert.deepEqual(told, [begin]);
+  assert.deepEqual(notifications, [begin]);
   for (let i = 0; i < 100; i++) bob.send(`m${i}`);
   await clock.advance(100);
-  assert.ok(told.length < 10, `${told}`);
+  assert.ok(notifications.length < 10, `${notifications}`);
   assert.equal(texts(alice).length, 101);
 });

@@ -5,13 +5,13 @@ import { Browser } from './fakes/browser.js';
 import { randomFrom } from './fakes/random.js';
 import { ROOM, twoPeople } from './fakes/scenario.js';
 
-// More seeds, or the one that failed: SEEDS=1000 or SEED=17 before `node --test src/test/web/unread.test.js`.
+// Set SEEDS=1000 for more seeds, or SEED=17 to reproduce a failure: `node --test src/test/web/unread.test.js`.
 const SEEDS = process.env.SEED ? [Number(process.env.SEED)] : Array.from({ length: Number(process.env.SEEDS ?? 10) }, (_, i) => i + 1);
 const STEPS = 120;
 const SETTLE_MS = 1_500;
 const NAMES = [ROOM, '#work', '@bob'];
 
-// What alice should see, from what she and the others have done. It uses nothing of the client or the fake servers.
+// A reference model of what alice should see. It shares no code with the client or the fake servers.
 class Model {
   messages = Object.fromEntries(NAMES.map(name => [name, []]));
   ignored = new Set();
@@ -72,7 +72,7 @@ function check(model, { state }, context) {
   assert.deepEqual([alertCount(state), unreadMentions(state).length], [total('alerts'), total('mentions')], context);
 }
 
-// Alice has two devices. After every step, both show what the model expects, and have notified of exactly what it expects.
+// Runs random actions on alice's two devices. After every step, their counts and notifications must match the model.
 async function run(seed) {
   const { clock, cluster, alice, within } = await twoPeople();
   const random = randomFrom(seed);
@@ -114,7 +114,7 @@ async function run(seed) {
     see(name, shown);
     return shown;
   };
-  // Without a mark, the read position passes what the thread shows of the timeline.
+  // Without an unread mark, reading a thread also moves the read position past its messages that are in the timeline.
   const isMarked = name => cluster.chat.accounts.get('alice').preferences[`unread.${name}`] !== undefined;
   const passThread = (name, shown) => {
     const next = model.expected(name).all.map(seq => model.messages[name][seq - 1])
@@ -135,7 +135,7 @@ async function run(seed) {
   const steps = {
     post: name => post(name, null),
     reply: (name, _, message) => post(name, message ?? null),
-    // Chatter that follows at once must not replace the cause of a notification.
+    // Messages that follow immediately must not replace the one that caused a notification.
     burst: name => {
       post(name, null);
       if (!model.notifiesOfAll.has(name)) {
@@ -154,7 +154,7 @@ async function run(seed) {
       model.post(name, 'alice', {});
       model.readThrough(name, Infinity);
     },
-    // It reads nothing of the timeline, although servers move the read position.
+    // Replying in a thread must not mark the timeline as read, although servers move the read position.
     ownReply: async (name, device, parent) => {
       if (!parent) return;
       await within(device.send('my reply', { to: name, replyTo: parent.seq, inThread: true }));
@@ -196,7 +196,7 @@ async function run(seed) {
     expectedAlerts = [];
   }
 
-  // One device reads what it shows as unread, and nothing else.
+  // One device reads exactly the messages that it shows as unread.
   const [reader] = devices;
   for (const name of NAMES.filter(one => unreadOf(reader.state, one).count > 0)) {
     await readTimeline(reader, name);
@@ -210,7 +210,7 @@ async function run(seed) {
 
 for (const seed of SEEDS) test(`two devices count unread messages as the model does, seed ${seed}`, () => run(seed));
 
-test('jumping past unread messages does not read them', async () => {
+test('jumping past unread messages does not mark them as read', async () => {
   const { clock, alice, bob } = await twoPeople();
   for (const text of ['one', 'two', 'three', 'four']) bob.send(text);
   await clock.advance(500);
@@ -220,7 +220,7 @@ test('jumping past unread messages does not read them', async () => {
   assert.deepEqual(unreadOf(alice.state, ROOM).timeline, [3, 4]);
 });
 
-test('more unread messages than servers list are read from the first one on', async () => {
+test('a truncated unread list is read from the first unread message', async () => {
   const { clock, cluster, alice, bob, within } = await twoPeople();
   alice.close();
   for (let i = 0; i < 130; i++) bob.send(`m${i}`);
@@ -246,7 +246,7 @@ test('a mention that was on the screen before it was listed is never unread', as
   assert.deepEqual([...counts], [0]);
 });
 
-test('an @all whose readers servers do not track is unread until the read position passes it', () => {
+test('an untracked @all is unread until the read position passes it', () => {
   const item = { conversation: ROOM, message: { seq: 2, sender: 'bob' }, isUnseen: false, isUntracked: true };
   const at = readSeq => ({ conversations: [{ name: ROOM, readSeq, recentSeqs: [1, 2] }], mentions: { items: [item] }, preferences: {} });
   assert.deepEqual([alertCount(at(1)), alertCount(at(2))], [1, 0]);

@@ -6,7 +6,7 @@ import vm from 'node:vm';
 const SCRIPT = readFileSync(new URL('../../main/resources/holdfast/web/worker.js', import.meta.url), 'utf8');
 const ORIGIN = 'http://s1';
 
-// A server with files of one version, and a browser that runs the worker.
+// Sets up a server with the files of one version, and a browser that runs the worker.
 function begin() {
   const site = { version: 'v1', isUp: true, hangs: false, lost: [], requests: [], open: 0, openMax: 0, names: ['main.js'] };
   const kept = new Map();
@@ -18,7 +18,7 @@ function begin() {
     await (site.hangs ? new Promise(() => {}) : null);
     site.open--;
     if (site.lost[0] === path && site.lost.shift()) throw new TypeError('reset');
-    if (!site.isUp) throw new TypeError('refused');
+    if (!site.isUp) throw new TypeError('rejected');
     // Behind a shared address, the servers take turns.
     const version = site.versions?.[site.requests.length % site.versions.length] ?? site.version;
     const files = ['/', '/cluster', ...site.names.map(name => `/assets/${version}/${name}`)];
@@ -33,7 +33,7 @@ function begin() {
     open: async name => {
       if (!kept.has(name)) kept.set(name, new Map());
       const files = kept.get(name);
-      return { put: async (path, answer) => void files.set(path, answer), match: async path => files.get(path)?.clone() };
+      return { put: async (path, reply) => void files.set(path, reply), match: async path => files.get(path)?.clone() };
     },
   };
   const shown = [];
@@ -45,15 +45,15 @@ function begin() {
   const tabs = ['visible', 'hidden'].map(state => ({ url: state, visibilityState: state, navigate: async url => reloaded.push(url) }));
   const clients = { claim() {}, matchAll: async () => tabs };
   const self = { registration, clients, addEventListener: (type, listener) => (listeners[type] = listener), skipWaiting() {} };
-  // Back-offs take no time, and the timeout of a navigation ends only if the server hangs.
+  // Back-offs take no time, and the navigation timeout fires only if the server hangs.
   const setTimeout = (run, ms, value) => (ms < 1000 || site.hangs) && setImmediate(run, value);
   const start = (version = site.version) => vm.runInNewContext(SCRIPT.replace('%VERSION%', version),
     { self, caches, fetch, setTimeout, URL, AbortSignal, Response, navigator: {}, location: { origin: ORIGIN } });
   const fire = async (type, event = {}) => {
-    let answer;
+    let reply;
     const waits = [];
-    listeners[type]({ ...event, respondWith: value => (answer = value), waitUntil: value => waits.push(value) });
-    const text = answer && (await (await answer).text());
+    listeners[type]({ ...event, respondWith: value => (reply = value), waitUntil: value => waits.push(value) });
+    const text = reply && (await (await reply).text());
     await Promise.all(waits);
     return text;
   };
@@ -75,7 +75,7 @@ for (const fault of [{ isUp: false }, { hangs: true }]) {
   });
 }
 
-test('the time limit of a file does not run while others are loaded before it', async () => {
+test('the timeout of a file does not start while it is queued', async () => {
   const { site, install } = begin();
   site.names = Array.from({ length: 100 }, (_, i) => `${i}.js`);
   await install();
@@ -113,20 +113,20 @@ test('servers of two versions behind one address never leave a mixed cache', asy
   assert.deepEqual([await load('/'), await load('/')], ['/ v1', '/ v1']);
 });
 
-test('the successor of a worker of 1.1 reloads the tab that the user looks at', async () => {
+test('a worker that replaces a 1.1 worker reloads the visible tab', async () => {
   const { kept, install, reloaded } = begin();
   kept.set('holdfast-old', new Map()).set('notified', new Map());
   await install();
   assert.deepEqual([[...kept.keys()], reloaded], [['notified', 'assets-v1'], ['visible']]);
 });
 
-test('health, chat, downloads and other origins are let through', async () => {
+test('health, chat, downloads and other origins bypass the cache', async () => {
   const { load, install } = begin();
   await install();
   for (const path of ['/readyz', '/ws', '/files.json', '/f/x/icon.png', 'http://s2/']) assert.equal(await load(path), undefined);
 });
 
-test('a push message sounds once, even if it is repeated after it was dismissed', async () => {
+test('a push message sounds once, even if a duplicate arrives after it was dismissed', async () => {
   const { start, shown, push } = begin();
   const message = { conversation: '#town', seq: 2, sender: 'bob', time: 7, text: 'lunch?' };
   await Promise.all([push(message), push(message)]);

@@ -1,4 +1,4 @@
-// Finds modules as the demonstration's page does: it has the cluster view's files beside its own.
+// Resolves modules as the demo page does, which serves the cluster view's files beside its own.
 
 export function resolve(specifier, context, next) {
   const isDemo = context.parentURL?.includes('/holdfast/demo/');

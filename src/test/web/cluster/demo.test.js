@@ -11,10 +11,10 @@ const kill = (server) => ({ server, action: 'kill', time: 0 });
 const start = (server) => ({ server, action: 'start', time: 0 });
 const step = (more) => nextStep({ conditions: conditions(), actions: [], primary: '1', gap: null, wasReplayed: false, ...more });
 
-test('the lesson leads from the first death to the last', () => {
+test('the lesson leads through killing one server after another', () => {
   assert.deepEqual([step({}).action, step({}).server], ['kill', '1']);
   const one = { conditions: conditions({ 1: 'DEAD' }), actions: [kill('1')], gap: '84 ms' };
-  assert.equal(step(one), null, 'while there is no new primary, one watches');
+  assert.equal(step(one), null, 'there is no step until a new primary is elected');
   assert.equal(step({ ...one, primary: '2' }).action, 'replay');
   assert.equal(step({ ...one, primary: '2', wasReplayed: true }).server, '2');
   const two = { conditions: conditions({ 1: 'DEAD', 2: 'DEAD' }), actions: [kill('1'), kill('2')], primary: '3', wasReplayed: true };
@@ -23,7 +23,7 @@ test('the lesson leads from the first death to the last', () => {
   assert.deepEqual([step(three).action, step(three).server], ['start', '3']);
 });
 
-test('once all have run again, silence and cut cables come next', () => {
+test('pausing and partitioning are suggested once all servers run again', () => {
   const actions = [kill('1'), kill('2'), kill('3'), start('3'), start('2'), start('1')];
   assert.equal(step({ actions }).action, 'pause');
   const paused = [...actions, { server: '1', action: 'pause', time: 0 }];

@@ -1,41 +1,41 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addTold, bestView, emptyModel, lastEntries, niceMaximum, record, roleOf, writeRates } from '../../../main/resources/holdfast/web/cluster/model.js';
+import { addElections, bestView, emptyModel, lastEntries, niceMaximum, record, roleOf, writeRates } from '../../../main/resources/holdfast/web/cluster/model.js';
 import { election, status } from './samples.js';
 
-test('the view of the newest primary counts, not that of one which was cut off', () => {
+test('the newest primary is preferred to a partitioned one', () => {
   const model = emptyModel();
-  model.answers = {
+  model.responses = {
     1: { time: 1_000, status: status({ primary: '1', term: 4 }) },
     2: { time: 900, status: status({ primary: '2', term: 5 }) },
     3: { time: 1_000, status: status({ primary: '2', term: 5 }) },
   };
-  assert.equal(bestView(model, 1_000), model.answers[2]);
+  assert.equal(bestView(model, 1_000), model.responses[2]);
 });
 
-test('a server that this page does not reach, but the primary does, is up', () => {
+test('a server that only the primary can reach counts as up', () => {
   const model = emptyModel();
-  model.answers = { 1: { time: 1_000, status: status({ primary: '1', down: ['3'] }) } };
+  model.responses = { 1: { time: 1_000, status: status({ primary: '1', down: ['3'] }) } };
   assert.equal(roleOf(model, '1', 1_000), 'PRIMARY');
   assert.equal(roleOf(model, '2', 1_000), 'BACKUP');
   assert.equal(roleOf(model, '3', 1_000), 'SILENT');
   assert.equal(roleOf(model, '1', 9_000), 'SILENT');
 });
 
-test('the start of a server whose clock is a minute behind or ahead is shown in the time of the page', () => {
+test('start times are converted to local time despite clock skew', () => {
   for (const ahead of [-60_000, 60_000]) {
     const model = emptyModel();
-    model.answers = { 1: { time: 200_000, status: status({ primary: '1', upSince: 190_000 + ahead }) } };
-    addTold(model, '1', [], -ahead);
+    model.responses = { 1: { time: 200_000, status: status({ primary: '1', upSince: 190_000 + ahead }) } };
+    addElections(model, '1', [], -ahead);
     record(model, 200_000);
     assert.equal(model.lanes[1][0].from, 190_000);
   }
 });
 
-test('history begins with each server and reaches ten minutes back', () => {
+test('history starts when a server started and covers at most ten minutes', () => {
   const model = emptyModel();
   const at = (time, down) => {
-    model.answers = { 1: { time, status: status({ primary: '1', down, upSince: 5_000, index: time / 10 }) } };
+    model.responses = { 1: { time, status: status({ primary: '1', down, upSince: 5_000, index: time / 10 }) } };
     record(model, time);
   };
   at(10_000, []);
@@ -48,7 +48,7 @@ test('history begins with each server and reaches ten minutes back', () => {
   assert.equal(model.commits.length, 1);
 });
 
-test('writes a second show the dent of an outage, and nothing where nobody watched', () => {
+test('the write rate drops during an outage and is null without data', () => {
   const commits = [{ time: 1_000, index: 0 }, { time: 2_000, index: 100 }, { time: 3_000, index: 100 }, { time: 4_000, index: 200 }];
   assert.deepEqual(writeRates(commits, [], 0, 5_000, 5), [null, 100, 0, 100, null]);
   assert.deepEqual(writeRates([], [], 0, 1_000, 2), [null, null]);
@@ -56,14 +56,14 @@ test('writes a second show the dent of an outage, and nothing where nobody watch
   assert.deepEqual(writeRates(seldom, [{ from: 400, to: 600 }], 0, 1_000, 5), [100, 100, 0, 100, 100]);
 });
 
-test('the boxes of a dead server fall behind, those of a slow answer do not', () => {
+test('the log of a dead server lags, but that of a slow responder does not', () => {
   const model = emptyModel();
-  model.answers = {
+  model.responses = {
     1: { time: 1_000, status: status({ primary: '1', down: ['3'], index: 5_000 }) },
     2: { time: 900, status: status({ primary: '1', index: 4_960 }) },
     3: { time: 1, status: status({ primary: '1', index: 4_700 }) },
   };
-  model.answers[1].status.servers[2].last_index = 0;
+  model.responses[1].status.servers[2].last_index = 0;
   const { step, logs } = lastEntries(model, 1_000, 10);
   assert.equal(step, 1);
   assert.deepEqual(logs.map((log) => log.last), [5_000, 5_000, 4_700]);
@@ -75,9 +75,9 @@ test('scales end at round numbers', () => {
   assert.deepEqual([1, 3, 10, 11, 430].map(niceMaximum), [1, 5, 10, 20, 500]);
 });
 
-test('what a server told before its restart stays, in the time of this page', () => {
+test('terms reported before a restart are kept, in local time', () => {
   const model = emptyModel();
-  addTold(model, '1', [election(1, '1', 100, { ended: 300, why: 'x' }), election(2, '2', 400)], 1_000);
-  addTold(model, '1', [election(2, '2', 900)], 0);
-  assert.deepEqual(model.told[1], [election(1, '1', 1_100, { ended: 1_300, why: 'x' }), election(2, '2', 900)]);
+  addElections(model, '1', [election(1, '1', 100, { ended: 300, why: 'x' }), election(2, '2', 400)], 1_000);
+  addElections(model, '1', [election(2, '2', 900)], 0);
+  assert.deepEqual(model.reported[1], [election(1, '1', 1_100, { ended: 1_300, why: 'x' }), election(2, '2', 900)]);
 });

@@ -16,7 +16,7 @@ export class Browser {
     this.isOnline = true;
   }
 
-  // Opens a page of the server at `origin`. Returns its client, with end() for a crash of its tab, and reload().
+  // Opens a tab at `origin`. Returns its client, extended with reload() and with end(), which simulates a crash.
   open(origin, replacements = {}, stored = new Map()) {
     const tab = { stored, sockets: new Set(), wakes: [], hides: [], storageListeners: [], releases: new Set(), isOpen: true, isVisible: true };
     this.#tabs.add(tab);
@@ -80,7 +80,7 @@ export class Browser {
     };
   }
 
-  // The page is gone from one instant to the next, as in a crash; what it had sent is on its way.
+  // Ends a tab abruptly, as in a crash. Frames that it has sent remain in flight.
   #end(tab) {
     tab.isOpen = false;
     this.#tabs.delete(tab);
@@ -88,9 +88,9 @@ export class Browser {
     tab.releases.forEach(release => release());
   }
 
-  // Other tabs are told of changes of what all share.
+  // Returns a storage area that notifies the other tabs of changes.
   #area(stored, tab) {
-    const tell = key => {
+    const emit = key => {
       for (const other of tab ? this.#tabs : []) {
         if (other !== tab) this.clock.setTimeout(() => other.isOpen && other.storageListeners.forEach(listener => listener(key)), 1);
       }
@@ -100,9 +100,9 @@ export class Browser {
       setItem: (key, value) => {
         if (this.isStorageFull) throw new Error('QuotaExceededError');
         stored.set(key, value);
-        tell(key);
+        emit(key);
       },
-      removeItem: key => stored.delete(key) && tell(key),
+      removeItem: key => stored.delete(key) && emit(key),
       key: index => [...stored.keys()][index],
       get length() {
         return stored.size;

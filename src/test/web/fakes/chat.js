@@ -1,8 +1,8 @@
-const refusal = (code, message = code.toLowerCase()) => ({ error: { code, message, retry: false } });
+const rejection = (code, message = code.toLowerCase()) => ({ error: { code, message, retry: false } });
 
 const isInTimeline = (found, message) => !found.key.startsWith('#') || !message.root || message.broadcast;
 
-// The rules of the chat that the tests need, as PROTOCOL.md has them: one state for all servers, and the log of its events.
+// A minimal chat state machine that follows PROTOCOL.md: one state shared by all fake servers, and its event log.
 export class Chat {
   accounts = new Map();
   conversations = new Map();
@@ -15,27 +15,27 @@ export class Chat {
   // Whether reads ignore `timeline`, as in version 1.1.
   isOld = false;
 
-  // Thread replies that one HISTORY skips.
+  // Maximum number of thread replies that one HISTORY request skips.
   skippedMax = Infinity;
 
-  // Where a page of CONVERSATIONS ends early.
+  // Maximum size of a CONVERSATIONS page, to simulate short pages.
   conversationsMax = Infinity;
 
-  // Requests before this place in the log are not remembered.
+  // Requests before this log index are forgotten.
   forgottenBefore = 0;
 
   get index() {
     return this.events.length;
   }
 
-  // Applies a write once, however often it comes.
+  // Applies a write exactly once, even if it is retried.
   write(account, type, payload, requestId, since) {
     const key = requestId && `${account ?? payload.username} ${requestId}`;
     const known = this.outcomes.get(key);
     if (known && known.at >= this.forgottenBefore) {
-      return known.content === JSON.stringify(payload) ? known.outcome : refusal('BAD_REQUEST', 'another request had this id');
+      return known.content === JSON.stringify(payload) ? known.outcome : rejection('BAD_REQUEST', 'another request had this id');
     }
-    if (since != null && Number(since) < this.forgottenBefore) return refusal('FORGOTTEN');
+    if (since != null && Number(since) < this.forgottenBefore) return rejection('FORGOTTEN');
     const result = this[type](account, payload, requestId);
     const outcome = result.error ? result : { payload: { ...result, index: String(this.index) } };
     if (key) this.outcomes.set(key, { outcome, content: JSON.stringify(payload), at: this.index });
@@ -53,7 +53,7 @@ export class Chat {
     this.events.push({ type, readers, payloadFor, cursor: this.events.length + 1 });
   }
 
-  // A conversation under the name that one of its parties gives it.
+  // Finds a conversation by the name under which this account knows it.
   find(account, name) {
     const key = name.startsWith('#') ? name : [account, name.slice(1)].sort().join(' ');
     return this.conversations.get(key) ?? (name.startsWith('#') ? null : this.#begin(key, key.split(' ')));
@@ -69,13 +69,13 @@ export class Chat {
   // ---- writes
 
   REGISTER(_, { username, password }) {
-    if (this.accounts.has(username)) return refusal('USERNAME_TAKEN');
+    if (this.accounts.has(username)) return rejection('USERNAME_TAKEN');
     this.accounts.set(username, { password, tokens: new Set(), preferences: {} });
     return { username };
   }
 
   CREATE_ROOM(account, { room }) {
-    if (this.conversations.has(room)) return refusal('ROOM_EXISTS');
+    if (this.conversations.has(room)) return rejection('ROOM_EXISTS');
     this.#begin(room, [account]);
     this.#event('ROOM', [account], () => ({ room, change: 'created', username: account, by: account }));
     return {};
@@ -83,7 +83,7 @@ export class Chat {
 
   JOIN_ROOM(account, { room }) {
     const found = this.conversations.get(room);
-    if (!found) return refusal('NO_SUCH_ROOM');
+    if (!found) return rejection('NO_SUCH_ROOM');
     if (!found.members.includes(account)) found.members.push(account);
     found.read[account] = found.messages.length;
     this.#event('ROOM', [...found.members], () => ({ room, change: 'joined', username: account, by: account }));
@@ -110,9 +110,9 @@ export class Chat {
 
   SEND(account, { to, text, reply_to: replyTo = null, broadcast }, requestId) {
     const found = this.find(account, to);
-    if (!found) return refusal('NO_SUCH_ROOM');
-    if (!found.members.includes(account)) return refusal('NOT_A_MEMBER');
-    if (text.trim() === '') return refusal('BAD_REQUEST', 'text is empty');
+    if (!found) return rejection('NO_SUCH_ROOM');
+    if (!found.members.includes(account)) return rejection('NOT_A_MEMBER');
+    if (text.trim() === '') return rejection('BAD_REQUEST', 'text is empty');
     const seq = found.messages.length + 1;
     const message = { seq, sender: account, text, time: this.index, edited: null, deleted: false, reply_to: replyTo, broadcast, reactions: {}, requestId };
     const root = replyTo && (found.messages[replyTo - 1].root ?? replyTo);
@@ -183,7 +183,7 @@ export class Chat {
 
   SET_PASSWORD(account, { old, new: password }) {
     const known = this.accounts.get(account);
-    if (known.password !== old) return refusal('BAD_CREDENTIALS');
+    if (known.password !== old) return rejection('BAD_CREDENTIALS');
     known.password = password;
     known.tokens.clear();
     return { token: this.newToken(account) };
@@ -241,8 +241,8 @@ export class Chat {
 
   HISTORY(account, { conversation, before, after, limit = 50, timeline }) {
     const found = this.find(account, conversation);
-    if (!found) return refusal('NO_SUCH_ROOM');
-    if (!found.members.includes(account)) return refusal('NOT_A_MEMBER');
+    if (!found) return rejection('NO_SUCH_ROOM');
+    if (!found.members.includes(account)) return rejection('NOT_A_MEMBER');
     const all = found.messages.filter(each => each.seq < (before ?? Infinity) && each.seq > (after ?? 0));
     const nearestFirst = after === undefined ? all.toReversed() : all;
     const page = [];
@@ -308,7 +308,7 @@ export class Chat {
     return { users: [{ username: pattern, online: !this.offline.has(pattern), last_seen: 0 }], more: false };
   }
 
-  // Somebody comes or goes, and `readers` are told.
+  // Changes a user's presence and notifies `readers`.
   setOnline(username, online, readers) {
     if (online) this.offline.delete(username);
     else this.offline.add(username);

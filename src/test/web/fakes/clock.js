@@ -1,10 +1,10 @@
-// Time that passes only when a test says so.
+// A virtual clock that advances only when a test tells it to.
 export class Clock {
   #timers = new Map();
   #lastId = 0;
   time = 0;
 
-  // What the wall shows is another clock, which somebody may set.
+  // The wall clock, which tests can set independently.
   wall = Date.UTC(2026, 0, 1);
 
   setTimeout = (callback, ms) => {
@@ -28,7 +28,7 @@ export class Clock {
     this.#moveTo(end);
   }
 
-  // The device sleeps: no timer runs, and afterwards all that were due come at once.
+  // Simulates device sleep: no timer fires, and afterwards all overdue timers fire at once.
   sleep(ms) {
     this.#moveTo(this.time + ms);
   }
@@ -57,7 +57,7 @@ export class Clock {
   }
 }
 
-// Lets all promises that can go on do so.
+// Runs all pending promise callbacks.
 export function settle() {
   return new Promise(resolve => setImmediate(resolve));
 }

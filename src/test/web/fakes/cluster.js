@@ -9,21 +9,22 @@ const BUSY = { code: 'BUSY', message: 'an earlier write must come first', retry:
 const NO_PRIMARY = { code: 'NO_PRIMARY', message: 'no primary could be reached', retry: true };
 const LOGGED_OUT = { code: 'NOT_LOGGED_IN', message: 'LOGIN first', retry: false };
 
-// Servers that share one chat, and the network before them. A server can be killed, hang, come back, or stop in order.
+// Fake servers that share one chat, and the network to them. A server can be killed, hang, restart, or shut down
+// gracefully.
 export class Cluster {
   chat = new Chat();
   hasPrimary = true;
 
-  // What was asked for, for tests that count.
+  // All requests received, for tests that count them.
   requests = [];
 
-  // Returns an error for requests that are to fail, or nothing. Gets (type, payload, requestId, serverId).
+  // Injects failures: called with (type, payload, requestId, serverId), it returns an error or undefined.
   fail = () => undefined;
 
-  // One way, ms.
+  // One-way latency, in ms.
   latency = 2;
 
-  // How long the answer to a read takes, ms.
+  // Returns the extra delay of a read's response, in ms.
   readDelay = () => 0;
 
   constructor(clock, size) {
@@ -48,7 +49,7 @@ export class Cluster {
       signal.addEventListener('abort', () => reject(new Error('aborted')));
       this.clock.setTimeout(() => {
         const server = this.#at(address);
-        if (!browser.isOnline || server.state === 'down' || server.state === 'stopping') reject(new Error('refused'));
+        if (!browser.isOnline || server.state === 'down' || server.state === 'stopping') reject(new Error('rejected'));
         else if (server.state === 'up') resolve({ status: this.hasPrimary ? 200 : 503 });
       }, 2 * this.latency);
     });
@@ -58,7 +59,7 @@ export class Cluster {
     return new Socket(this.clock, this.#at(address), browser, whileOpen);
   }
 
-  // Tells all connections of what was committed.
+  // Pushes the committed events to all connections.
   push() {
     this.servers.forEach(server => server.links.forEach(link => link.push()));
   }
@@ -86,7 +87,7 @@ class Server {
     this.state = 'hung';
   }
 
-  // After a kill, or after a hang: then it goes on with what lay in its sockets.
+  // Restarts a killed server, or resumes a hung one, which then processes its buffered requests.
   start() {
     this.state = 'up';
     this.#held.splice(0).forEach(action => action());
@@ -94,7 +95,7 @@ class Server {
 
   stop() {
     this.state = 'stopping';
-    this.links.forEach(link => link.tell({ type: 'ERROR', payload: { code: 'SHUTTING_DOWN', message: 'stopping', retry: true } }));
+    this.links.forEach(link => link.emit({ type: 'ERROR', payload: { code: 'SHUTTING_DOWN', message: 'stopping', retry: true } }));
     this.cluster.clock.setTimeout(() => this.state === 'stopping' && this.kill(), 5_000);
   }
 
@@ -113,7 +114,7 @@ class Link {
 
   #writes = [];
 
-  // The failed write that must come again before later ones are done.
+  // The failed write that must be retried before later writes are accepted.
   #failed = null;
 
   constructor(server, socket) {
@@ -127,7 +128,7 @@ class Link {
     this.socket.onServerGone();
   }
 
-  tell(frame) {
+  emit(frame) {
     this.socket.receive(frame);
   }
 
@@ -137,13 +138,13 @@ class Link {
       const { chat } = this.cluster;
       if (!chat.accounts.get(this.account).tokens.has(this.#token)) {
         this.account = null;
-        return this.tell({ type: 'ERROR', payload: LOGGED_OUT });
+        return this.emit({ type: 'ERROR', payload: LOGGED_OUT });
       }
-      // Best-effort events are not repeated for a client that resumes.
+      // Best-effort events are not replayed for a client that resumes.
       const events = chat.eventsFor(this.account, this.#place).filter(({ type, payload }) =>
         !BEST_EFFORT.has(type) || Number(payload.cursor) > this.#loggedInAt);
       this.#place = chat.index;
-      events.forEach(event => this.tell(event));
+      events.forEach(event => this.emit(event));
     });
   }
 
@@ -151,18 +152,18 @@ class Link {
     if (this.isGone) return;
     const { cluster } = this;
     cluster.requests.push({ type, payload, requestId, server: this.server.id });
-    const answer = ({ error, payload: content }) => {
-      this.tell(error ? { type: 'ERROR', id, payload: error } : { type: 'OK', id, payload: content });
+    const respond = ({ error, payload: content }) => {
+      this.emit(error ? { type: 'ERROR', id, payload: error } : { type: 'OK', id, payload: content });
     };
     const injected = cluster.fail(type, payload, requestId, this.server.id);
-    if (type === 'PING') return answer({ payload: { index: String(cluster.chat.index) } });
-    if (type === 'HELLO') return answer({ payload: this.#hello() });
-    if (type === 'LOGIN') return injected ? answer({ error: injected }) : this.#logIn(payload, answer);
-    if (!this.account && type !== 'REGISTER') return answer({ error: LOGGED_OUT });
-    if (type === 'LOGOUT') return this.#logOut(payload, answer);
-    if (type === 'TYPING') return answer({ payload: {} });
-    if (READS.has(type)) return this.#read(type, payload, injected, answer);
-    this.#write({ type, payload, requestId, since }, injected, answer);
+    if (type === 'PING') return respond({ payload: { index: String(cluster.chat.index) } });
+    if (type === 'HELLO') return respond({ payload: this.#hello() });
+    if (type === 'LOGIN') return injected ? respond({ error: injected }) : this.#logIn(payload, respond);
+    if (!this.account && type !== 'REGISTER') return respond({ error: LOGGED_OUT });
+    if (type === 'LOGOUT') return this.#logOut(payload, respond);
+    if (type === 'TYPING') return respond({ payload: {} });
+    if (READS.has(type)) return this.#read(type, payload, injected, respond);
+    this.#write({ type, payload, requestId, since }, injected, respond);
   }
 
   #hello() {
@@ -171,45 +172,45 @@ class Link {
     return { server_id: server.id, primary, servers: cluster.list, solo: false, index: String(cluster.chat.index) };
   }
 
-  #logIn(credentials, answer) {
+  #logIn(credentials, respond) {
     const { chat } = this.cluster;
     const account = chat.accountOf(credentials);
-    if (!account) return answer({ error: { code: 'BAD_CREDENTIALS', message: 'does not fit', retry: false } });
+    if (!account) return respond({ error: { code: 'BAD_CREDENTIALS', message: 'does not fit', retry: false } });
     this.account = account;
     this.#loggedInAt = chat.index;
     this.#failed = null;
     this.#token = credentials.token ?? chat.newToken(account);
     const isReset = credentials.cursor != null && Number(credentials.cursor) > chat.index;
     this.#place = credentials.cursor != null && !isReset ? Number(credentials.cursor) : chat.index;
-    answer({ payload: { username: account, token: this.#token, cursor: String(this.#place), reset: isReset } });
+    respond({ payload: { username: account, token: this.#token, cursor: String(this.#place), reset: isReset } });
     this.push();
   }
 
-  #logOut({ end }, answer) {
+  #logOut({ end }, respond) {
     if (end) this.cluster.chat.accounts.get(this.account).tokens.delete(this.#token);
     this.account = null;
-    answer({ payload: {} });
+    respond({ payload: {} });
     this.cluster.push();
   }
 
-  // Events that are newer than an answer may overtake it.
-  #read(type, payload, injected, answer) {
+  // Responds to a read. Newer events may overtake the response.
+  #read(type, payload, injected, respond) {
     const result = injected ? { error: injected } : wrapped(this.cluster.chat[type](this.account, payload));
     const copy = structuredClone(result);
-    this.cluster.clock.setTimeout(() => this.server.run(() => answer(copy)), this.cluster.readDelay());
+    this.cluster.clock.setTimeout(() => this.server.run(() => respond(copy)), this.cluster.readDelay());
   }
 
-  // Order in PROTOCOL.md: behind a failed write nothing is done until that one has come again. Without a primary, writes are
-  // held for a while.
-  #write(request, injected, answer) {
-    this.#writes.push({ request, injected, answer, heldUntil: this.cluster.clock.time + HOLD_MS });
+  // Handles a write. After a failure, later writes are rejected until the failed one is retried (Order in PROTOCOL.md).
+  // Without a primary, writes are held for a while.
+  #write(request, injected, respond) {
+    this.#writes.push({ request, injected, respond, heldUntil: this.cluster.clock.time + HOLD_MS });
     if (this.#writes.length === 1) this.#work();
   }
 
   #work() {
     const { cluster } = this;
     while (this.#writes.length && !this.isGone) {
-      const { request, injected, answer, heldUntil } = this.#writes[0];
+      const { request, injected, respond, heldUntil } = this.#writes[0];
       const { requestId } = request;
       if (!cluster.hasPrimary && cluster.clock.time < heldUntil) {
         return cluster.clock.setTimeout(() => this.server.run(() => this.#work()), HOLD_STEP_MS);
@@ -218,7 +219,7 @@ class Link {
       if (this.#failed === requestId) this.#failed = null;
       const error = this.#failed ? BUSY : (injected ?? (cluster.hasPrimary ? null : NO_PRIMARY));
       if (error?.retry) this.#failed ??= requestId;
-      answer(error ? { error } : this.#commit(request));
+      respond(error ? { error } : this.#commit(request));
       if (!error) cluster.push();
     }
   }
@@ -232,11 +233,11 @@ class Link {
 
 const wrapped = result => (result.error ? result : { payload: result });
 
-// The browser's end.
+// The browser's end of a connection.
 class Socket {
   readyState = 0;
 
-  // Without a network nothing arrives any more, and neither end is told.
+  // If true, frames are dropped silently in both directions.
   isCut = false;
 
   #clock;

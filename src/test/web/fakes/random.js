@@ -1,4 +1,4 @@
-// Returns a function that draws integers below its argument.
+// Returns a seeded generator of random integers below its argument.
 export function randomFrom(seed) {
   let state = seed * 2654435761;
   return max => {

@@ -4,7 +4,7 @@ import { Cluster } from './cluster.js';
 
 export const ROOM = '#town';
 
-// Alice on server 1 and bob on server 2, each in a browser of their own, both in the same room.
+// Sets up alice on server 1 and bob on server 2, in separate browsers and in the same room.
 export async function twoPeople() {
   const clock = new Clock();
   const cluster = new Cluster(clock, 3);
@@ -14,7 +14,7 @@ export async function twoPeople() {
   const within = async promise => {
     let result;
     promise.then(value => (result = { value }), error => (result = { error }));
-    await clock.until(() => result, 'an answer', 20_000);
+    await clock.until(() => result, 'a response', 20_000);
     if (result.error) throw result.error;
     return result.value;
   };

@@ -1,25 +1,26 @@
-// Has TypeScript look for names, arguments, fields and components' properties that do not exist in the page's scripts.
-// Run as `node check.js FOLDER`, where the folder has typescript.js, its lib.*.d.ts and htm.mjs.
+// Type-checks the web client with TypeScript, which finds undefined names, arguments, fields and component properties.
+// Run as `node check.js DIRECTORY`, where the directory contains typescript.js, its lib.*.d.ts and htm.mjs.
 
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const folder = resolve(process.argv[2]);
-const { default: ts } = await import(join(folder, 'typescript.js'));
-const { default: htm } = await import(join(folder, 'htm.mjs'));
+const directory = resolve(process.argv[2]);
+const { default: ts } = await import(join(directory, 'typescript.js'));
+const { default: htm } = await import(join(directory, 'htm.mjs'));
 
 const here = dirname(fileURLToPath(import.meta.url));
 const holdfast = join(here, '../../../main/resources/holdfast');
-// The demonstration serves its own files beside those of the page.
+// The demo serves its own files beside those of the web client.
 const roots = [join(holdfast, 'web'), join(holdfast, 'demo')];
 const LIBRARY = join(here, 'preact.d.ts');
 const WORKER = join(roots[0], 'worker.js');
 
-// What has no type is not an error. Without `noImplicitAny`, though, TypeScript lets scripts read any field of their objects.
+// Implicit `any` errors are ignored. `noImplicitAny` is still on, because TypeScript would otherwise allow reading any
+// field.
 const isImplicitAny = code => code >= 7000 && code < 7100;
 
-/** One `${…}` of a template. htm puts it, or its text, where it belongs, also for `...${…}`. */
+/** A placeholder for one `${…}` of a template. It survives htm's string concatenation and spreading (`...${…}`). */
 class Value {
   constructor(at) {
     this[`...${at}`] = at;
@@ -30,7 +31,10 @@ class Value {
   }
 }
 
-/** Replaces each html`<${Type} name=${value} />` by html(createElement(Type, { name: value })), which TypeScript checks. Lines stay. */
+/**
+ * Rewrites each html`<${Type} name=${value} />` to html(createElement(Type, { name: value })) for TypeScript. Preserves
+ * line numbers.
+ */
 function withoutTemplates(source) {
   const { text } = source;
   const lineAt = place => source.getLineAndCharacterOfPosition(place).line;
@@ -103,19 +107,19 @@ function check(files, lib) {
     lib: ['lib.esnext.d.ts', ...lib],
   };
   const host = ts.createCompilerHost(options);
-  host.getDefaultLibLocation = () => folder;
+  host.getDefaultLibLocation = () => directory;
   host.getSourceFile = (name, target) => {
     const source = ts.createSourceFile(name, host.readFile(name), target);
     if (!name.endsWith('.js')) return source;
     const text = withoutTemplates(source);
-    // `self` is more in a service worker than in other workers.
+    // `self` has a more specific type in a service worker than in other workers.
     const inWorker = `export default /** @param {ServiceWorkerGlobalScope} self */ self => {${text}};`;
     return ts.createSourceFile(name, name === WORKER ? inWorker : text, target, true);
   };
   host.resolveModuleNameLiterals = (names, from) => names.map(({ text }) => {
     const root = roots.find(each => from.startsWith(each));
     const address = resolve('/', dirname(relative(root, from)), text);
-    if (address === '/lib/marked.js') return { resolvedModule: { resolvedFileName: join(folder, 'marked.d.ts'), extension: '.d.ts' } };
+    if (address === '/lib/marked.js') return { resolvedModule: { resolvedFileName: join(directory, 'marked.d.ts'), extension: '.d.ts' } };
     const resolvedFileName = address === '/lib/preact.js' ? LIBRARY : roots.map(each => join(each, address)).find(existsSync);
     return { resolvedModule: resolvedFileName && { resolvedFileName, extension: /(\.d)?\.\w+$/.exec(resolvedFileName)[0] } };
   });
@@ -125,7 +129,7 @@ function check(files, lib) {
   return [...errors, ...files.filter(file => file.endsWith('.js')).flatMap(file => missingArguments(program, file))];
 }
 
-/** TypeScript itself lets calls of JavaScript leave out arguments. */
+/** Finds calls with missing arguments, which TypeScript allows in JavaScript files. */
 function missingArguments(program, name) {
   const file = program.getSourceFile(name);
   const checker = program.getTypeChecker();

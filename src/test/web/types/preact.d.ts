@@ -1,4 +1,4 @@
-// The page's library, as far as its scripts use it.
+// Types for the parts of Preact that the web client uses.
 
 export function html(element: any): any;
 export function h<T>(type: T, props: PropertiesOf<T>): any;

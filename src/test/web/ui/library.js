@@ -1,4 +1,4 @@
-// Stands in for the page's library: an element is its markup and the values in it.
+// A stub for Preact and htm. An element is just its markup and its interpolated values.
 
 export const html = (strings, ...values) => ({ markup: strings.join('$').trim(), values });
 export const useEffect = () => {};

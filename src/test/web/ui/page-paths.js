@@ -1,4 +1,5 @@
-// Finds the page's library where there is no server: the tests look at what html`…` is given.
+// Resolves /lib imports without a server. Preact is replaced by a stub, so that tests can inspect the html`…`
+// templates.
 
 export function resolve(specifier, context, next) {
   // PageScriptsTest unpacks the Markdown parser.

@@ -14,16 +14,16 @@ await (await import('../../../main/resources/holdfast/web/ui/markdown.js')).load
 const flat = parts => [parts].flat(Infinity);
 const links = (text, notified) => flat(formatted(text, 'cat', notified)).filter(part => part.markup?.startsWith('<a')).map(part => part.values.find(value => /^(#|http|mailto)/.test(value)));
 
-// Shows a pattern that backtracks. Unlike the clock, it does not count the time in which other processes run.
-const processorMs = () => process.cpuUsage().user / 1000;
+// Measures CPU time, which reveals regex backtracking and, unlike wall-clock time, is not affected by other processes.
+const cpuMs = () => process.cpuUsage().user / 1000;
 
-test('a refusal is told in words for people, with the time to wait', () => {
-  const told = (code, message, retryAfter) => sentence({ code, message, retryAfter });
-  assert.equal(told('NOT_A_MEMBER', 'you are not in #team; JOIN_ROOM first'), 'You are not in this room. Join it first.');
-  assert.equal(told('FORBIDDEN', '#den is private; ask to be invited'), '#den is private; ask to be invited.');
-  assert.equal(told('BAD_REQUEST', '`text` must have 1 to 8192 characters'), 'The text must have 1 to 8192 characters.');
-  assert.equal(told('RATE_LIMITED', 'retry after retry_after_ms', 11_001), 'Too many attempts. Try again in 12 s.');
-  assert.equal(told('NEWER', undefined), 'It did not work.');
+test('an error is shown as a user-facing sentence, with the time to wait', () => {
+  const messageFor = (code, message, retryAfter) => sentence({ code, message, retryAfter });
+  assert.equal(messageFor('NOT_A_MEMBER', 'you are not in #team; JOIN_ROOM first'), 'You are not in this room. Join it first.');
+  assert.equal(messageFor('FORBIDDEN', '#den is private; ask to be invited'), '#den is private; ask to be invited.');
+  assert.equal(messageFor('BAD_REQUEST', '`text` must have 1 to 8192 characters'), 'The text must have 1 to 8192 characters.');
+  assert.equal(messageFor('RATE_LIMITED', 'retry after retry_after_ms', 11_001), 'Too many attempts. Try again in 12 s.');
+  assert.equal(messageFor('NEWER', undefined), 'It did not work.');
 });
 
 test('names and searched words are compared without case and accents', () => {
@@ -39,11 +39,11 @@ test('a link ends before the punctuation of its sentence', () => {
   assert.deepEqual(links('https://example.org/a_(b)!'), ['https://example.org/a_(b)']);
 });
 
-test('a link with thousands of signs at its end does not stop the page', () => {
-  const begin = processorMs();
+test('a link with thousands of trailing punctuation marks does not freeze the page', () => {
+  const begin = cpuMs();
   assert.deepEqual(links('http://a.example/' + ')'.repeat(8000)), ['http://a.example/']);
   assert.deepEqual(links('http://a.example/' + '.'.repeat(8000) + 'x').length, 1);
-  assert.ok(processorMs() - begin < 500);
+  assert.ok(cpuMs() - begin < 500);
 });
 
 test('only web and mail addresses become links', () => {
@@ -53,9 +53,9 @@ test('only web and mail addresses become links', () => {
   assert.deepEqual(links('git@example.org:a/b.git root@host preact@10.2.1'), []);
 });
 
-test('a mark of direction ends a link, so that none shows another address than it has', () => {
+test('a direction mark ends a link, so that it cannot disguise the address', () => {
   assert.deepEqual(links('http://example.org/\u202Egnp.exe'), ['http://example.org/']);
-  assert.match(drawn(formatted('\u202Ehttp://evil.example/moc.knab//:ptth', 'cat')), /<a dir="ltr"/);
+  assert.match(rendered(formatted('\u202Ehttp://evil.example/moc.knab//:ptth', 'cat')), /<a dir="ltr"/);
 });
 
 test('rooms and people become links to their conversations, but not inside of words and code', () => {
@@ -69,59 +69,59 @@ test('every legal name has an address and a link', () => {
   assert.deepEqual(link.values, ['#/a-', '#a-', '#Plans']);
 });
 
-test('a text stays as it is, whatever markup it has', () => {
+test('HTML in a message is treated as text', () => {
   const text = '<img src=x onerror=alert(1)> & <b>';
   assert.deepEqual(flat(formatted(text, 'cat')).join(''), text);
 });
 
-/** What is drawn, as HTML: only to read it here. */
-const drawn = parts => [parts].flat(Infinity).map(part => (part.markup
-  ? part.values.map((value, at) => part.markup.split('$')[at] + drawn(value === null ? 'null' : value)).join('') + part.markup.split('$').at(-1)
+/** Serializes rendered elements as HTML, for assertions only. */
+const rendered = parts => [parts].flat(Infinity).map(part => (part.markup
+  ? part.values.map((value, at) => part.markup.split('$')[at] + rendered(value === null ? 'null' : value)).join('') + part.markup.split('$').at(-1)
   : part)).join('');
 
-test('signs around words make them bold, italic or struck', () => {
+test('markers around words make them bold, italic or struck', () => {
   for (const [text, expected] of [
     ['**one two** and *three*.', '<strong>one two</strong> and <strong>three</strong>.'],
     ['(_snake_case here_), ~~no~~ ~never~!', '(<em>snake_case here</em>), <s>no</s> <s>never</s>!'],
     ['_**both**_ *_both_*', '<em><strong>both</strong></em> <strong><em>both</em></strong>'],
     ['**see `a*b`**', '<strong>see <code>a*b</code></strong>'],
     ['*éa*', '<strong>éa</strong>'],
-  ]) assert.equal(drawn(formatted(text, 'cat')), expected);
+  ]) assert.equal(rendered(formatted(text, 'cat')), expected);
 });
 
-test('signs that style nothing stay as they are', () => {
+test('markers that style nothing are left alone', () => {
   for (const text of ['2*3*4', '2 * 3 * 4', 'a snake_case_name', '__init__', '*.js,*.ts', 'rm *.js *.ts', '*args, **kwargs', '~5 to ~6',
     '~/a:~/b', '*_*', '-_- ^_^', '*open', 'a*', '****', '_id,_rev']) {
-    assert.equal(drawn(formatted(text, 'cat')), text);
+    assert.equal(rendered(formatted(text, 'cat')), text);
   }
   assert.deepEqual(links('https://example.org/?v=_abc_ https://example.org/a_b_'), ['https://example.org/?v=_abc_', 'https://example.org/a_b_']);
-  assert.equal(drawn(formatted('`a *b* c` ```\n*d*\n```', 'cat')), '<code>a *b* c</code> <pre tabindex="0"><code>*d*</code></pre>');
+  assert.equal(rendered(formatted('`a *b* c` ```\n*d*\n```', 'cat')), '<code>a *b* c</code> <pre tabindex="0"><code>*d*</code></pre>');
 });
 
 test('a block of code has no empty lines around it', () => {
-  assert.equal(drawn(formatted('see\n```\na\n```\n```\nb\n```\nthere', 'cat')),
+  assert.equal(rendered(formatted('see\n```\na\n```\n```\nb\n```\nthere', 'cat')),
     'see<pre tabindex="0"><code>a</code></pre><pre tabindex="0"><code>b</code></pre>there');
 });
 
-test('a long text of signs is drawn quickly', () => {
-  const begin = processorMs();
+test('a long text of markers is rendered quickly', () => {
+  const begin = cpuMs();
   for (const piece of ['*a ', '*a*!', '_a', '*', '*`a', '*`*`', '~~a*_', '_a _b_c ', '[a](http://', '[', '> a\n> > b\n', '- a\n  - b\n']) formatted(piece.repeat(20_000 / piece.length), 'cat');
-  assert.ok(processorMs() - begin < 5_000);
+  assert.ok(cpuMs() - begin < 5_000);
 });
 
-test('one line shows the words without the signs', () => {
+test('a one-line preview omits the markers', () => {
   assert.equal(plain('**see** `a*b` _and *this*_ 2*3'), 'see a*b and this 2*3');
 });
 
-test('only a name that the server has notified is drawn as a mention', () => {
+test('only a name that the server has notified is rendered as a mention', () => {
   assert.deepEqual(links('@Ben, @eve and @al_ `@ben`', { notifies: ['ben', 'al_'] }), ['#/@ben', '#/@al_']);
-  assert.equal(drawn(formatted('@channel!', 'cat')), '@channel!');
+  assert.equal(rendered(formatted('@channel!', 'cat')), '@channel!');
   assert.deepEqual(links('@Ben, @eve and @all', { mentions: ['ben', 'all'] }), ['#/@ben']);
-  assert.equal(drawn(formatted('@all', 'cat', { mentions: ['all'] })), '<span class="mention me">@all</span>');
-  assert.equal(drawn(formatted('@channel!', 'cat', { notifiesAll: true })), '<span class="mention me">@channel</span>!');
+  assert.equal(rendered(formatted('@all', 'cat', { mentions: ['all'] })), '<span class="mention me">@all</span>');
+  assert.equal(rendered(formatted('@channel!', 'cat', { notifiesAll: true })), '<span class="mention me">@channel</span>!');
 });
 
-const blocks = text => drawn(formatted(text, 'cat')).replaceAll(' value=null', '');
+const blocks = text => rendered(formatted(text, 'cat')).replaceAll(' value=null', '');
 
 test('quotes and lists end with their last marked line, and keep line breaks, styles and numbers', () => {
   for (const [text, expected] of [
@@ -134,7 +134,7 @@ test('quotes and lists end with their last marked line, and keep line breaks, st
   ]) assert.equal(blocks(text), expected);
 });
 
-test('what only resembles Markdown stays as it is', () => {
+test('text that only resembles Markdown is left alone', () => {
   for (const text of ['>_<', '>5 s', '>>> 1 + 1', '-5 degrees', '- old\n+ new', '2026. A year', '# no heading', 'a\n---', '    indented',
     '[x](javascript:alert(1))', '[x](/here)', '[x](http://[)', '&amp; \\*', '> '.repeat(4000) + 'x']) assert.equal(blocks(text), text);
 });
@@ -146,7 +146,7 @@ test('a labelled link shows the host that it really leads to', () => {
   assert.match(blocks('[a\u202Eb](https://example.org/)'), /<bdi>ab<\/bdi>.*\(example.org\)/s);
 });
 
-/** The characters that a reader sees. */
+/** Returns the text that is visible to the reader. */
 const visible = text => blocks(text).replace(/<span class="link-rest">.*?<\/span>/gs, '…').replace(/<[^>]*>/g, '');
 
 test('a bare address is followed by its host, unless it visibly begins with that', () => {
@@ -169,7 +169,7 @@ test('a bare address is followed by its host, unless it visibly begins with that
   assert.match(visible(`https://example.org/${'a'.repeat(99)}`), /^https:\/\/example.org\/a+…$/);
 });
 
-test('an address without a valid host is no link', () => {
+test('an address without a valid host is not a link', () => {
   for (const text of ['http://[', `https://${'a.'.repeat(200)}example/`, 'mailto:?to=a@evil.example', 'mailto:a@example.org?BCC=a@evil.example']) assert.deepEqual(links(text), []);
 });
 
@@ -194,7 +194,7 @@ test('one to four emoji alone are shown larger', () => {
   for (const text of ['👍 ok', '12', '', '🎉🎉🎉🎉🎉']) assert.ok(!isOnlyEmoji(text), text);
 });
 
-test('an address leads back to what it was made from', () => {
+test('addresses round-trip through parsing', () => {
   for (const name of ['#town', '@ben', '#a.b-c_1']) {
     assert.deepEqual(parseAddress(conversationAddress(name, 12)), { page: 'conversation', name, seq: 12, panel: null });
   }
@@ -210,7 +210,7 @@ test('an address leads back to what it was made from', () => {
   assert.equal(parseAddress('#/%E0%A4%A').page, 'conversation');
 });
 
-test('a text is long by the rows that it takes in this window', () => {
+test('whether a text is long depends on its rows at this window width', () => {
   const lines = 'a line of the log, as long as a phone is wide\n'.repeat(20).trim();
   const prose = 'some words '.repeat(130);
   assert.deepEqual([lines, `${lines}\n${lines}`, prose].map(text => isLong(text, 375)), [false, true, true]);

@@ -12,7 +12,7 @@ const ROOMS = Object.entries({
   '#team': 'Sales',
 }).map(([room, title]) => ({ room, title }));
 
-test('a text means the rooms with exactly that title or name', () => {
+test('a text matches the rooms with exactly that title or name', () => {
   const meant = {
     'Отдел 2': [],
     ' проект  2': ['#2'],
@@ -30,13 +30,13 @@ test('a text means the rooms with exactly that title or name', () => {
   for (const [text, rooms] of Object.entries(meant)) assert.deepEqual(roomsCalled(text, ROOMS).map(one => one.room), rooms, text);
 });
 
-test('a new room gets the obvious name only if that stands for the whole title', () => {
+test('a new room gets the obvious name only if it represents the whole title', () => {
   const names = ['Büro Berlin', 'Отдел 2', 'IT отдел', '🎉', '#Town'].map(text => nameForTitle(text, 'x', false));
   assert.deepEqual(names, ['#buro-berlin', '#room-x', '#it-x', '#room-x', '#town']);
   assert.equal(nameForTitle('A'.repeat(80), 'zzzzzzz', true).length, 33);
 });
 
-test('a title that stands for two rooms is shown with the name', () => {
+test('a title shared by two rooms is shown with the name', () => {
   const conversations = Object.entries({ '#general': '', '#fake': '#General', '#a': 'Plans', '#b': 'Trip', '@trip': '' })
     .map(([name, title]) => ({ name, title }));
   const state = { conversations, invitedTo: ['#c'], titles: { '#c': 'plans', '#d': 'Other' } };

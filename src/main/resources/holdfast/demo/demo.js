@@ -1,14 +1,14 @@
 // The demo page: the cluster view, with buttons that inject faults.
 
 import { html, render } from '/lib/preact.js';
-import { addTold, bestView, emptyModel, HISTORY_MS, isFresh, record } from '/cluster/model.js';
-import { ClusterView, presentTerms, Times } from '/cluster/view.js';
+import { addElections, bestView, emptyModel, HISTORY_MS, isFresh, record } from '/cluster/model.js';
+import { ClusterView, currentTerms, Times } from '/cluster/view.js';
 import { span } from '/cluster/words.js';
 import { BACK, nextStep } from '/lesson.js';
 import { moment } from '/moment.js';
 import { Replay } from '/replay.js';
 
-const ASK_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
 /** Successive polls overlap by this much, because a write is listed slightly after its timestamp. */
 const OVERLAP_MS = 200;
@@ -24,7 +24,7 @@ let replay = 0; // counts replays, or 0 if none is shown
 let wasReplayed = false;
 let failure = '';
 
-async function ask(path, method = 'GET') {
+async function request(path, method = 'GET') {
   const response = await fetch(path, { method, headers: { 'X-Key': key } });
   if (!response.ok) {
     throw new Error(await response.text());
@@ -35,12 +35,12 @@ async function ask(path, method = 'GET') {
 async function update() {
   try {
     const since = Math.max(0, (writes.at(-1)?.[0] ?? 0) - OVERLAP_MS);
-    state = await (await ask(`/state?since=${since}`)).json();
+    state = await (await request(`/state?since=${since}`)).json();
     for (const [id, { time, reply }] of Object.entries(state.status)) {
-      model.answers[id] = { time, status: reply };
+      model.responses[id] = { time, status: reply };
     }
     for (const [id, { reply }] of Object.entries(state.elections)) {
-      addTold(model, id, reply.elections, 0);
+      addElections(model, id, reply.elections, 0);
     }
     const newest = state.writes.sort(([left], [right]) => left - right);
     writes = [
@@ -54,13 +54,13 @@ async function update() {
       error instanceof TypeError ? 'The demonstration has ended. Start it again in the terminal.' : error.message;
   }
   draw();
-  setTimeout(update, ASK_MS);
+  setTimeout(update, POLL_INTERVAL_MS);
 }
 
 async function act(server, action) {
   endReplay();
   try {
-    await ask(`/servers/${server}/${action}`, 'POST');
+    await request(`/servers/${server}/${action}`, 'POST');
   } catch (error) {
     failure = error.message;
     draw();
@@ -158,7 +158,7 @@ function TimesOrReplay({ terms, ids }) {
 function draw() {
   const now = state?.now;
   const extra = state && {
-    header: html`<div class="demo-top"><${Lesson} terms=${presentTerms(model, now)} now=${now} /><${Counter} /></div>`,
+    header: html`<div class="demo-top"><${Lesson} terms=${currentTerms(model, now)} now=${now} /><${Counter} /></div>`,
     actions: id => html`<${Buttons} id=${id} />`,
     timeline: (terms, ids) => html`<${TimesOrReplay} terms=${terms} ids=${ids} />`,
   };

@@ -134,7 +134,7 @@ self.addEventListener('push', event => {
 // Shows a push notification. A duplicate, for example after a failover, is shown silently rather than dropped, because
 // browsers cancel subscriptions whose pushes show nothing.
 async function notify({ conversation, seq, sender, name, time, text, title: roomTitle }) {
-  const isNew = await isNews(conversation, seq, time).catch(() => true);
+  const isNew = await recordIfNew(conversation, seq, time).catch(() => true);
   const [shown] = isNew ? [] : await self.registration.getNotifications({ tag: conversation });
   const who = name ? `@${sender} (${name})` : sender.replace(/~.*/, '');
   const address = `/#/${encodeURIComponent(conversation.replace(/^#(?!search$)/, '')).replace('%40', '@')}/${seq}`;
@@ -150,7 +150,7 @@ async function notify({ conversation, seq, sender, name, time, text, title: room
 
 // Records a message, and returns false if it was already notified. Compares the time first, because `seq` restarts when
 // a room name is reused.
-async function isNews(conversation, seq, time) {
+async function recordIfNew(conversation, seq, time) {
   const cache = await caches.open(NOTIFIED);
   const key = `/${NOTIFIED}/${encodeURIComponent(conversation)}`;
   const last = await (await cache.match(key))?.json();

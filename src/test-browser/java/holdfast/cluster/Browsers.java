@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Chromium of this machine, driven by Playwright. Each visitor has storage of their own, as if on
-/// another machine.
+/// Drives the local Chromium with Playwright. Each visitor has separate storage, as if on another
+/// machine.
 final class Browsers implements AutoCloseable {
-  /// Playwright's patience with every step.
+  /// Playwright's timeout for each step.
   private static final double STEP_MS = 60_000;
 
   private static final List<String> FLAGS =
@@ -47,12 +47,12 @@ final class Browsers implements AutoCloseable {
     return new Browsers(chromium);
   }
 
-  /// A new visitor with an empty storage, at a desk.
+  /// Returns a new desktop visitor with empty storage.
   BrowserContext visitor() {
     return visitor(new Browser.NewContextOptions().setViewportSize(1_100, 760));
   }
 
-  /// A new visitor with a small phone.
+  /// Returns a new visitor with a small phone.
   BrowserContext phone() {
     return visitor(
         new Browser.NewContextOptions()
@@ -68,7 +68,7 @@ final class Browsers implements AutoCloseable {
     return visitor;
   }
 
-  /// Opens a page, of which every warning and error in the browser's console counts.
+  /// Opens a page, and records the warnings and errors in its console.
   Page open(BrowserContext visitor, String address) {
     Page page = visitor.newPage();
     page.onConsoleMessage(message -> {
@@ -81,9 +81,9 @@ final class Browsers implements AutoCloseable {
     return page;
   }
 
-  /// Warnings and errors so far, but for requests that found a server dead or not ready: browsers
-  /// write each of those into the console, whatever the page does. So does Chromium with a push
-  /// subscription in a private window, which each visitor is.
+  /// Returns the console's warnings and errors, except those that the web client cannot prevent:
+  /// failed requests to a dead or unready server, and push subscriptions in a private window (every
+  /// visitor is one).
   List<String> problems() {
     return problems.stream()
         .filter(text ->

@@ -8,10 +8,10 @@ import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import java.util.regex.Pattern;
 
-/// What a person does on the chat page, by roles and accessible names.
+/// A page object for the web client, which finds elements by role and accessible name.
 final class ChatPage {
-  /// A failover on a busy machine must fit in.
-  private static final double PATIENCE_MS = 60_000;
+  /// Long enough for a failover on a busy machine.
+  private static final double TIMEOUT_MS = 60_000;
 
   private final Page page;
 
@@ -38,7 +38,7 @@ final class ChatPage {
   }
 
   void createAccount(String name) {
-    // The page opens with signing in; "Create account" may be a form of its own.
+    // The web client starts with the sign-in form, and "Create account" may open a separate form.
     Locator username =
         page.getByRole(
             AriaRole.TEXTBOX,
@@ -47,7 +47,7 @@ final class ChatPage {
     textbox("Password").fill(PASSWORD);
     button("Create account").click();
     assertThat(username)
-        .hasCount(0, new LocatorAssertions.HasCountOptions().setTimeout(PATIENCE_MS));
+        .hasCount(0, new LocatorAssertions.HasCountOptions().setTimeout(TIMEOUT_MS));
   }
 
   static final String PASSWORD = "correct horse battery";
@@ -58,7 +58,7 @@ final class ChatPage {
     }
     textbox("Room").fill(room);
     textbox("Room").press("Enter");
-    // Another room may have been open, with a box of its own.
+    // Wait for the heading, because the message box of the previous room may still be shown.
     page.getByRole(AriaRole.HEADING, new Page.GetByRoleOptions().setName(room).setExact(true))
         .waitFor();
     textbox("Message").waitFor();
@@ -80,6 +80,6 @@ final class ChatPage {
   /// Waits until the text is in the list of messages, exactly once.
   void sees(String text) {
     assertThat(log().getByText(text, new Locator.GetByTextOptions().setExact(true)))
-        .hasCount(1, new LocatorAssertions.HasCountOptions().setTimeout(PATIENCE_MS));
+        .hasCount(1, new LocatorAssertions.HasCountOptions().setTimeout(TIMEOUT_MS));
   }
 }

@@ -54,7 +54,7 @@ final class NodeProvider implements AutoCloseable {
     ServerProcesses.await("the provider: " + line, () -> Files.readAllLines(output).contains(line));
   }
 
-  /// The codes that were redeemed, and the tokens issued for them.
+  /// Returns the redeemed codes and the tokens issued for them.
   List<String> issued() throws IOException {
     return Files.readAllLines(output).stream()
         .filter(line -> line.startsWith("issued "))

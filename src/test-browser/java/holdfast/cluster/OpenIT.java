@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// From the delivered `servers.properties` to a phone in the same network. Servers and phone are in
-/// network namespaces of their own, joined by a cable, which only root can make.
+/// Tests the path from the default `servers.properties` to a phone on the same network. The servers
+/// and the phone run in separate network namespaces joined by a veth pair, which requires root.
 @Tag("nightly")
 @Tag("browser")
 final class OpenIT {
@@ -34,7 +34,7 @@ final class OpenIT {
   private static final String ADDRESS = "10.79.0.1";
   private static final long COMMAND_MINUTES_MAX = 4;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private boolean isConnected;
 
   /// Runs a command and returns what it printed.
@@ -57,7 +57,7 @@ final class OpenIT {
             "src/main/launcher/holdfast",
             command,
             "--config",
-            folder.resolve("servers.properties").toString()));
+            directory.resolve("servers.properties").toString()));
     return run(words.toArray(String[]::new));
   }
 
@@ -91,7 +91,7 @@ final class OpenIT {
 
   @Test
   void aPhoneJoinsAndStaysConnectedWhenItsServerDies() throws Exception {
-    Files.copy(Path.of("servers.properties"), folder.resolve("servers.properties"));
+    Files.copy(Path.of("servers.properties"), directory.resolve("servers.properties"));
     assertMentions(
         holdfast("open"),
         "\n  https://" + ADDRESS + ":8190\n",
@@ -100,7 +100,7 @@ final class OpenIT {
         "tls.certificate");
     Path chromium =
         Files.createFile(
-            folder.resolve("chromium"),
+            directory.resolve("chromium"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     Files.writeString(
         chromium, "#!/bin/sh\nexec ip netns exec %s chromium \"$@\"\n".formatted(PHONE));
@@ -119,13 +119,13 @@ final class OpenIT {
       anna.enterRoom("#town");
       anna.say("hello");
       anna.sees("hello");
-      postAsThePageSays(anna);
+      postWithTheShownCommand(anna);
       anna.button("Settings of anna").click();
       page.locator("a[href='https://" + ADDRESS + ":8195']").waitFor();
       page.keyboard().press("Escape");
       String status = page.locator(".status").first().textContent();
       String server = status.replaceAll("\\D", "");
-      run("kill", "-9", Files.readString(folder.resolve("data/server-" + server + "/pid")).strip());
+      run("kill", "-9", Files.readString(directory.resolve("data/server-" + server + "/pid")).strip());
       anna.say("still here");
       anna.sees("still here");
       page.reload();
@@ -134,7 +134,7 @@ final class OpenIT {
   }
 
   /// Adds a webhook, and runs its `curl` line on the phone.
-  private static void postAsThePageSays(ChatPage anna) throws Exception {
+  private static void postWithTheShownCommand(ChatPage anna) throws Exception {
     anna.page()
         .getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("About #town"))
         .click();

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Single sign-on in a real browser, with a real provider, while the page's server is killed at
-/// each step. `SingleSignOnTest` has the tokens that a real provider does not issue.
+/// Tests single sign-on with a real browser and provider, killing the connected server at each
+/// step. `SingleSignOnTest` covers the tokens that a real provider does not issue.
 @Tag("nightly")
 @Tag("browser")
 final class SingleSignOnIT {
@@ -32,8 +32,9 @@ final class SingleSignOnIT {
       }\
       """;
 
-  /// Drops the first successful answer to SSO_TOKEN, as if its server had died before sending it.
-  private static final String LOSE_ANSWER =
+  /// Drops the first successful response to SSO_TOKEN, as if the server had crashed before sending
+  /// it.
+  private static final String DROP_RESPONSE =
       """
       globalThis.WebSocket = class extends WebSocket {
         constructor(...parameters) {
@@ -41,21 +42,21 @@ final class SingleSignOnIT {
           this.addEventListener('message', event => {
             if (sessionStorage.lost || !/"token":"[^"]+"}/.test(event.data)) return;
             sessionStorage.lost = true;
-            console.log('answer lost');
+            console.log('response lost');
             event.stopImmediatePropagation();
           });
         }
       };\
       """;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private ServerProcesses servers;
   private Browsers browsers;
   private String address;
 
   @Test
-  void peopleSignInWhileTheirServerIsKilledAtEachStep() throws Exception {
+  void usersSignInWhileTheirServerIsKilledAtEachStep() throws Exception {
     NodeProvider.require();
     int port = FreePorts.take(1).getFirst();
     try (Browsers chromium = Browsers.start();
@@ -65,18 +66,18 @@ final class SingleSignOnIT {
                 "web.address=127.0.0.1",
                 "oidc.issuer=http://127.0.0.1:" + port,
                 "oidc.client=chat",
-                "oidc.secret.file=" + Files.writeString(folder.resolve("s"), NodeProvider.SECRET),
+                "oidc.secret.file=" + Files.writeString(directory.resolve("s"), NodeProvider.SECRET),
                 "oidc.allow=groups=staff")) {
       browsers = chromium;
       servers = cluster;
       start(servers.all());
       address = WebPageIT.address(servers, 1) + "/";
-      try (NodeProvider provider = new NodeProvider(port, address, folder.resolve("provider"))) {
+      try (NodeProvider provider = new NodeProvider(port, address, directory.resolve("provider"))) {
         provider.await("listening");
-        ChatPage anna = signInAcrossThreeDeaths(provider);
+        ChatPage anna = signInAcrossThreeCrashes(provider);
         String password = generatePassword(anna);
         linkAnExistingAccount();
-        int survivor = signInAcrossALostAnswer();
+        int survivor = signInAcrossALostResponse();
         try (RawClient console = RawClient.connect(servers.clientPort(survivor))) {
           console.ok("LOGIN", "{'username':'anna','password':'%s'}".formatted(password));
           JsonNode users = console.ok("USERS", "{'pattern':'*'}", "'read':'linearizable'");
@@ -91,8 +92,9 @@ final class SingleSignOnIT {
     }
   }
 
-  /// Servers die before the sign-in, during the visit to the provider, and with the code spent.
-  private ChatPage signInAcrossThreeDeaths(NodeProvider provider) throws Exception {
+  /// Kills a server before the sign-in, during the visit to the provider, and after the code is
+  /// redeemed.
+  private ChatPage signInAcrossThreeCrashes(NodeProvider provider) throws Exception {
     ChatPage anna = open(browsers.visitor());
     int first = killServerOf(anna);
     int second = serverOf(anna, first);
@@ -109,11 +111,11 @@ final class SingleSignOnIT {
     return anna;
   }
 
-  /// The server dies after it has created the account. The provider calls ben "ANNA", so he must
-  /// choose another name. Returns a server that still runs.
-  private int signInAcrossALostAnswer() throws Exception {
+  /// Kills the server after it has created the account. The provider calls ben "ANNA", so he must
+  /// choose another name. Returns a server that is still running.
+  private int signInAcrossALostResponse() throws Exception {
     BrowserContext visitor = browsers.phone();
-    visitor.addInitScript(LOSE_ANSWER);
+    visitor.addInitScript(DROP_RESPONSE);
     ChatPage ben = open(visitor);
     ben.button(SIGN_IN).click();
     authenticate(ben, "ANNA");
@@ -121,14 +123,14 @@ final class SingleSignOnIT {
     ben.page()
         .waitForConsoleMessage(
             new Page.WaitForConsoleMessageOptions()
-                .setPredicate(message -> message.text().equals("answer lost")),
+                .setPredicate(message -> message.text().equals("response lost")),
             () -> ben.button("Continue").click());
     int killed = killServerOf(ben);
     ben.page().getByText("You are signed in as ben.").waitFor();
     return servers.allBut(killed).getFirst();
   }
 
-  /// That needs a recent authentication, which then holds in all tabs.
+  /// Generates an app password. This requires reauthentication, which then applies to all tabs.
   private String generatePassword(ChatPage anna) {
     ChatPage otherTab = open(anna.page().context());
     anna.button("Settings of anna").click();
@@ -172,7 +174,8 @@ final class SingleSignOnIT {
     servers.awaitPrimary();
   }
 
-  /// Opens the page, and waits for the service worker, which shows it when its server is dead.
+  /// Opens the web client and waits for the service worker, which serves it while its server is
+  /// down.
   private ChatPage open(BrowserContext visitor) {
     Page page = browsers.open(visitor, address);
     page.evaluate("navigator.serviceWorker.ready.then(() => true)");
@@ -180,7 +183,7 @@ final class SingleSignOnIT {
   }
 
   private static void authenticate(ChatPage chat, String login) {
-    // A late autofocus would take the password.
+    // Wait for the autofocus, which could otherwise move the focus while the password is typed.
     chat.page().locator("[name=login]:focus").waitFor();
     chat.page().locator("[name=login]").fill(login);
     chat.page().locator("[name=password]").fill("any");

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 /// share one server and one browser. Screenshots go to `target/screens`.
 @Tag("browser")
 final class WebPageAdminIT {
-  /// Refuses the first password reset as a server does after ten minutes, which a test cannot wait.
+  /// Rejects the first password reset as a server does ten minutes after sign-in, which is too long
+  /// for a test to wait.
   private static final String OLD_SIGN_IN =
       """
       const { send } = WebSocket.prototype;

@@ -19,20 +19,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Uses every button, menu entry and switch of the chat page, and looks at another person's page
-/// for what it did. A new one has to be used here, too.
+/// Uses every button, menu item and switch of the web client, and checks the effect on another
+/// user's page. The test fails if a control is never used.
 @Tag("nightly")
 @Tag("browser")
 final class WebPageButtonsIT {
-  /// Notes the names of the controls that were on the screen, and of those that were clicked.
+  /// Records the names of the controls that were shown, and of those that were clicked.
   private static final String RECORDER =
       """
       const CONTROLS = 'button, a.icon-button, input[type=checkbox], input[type=radio]';
       const LISTS = '.emoji-grid, .emoji-groups, .choose, .reactions, .name-button';
       const seen = new Set();
-      // Shown or not by the load: a busy server ends a search early.
+      // Shown only under load, when a server ends a search early.
       const used = new Set(['Older results']);
-      // Shown until the list is loaded, with two buttons that the list has, too.
+      // Shown until the list is loaded. Its two buttons duplicate those of the list.
       const isWelcome = control => control.closest('[aria-labelledby=welcome]');
       // One button, whose text changes when a message arrives.
       const toNewest = control => (control.matches('.to-newest') ? 'Newest messages' : null);
@@ -260,21 +260,21 @@ final class WebPageButtonsIT {
   private void attachFiles() {
     attach("Take a photo", "wrong.txt");
     click("Remove wrong.txt");
-    attach("Choose pictures or files", "notes.txt");
+    attach("Choose images or files", "notes.txt");
     alice.button("Remove notes.txt").waitFor();
-    // Files wait with the draft.
+    // Attachments are kept with the draft.
     toList();
     alice.page().getByRole(AriaRole.LINK, named("^bob")).first().click();
     assertThat(alice.button("Remove notes.txt")).hasCount(0);
     toList();
     alice.page().getByRole(AriaRole.LINK, named("^#town")).click();
     click("Remove notes.txt");
-    attach("Choose pictures or files", "notes.txt");
+    attach("Choose images or files", "notes.txt");
     say("my notes");
     message(bob, "my notes").getByRole(AriaRole.LINK, inside("^notes.txt")).waitFor();
   }
 
-  /// Only a phone has a menu of sources.
+  /// Attaches a file. Only a phone shows a menu of sources.
   private void attach(String source, String name) {
     Runnable open =
         () -> {
@@ -293,7 +293,7 @@ final class WebPageButtonsIT {
     say("long\n".repeat(60));
     message(bob, "long").waitFor();
     click("Show all");
-    // New messages keep the end in view, until a person has moved away from it.
+    // The list follows new messages until the user scrolls away from the end.
     alice
         .page()
         .waitForFunction(
@@ -371,14 +371,14 @@ final class WebPageButtonsIT {
 
   private void inviteAndRemove() {
     chooseForBob("Remove from the room");
-    bob.page().getByText("alice has removed you from this room").waitFor();
+    bob.page().getByText("alice removed you from this room").waitFor();
     alice.textbox("Name to invite").fill("bob");
     click("Invite");
     alice.page().getByText("bob is invited.").waitFor();
     bob.button("Join #town").click();
     bob.textbox("Message").waitFor();
     chooseForBob("Ban from the room");
-    bob.page().getByText("alice has removed you from this room").waitFor();
+    bob.page().getByText("alice removed you from this room").waitFor();
     click("Unban bob");
     assertThat(alice.button("Unban bob")).hasCount(0);
     bob.button("Join #town").click();
@@ -417,7 +417,7 @@ final class WebPageButtonsIT {
     alice.textbox("Current password").fill(ChatPage.PASSWORD);
     alice.textbox("New password").fill(NEW_PASSWORD);
     click("Change");
-    alice.page().getByText("The password is changed.").waitFor();
+    alice.page().getByText("Password changed.").waitFor();
   }
 
   private void setProfile() {
@@ -430,12 +430,12 @@ final class WebPageButtonsIT {
     assertThat(bob.textbox("Message")).hasValue("@alice ");
     bob.textbox("Message").fill("");
 
-    Locator face = message(bob, "hello bob").locator(".avatar img");
-    FilePayload picture = new FilePayload("me.png", "image/png", bob.page().screenshot());
-    alice.page().waitForFileChooser(() -> click("Choose a picture")).setFiles(picture);
-    assertThat(face).hasJSProperty("naturalWidth", 128);
+    Locator avatar = message(bob, "hello bob").locator(".avatar img");
+    FilePayload image = new FilePayload("me.png", "image/png", bob.page().screenshot());
+    alice.page().waitForFileChooser(() -> click("Choose a picture")).setFiles(image);
+    assertThat(avatar).hasJSProperty("naturalWidth", 128);
     click("Remove the picture");
-    assertThat(face).hasCount(0);
+    assertThat(avatar).hasCount(0);
   }
 
   private void signInElsewhere() {
@@ -495,7 +495,8 @@ final class WebPageButtonsIT {
     return alice.page().getByRole(AriaRole.BUTTON, named(pattern));
   }
 
-  /// Clicks the button of this name. Of several, the last one lies above the others.
+  /// Clicks the button with this name. If there are several, it takes the last, which is the
+  /// topmost.
   private void click(String name) {
     alice.button(name).last().click();
   }

@@ -70,7 +70,7 @@ final class WebPageFilesIT {
     }
   }
 
-  /// Black lines on a transparent ground.
+  /// Returns an image of black lines on a transparent background.
   private static FilePayload drawing(String name, int width, int height) throws IOException {
     BufferedImage image = new BufferedImage(width, height, BufferedImage.TYPE_INT_ARGB);
     for (int y = 0; y < height; y += 20) {
@@ -112,7 +112,7 @@ final class WebPageFilesIT {
     screenshot("viewer");
     anna.button("Zoom").tap();
     assertThat(shown).hasJSProperty("width", 1080);
-    anna.button("Next picture").tap();
+    anna.button("Next image").tap();
     assertThat(shown).hasAttribute("alt", "plan.png");
     anna.button("Close").tap();
   }
@@ -141,7 +141,7 @@ final class WebPageFilesIT {
 
   private void aRoomListsItsFiles() {
     page.getByTitle("Members and settings").tap();
-    page.getByText("Pictures and files").tap();
+    page.getByText("Images and files").tap();
     assertThat(page.locator(".result-files")).hasCount(4);
     screenshot("list");
   }

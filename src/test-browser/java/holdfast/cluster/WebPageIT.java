@@ -36,13 +36,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// The chat page in a real browser, while servers die, hang and come back.
+/// Tests the web client in a real browser while servers crash, hang and restart.
 @Tag("browser")
 final class WebPageIT {
   private static final String HOSTILE =
       "<img src=x onerror=alert(1)> </script> \u202Egnp.exe 'quotes\" & \uD83D\uDC69\u200D\uD83D\uDD2C";
 
-  /// Whether the service worker is there within two minutes.
+  /// A script that returns whether the service worker is ready within two minutes.
   private static final String WORKER_IS_READY =
       """
       () => Promise.race([
@@ -85,7 +85,7 @@ final class WebPageIT {
         return server.path("web").asString();
       }
     }
-    throw new AssertionError("server " + number + " is no member");
+    throw new AssertionError("server " + number + " is not a member");
   }
 
   private ChatPage enter(BrowserContext visitor, String address, String name) {
@@ -99,7 +99,7 @@ final class WebPageIT {
   }
 
   @Test
-  void twoPeopleTalkWhileTwoOfFiveServersDie() throws Exception {
+  void twoUsersChatWhileTwoOfFiveServersCrash() throws Exception {
     try (ServerProcesses servers = cluster(5)) {
       int first = servers.awaitPrimary();
       ChatPage alice = enter(browsers.visitor(), address(servers, first), "alice");
@@ -127,13 +127,13 @@ final class WebPageIT {
     }
   }
 
-  /// The photo is 3000 × 1000 pixels and lies on its side, as a phone stores it.
+  /// The photo is 3000 × 1000 pixels and stored sideways, as a phone does.
   @Tag("nightly")
   @Test
   void aPhotoArrivesUprightScaledAndWithoutItsLocationAfterWaitingForAMajority() throws Exception {
     try (ServerProcesses servers = cluster(3)) {
       BrowserContext atOne = browsers.visitor();
-      // Her page stays with server 1, however slow that is.
+      // Keep alice connected to server 1, however slow it is.
       for (int number : List.of(2, 3)) {
         atOne.route(address(servers, number) + "/readyz", route -> route.abort());
       }
@@ -141,7 +141,8 @@ final class WebPageIT {
       ChatPage bob = enter(browsers.visitor(), address(servers, 2), "bob");
       alice.enterRoom("#town");
       bob.enterRoom("#town");
-      // A file in place of the directory: these two can store messages, but no files.
+      // Replace the directory with a file, so that these two servers can store messages but not
+      // files.
       for (int number : List.of(2, 3)) {
         Files.createFile(servers.directory(number).resolve("files"));
       }
@@ -155,11 +156,11 @@ final class WebPageIT {
               });
       alice.page().getByText("Send originals").waitFor();
       alice.say("from the beach");
-      alice.log().getByText("on 1 of the 2 servers needed").waitFor();
+      alice.log().getByText("on 1 of 2 required servers").waitFor();
       alice.say("this text does not wait");
       bob.sees("this text does not wait");
       alice.page().reload();
-      alice.log().getByText("on 1 of the 2 servers needed").waitFor();
+      alice.log().getByText("on 1 of 2 required servers").waitFor();
       Files.delete(servers.directory(3).resolve("files"));
       bob.sees("from the beach");
       Files.delete(servers.directory(2).resolve("files"));
@@ -210,7 +211,7 @@ final class WebPageIT {
 
   @Tag("nightly")
   @Test
-  void aHungServerIsLeft() throws Exception {
+  void clientFailsOverFromAHungServer() throws Exception {
     try (ServerProcesses servers = cluster(3)) {
       int primary = servers.awaitPrimary();
       ChatPage alice = enter(browsers.visitor(), address(servers, primary), "alice");
@@ -270,7 +271,7 @@ final class WebPageIT {
   }
 
   @Test
-  void textsOfStrangersAreText() throws Exception {
+  void untrustedMessagesAreRenderedAsText() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
       ChatPage alice = enter(browsers.visitor(), address(servers, 1), "alice");
       alice.enterRoom("#town");
@@ -297,7 +298,7 @@ final class WebPageIT {
   }
 
   @Test
-  void theKeyboardIsEnough() throws Exception {
+  void worksWithKeyboardOnly() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
       Page page = browsers.open(browsers.visitor(), address(servers, 1));
       ChatPage alice = new ChatPage(page);
@@ -348,7 +349,7 @@ final class WebPageIT {
   }
 
   @Test
-  void aSmallPhoneIsEnough() throws Exception {
+  void worksOnASmallPhone() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
       ChatPage alice = enter(browsers.phone(), address(servers, 1), "alice");
       alice.enterRoom("#town");
@@ -373,7 +374,7 @@ final class WebPageIT {
 
   @Tag("nightly")
   @Test
-  void onAPhoneTheKeyboardAndBackDoNotDisturb() throws Exception {
+  void onAPhoneOverlaysSurviveTheKeyboardAndCloseOnBack() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
       ChatPage alice = enter(browsers.phone(), address(servers, 1), "alice");
       alice.enterRoom("#town");
@@ -405,7 +406,8 @@ final class WebPageIT {
     }
   }
 
-  /// As Chrome does it: elements of its own take the place of texts, whenever these change.
+  /// Simulates Chrome's translation, which replaces text nodes with its own elements whenever they
+  /// change.
   private static final String TRANSLATOR =
       """
       addEventListener('DOMContentLoaded', () => {
@@ -427,7 +429,7 @@ final class WebPageIT {
 
   @Tag("nightly")
   @Test
-  void translatedMessagesAreThereOnce() throws Exception {
+  void translatedMessagesAreNotDuplicated() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
       BrowserContext visitor = browsers.visitor();
       visitor.addInitScript(TRANSLATOR);
@@ -477,18 +479,18 @@ final class WebPageIT {
 
   @Tag("nightly")
   @Test
-  void textsAreTakenAsTheyStandThere() throws Exception {
+  void textIsEditedCopiedAndAutofilledVerbatim() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
       String address = address(servers, 1);
       ChatPage alice = enter(browsers.visitor(), address, "alice");
       alice.enterRoom("#town");
-      // An edit that changes nothing is none.
+      // Saving an unchanged text does not count as an edit.
       alice.say("  indented");
       alice.sees("indented");
       alice.textbox("Message").press("ArrowUp");
       alice.textbox("Edited text").press("Enter");
       assertThat(alice.textbox("Message")).isFocused();
-      // What is copied of a long link is the link.
+      // Copying a truncated link yields the whole URL.
       String link = "https://example.org/" + "long/".repeat(30);
       alice.say(link);
       alice.sees(link);
@@ -531,8 +533,8 @@ final class WebPageIT {
     }
   }
 
-  /// Notes what a browser would ring for.
-  private static final String RINGS =
+  /// Records the notifications that the browser would show.
+  private static final String RECORD_NOTIFICATIONS =
       """
       window.rings = [];
       window.Notification = Object.assign(function () {}, {
@@ -544,10 +546,10 @@ final class WebPageIT {
 
   @Tag("nightly")
   @Test
-  void aMessageToAllRingsOnceAndMovesNothingInTheList() throws Exception {
+  void aMentionOfAllNotifiesOnceAndDoesNotReorderTheList() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
       BrowserContext visitor = browsers.visitor();
-      visitor.addInitScript(RINGS);
+      visitor.addInitScript(RECORD_NOTIFICATIONS);
       ChatPage alice = enter(visitor, address(servers, 1), "alice");
       alice.enterRoom("#town");
       alice.enterRoom("#tower");
@@ -571,7 +573,7 @@ final class WebPageIT {
           .waitForFunction(
               "() => document.querySelector('li .count')?.textContent.trim() === '@2'");
       assertThat(rooms).hasText(new String[] {"tower", "town"});
-      alice.page().waitForTimeout(500); // A second one would ring at the same time.
+      alice.page().waitForTimeout(500); // A duplicate would arrive within this time.
       assertEquals(
           List.of("bob in #town"),
           Stream.of(alice.page(), second)
@@ -582,7 +584,7 @@ final class WebPageIT {
     }
   }
 
-  /// Lets the test see what the service worker shows.
+  /// Exposes the service worker's notifications to the test.
   private static final String NOTIFICATIONS =
       """
       async () => (await (await navigator.serviceWorker.ready).getNotifications())
@@ -671,7 +673,7 @@ final class WebPageIT {
       bob.createAccount("bob");
       bob.page().getByRole(AriaRole.HEADING, named("^#garden$")).waitFor();
       bob.page().getByRole(AriaRole.LINK, named("^#general")).click();
-      // Carol is signed in at another server than the one that the link names.
+      // Carol is signed in at a different server from the one in the link.
       ChatPage carol = enter(browsers.visitor(), address(servers, 2), "carol");
       carol.sees("the first message");
       bob.say("see " + address(servers, 1) + "/#/garden");
@@ -702,14 +704,14 @@ final class WebPageIT {
                   AriaRole.TEXTBOX, new Page.GetByRoleOptions().setName(Pattern.compile("^Link")))
               .inputValue();
       ChatPage phone = new ChatPage(browsers.open(browsers.phone(), link));
-      // Any page can open such a link, for its own account: nobody is signed in unasked.
+      // Any website can open such a link for its own account, so the user must confirm.
       useLink(phone);
       phone.button("Settings of alice").waitFor();
       assertEquals(address(servers, 1) + "/#/", phone.page().url());
-      ChatPage stranger = new ChatPage(browsers.open(browsers.visitor(), link));
-      useLink(stranger);
-      stranger.page().getByText("This link was used").waitFor();
-      assertThat(stranger.textbox("Name")).isVisible();
+      ChatPage otherDevice = new ChatPage(browsers.open(browsers.visitor(), link));
+      useLink(otherDevice);
+      otherDevice.page().getByText("This link has already been used").waitFor();
+      assertThat(otherDevice.textbox("Name")).isVisible();
       assertConsoleIsClean();
       servers.passed();
     }

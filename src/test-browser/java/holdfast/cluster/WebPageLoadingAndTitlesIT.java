@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The web client loads despite failed requests, downloads each file once, and follows an upgrade.
-/// Rooms go by their titles. One server serves all steps.
+/// Tests that the web client loads despite failed requests, downloads each file once, follows an
+/// upgrade, and shows room titles. All steps share one server.
 @Tag("browser")
 final class WebPageLoadingAndTitlesIT {
   private static final String IS_UPGRADED =
@@ -48,7 +48,7 @@ final class WebPageLoadingAndTitlesIT {
       titlesNeverCollide(alice, bob);
       bob.page().close();
 
-      Path next = withChangedStyle(servers.folder().resolve("next.jar"));
+      Path next = withChangedStyle(servers.directory().resolve("next.jar"));
       alice.textbox("Message").fill("a draft");
       servers.kill(1);
       servers.use(next);
@@ -76,7 +76,8 @@ final class WebPageLoadingAndTitlesIT {
     return new ChatPage(page);
   }
 
-  /// Loses a dependency of the chat, which needs a reload, and a view, which needs a new URL.
+  /// Fails one request for a dependency of the chat, which needs a reload, and one for a view,
+  /// which needs a new URL.
   private static ChatPage laterModulesAreRetried(BrowserContext visitor, String address) {
     visitor.route("**/ui/settings.js", Route::abort);
     ChatPage bob = openLosingOnce(visitor, address, "ui/composer.js");
@@ -166,7 +167,7 @@ final class WebPageLoadingAndTitlesIT {
       targetPort = URI.create(address).getPort();
     }
 
-    /// Returns the requested paths. The host name tells one visitor from the others.
+    /// Returns the requested paths. The host name identifies the visitor.
     List<String> paths(String host, String prefix) {
       return requests.stream()
           .filter(request -> request.group(2).equals(host) && request.group(1).startsWith(prefix))

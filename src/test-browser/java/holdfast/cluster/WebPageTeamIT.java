@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// steps share one cluster and one browser, because starting them takes most of the time.
 @Tag("browser")
 final class WebPageTeamIT {
-  /// Chrome on Android, at a server whose certificate it does not trust.
+  /// Simulates Chrome on Android with a server whose certificate it does not trust.
   private static final String ANDROID =
       """
       window.Notification = new Proxy(Notification, { construct() { throw new TypeError('Illegal constructor.'); } });
@@ -37,7 +37,7 @@ final class WebPageTeamIT {
   private ChatPage bob;
 
   @Test
-  void nobodyMissesAMessageThatIsMeantForThem() throws Exception {
+  void noUserMissesAMessageAddressedToThem() throws Exception {
     try (ServerProcesses servers = WebPageIT.cluster(3);
         Browsers browsers = Browsers.start()) {
       int primary = servers.awaitPrimary();

@@ -67,7 +67,7 @@ final class WebPageThreadsIT {
       readingTheThreadClearsEveryBadge();
       aNotificationShowsItsMessageAndLeadsToItsThread();
       aMentionOfANonMemberOffersAnInvitation();
-      // By now no line separates the root from the next message.
+      // At this point no divider separates the root from the next message.
       theToolbarLeavesTheLinkFree();
       assertEquals(List.of(), browsers.problems());
       servers.passed();

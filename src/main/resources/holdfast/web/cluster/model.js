@@ -18,8 +18,8 @@ const COMMIT_STEP_MS = 100;
 
 export function emptyModel() {
   return {
-    answers: {}, // server id → { time, status }, the last STATUS response
-    told: {}, // server id → [terms from its ELECTIONS responses, in local time]
+    responses: {}, // server id → { time, status }, the last STATUS response
+    reported: {}, // server id → [terms from its ELECTIONS responses, in local time]
     offsets: {}, // server id → offset from its clock to local time
     lanes: {}, // server id → [{ from, to, role }], oldest first, without holes
     commits: [], // [{ time, index }], ascending in both
@@ -32,7 +32,7 @@ export function emptyModel() {
  *
  * @param offset the offset from that server's clock to local time
  */
-export function addTold(model, id, elections, offset) {
+export function addElections(model, id, elections, offset) {
   const next = elections.map(election => ({
     ...election,
     time: election.time + offset,
@@ -40,7 +40,7 @@ export function addTold(model, id, elections, offset) {
   }));
   model.offsets[id] = offset;
   const first = next[0]?.term ?? Infinity;
-  model.told[id] = [...(model.told[id] ?? []).filter(({ term }) => term < first), ...next].slice(-TERMS_MAX);
+  model.reported[id] = [...(model.reported[id] ?? []).filter(({ term }) => term < first), ...next].slice(-TERMS_MAX);
 }
 
 /** Returns the local time at which the server in a STATUS row started, or undefined if the row does not say. */
@@ -48,8 +48,8 @@ export function upSince(model, row) {
   return row.up_since && row.up_since + (model.offsets[row.server_id] ?? 0);
 }
 
-export function isFresh(answer, now) {
-  return Boolean(answer) && now - answer.time <= FRESH_MS;
+export function isFresh(response, now) {
+  return Boolean(response) && now - response.time <= FRESH_MS;
 }
 
 /** Returns the row for server `id` in a STATUS response. */
@@ -62,12 +62,12 @@ export function rowOf(status, id) {
  * that knows a primary, otherwise any. Falls back to stale responses if none is fresh.
  */
 export function bestView(model, now) {
-  const answers = Object.entries(model.answers);
-  const fresh = answers.filter(([, answer]) => isFresh(answer, now));
+  const responses = Object.entries(model.responses);
+  const fresh = responses.filter(([, response]) => isFresh(response, now));
   const rank = ([id, { time, status }]) => [status.primary === id ? 2 : status.primary ? 1 : 0, status.term, time];
   return (
-    (fresh.length > 0 ? fresh : answers).reduce(
-      (best, answer) => (best && compare(rank(best), rank(answer)) >= 0 ? best : answer),
+    (fresh.length > 0 ? fresh : responses).reduce(
+      (best, response) => (best && compare(rank(best), rank(response)) >= 0 ? best : response),
       null,
     )?.[1] ?? null
   );
@@ -80,9 +80,9 @@ function compare(left, right) {
 
 /** Returns a server's role as it reports it, or as the best view reports it if the server does not respond. */
 export function roleOf(model, id, now) {
-  const answer = model.answers[id];
-  if (isFresh(answer, now)) {
-    return rowOf(answer.status, id)?.role ?? 'BACKUP';
+  const response = model.responses[id];
+  if (isFresh(response, now)) {
+    return rowOf(response.status, id)?.role ?? 'BACKUP';
   }
   const view = bestView(model, now);
   const row = view && isFresh(view, now) && rowOf(view.status, id);
@@ -103,8 +103,8 @@ export function record(model, now) {
     dropWhile(lane, part => part.to < now - HISTORY_MS);
   }
   const primary = view?.status.primary;
-  const answer = isFresh(model.answers[primary], now) ? model.answers[primary] : null;
-  addCommit(model.commits, answer ? answer.time : now, answer ? rowOf(answer.status, primary).commit_index : 0);
+  const response = isFresh(model.responses[primary], now) ? model.responses[primary] : null;
+  addCommit(model.commits, response ? response.time : now, response ? rowOf(response.status, primary).commit_index : 0);
   dropWhile(model.commits, point => point.time < now - HISTORY_MS - COMMIT_STEP_MS);
 }
 
@@ -184,7 +184,7 @@ function indexReader(commits) {
 export function lastEntries(model, now, count) {
   const view = bestView(model, now);
   const logs = view.status.servers.map(row => {
-    const own = model.answers[row.server_id] && rowOf(model.answers[row.server_id].status, row.server_id);
+    const own = model.responses[row.server_id] && rowOf(model.responses[row.server_id].status, row.server_id);
     const last = Math.max(row.last_index, own?.last_index ?? 0);
     return {
       id: row.server_id,

@@ -2,10 +2,10 @@
 // fail.
 
 import { reachable } from '../core/servers.js';
-import { addTold } from './model.js';
+import { addElections } from './model.js';
 
 /** The interval between two requests to a server. */
-const ASK_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 /** ELECTIONS is requested after each change of primary or term, and at least this often. */
 const ELECTIONS_MS = 15_000;
@@ -20,7 +20,7 @@ const RETRY_MS_MAX = 3_000;
 const PROBE_MS_MAX = 2_000;
 
 /** Storage key for the members' addresses, which are needed after a reload while the page's own server is down. */
-const KEPT = 'cluster.servers';
+const STORAGE_KEY = 'cluster.servers';
 
 /**
  * Keeps `model.responses` and `model.reported` up to date.
@@ -40,71 +40,71 @@ export function pollServers(model, browser) {
     const time = browser.now();
     if (frame.payload.elections) {
       // Estimate the clock offset, assuming that the response took half of the round trip.
-      addTold(model, frame.from, frame.payload.elections, (time + sentAt) / 2 - frame.payload.now);
+      addElections(model, frame.from, frame.payload.elections, (time + sentAt) / 2 - frame.payload.now);
     } else {
-      model.answers[frame.from] = { time, status: frame.payload };
+      model.responses[frame.from] = { time, status: frame.payload };
       const addresses = reachable(frame.payload.servers, frame.web, frame.from)
         .map(row => row.web)
         .filter(Boolean);
       addresses.forEach(reach);
-      keep(browser, addresses);
+      storeAddresses(browser, addresses);
     }
   }
 
-  [browser.location.origin, ...kept(browser)].forEach(reach);
+  [browser.location.origin, ...storedAddresses(browser)].forEach(reach);
 }
 
-function kept(browser) {
-  return browser.storage.get(KEPT) ?? [];
+function storedAddresses(browser) {
+  return browser.storage.get(STORAGE_KEY) ?? [];
 }
 
-function keep(browser, addresses) {
-  if (String(kept(browser)) !== String(addresses)) {
-    browser.storage.set(KEPT, addresses);
+function storeAddresses(browser, addresses) {
+  if (String(storedAddresses(browser)) !== String(addresses)) {
+    browser.storage.set(STORAGE_KEY, addresses);
   }
 }
 
 /** Polls one server indefinitely, and reconnects when necessary. */
 function linkTo(web, browser, onReply) {
-  let pause = RETRY_MS_MIN;
+  let backoff = RETRY_MS_MIN;
 
   async function connect() {
     // Probe with `fetch` first, because Chromium throttles WebSockets after ten failed attempts.
     try {
       await browser.fetch(`${web}/readyz`, { cache: 'no-store', signal: AbortSignal.timeout(PROBE_MS_MAX) });
     } catch {
-      pause = Math.min(RETRY_MS_MAX, pause * 1.5);
-      browser.setTimeout(connect, pause);
+      backoff = Math.min(RETRY_MS_MAX, backoff * 1.5);
+      browser.setTimeout(connect, backoff);
       return;
     }
-    pause = RETRY_MS_MIN;
-    talk(new browser.WebSocket(`${web.replace(/^http/, 'ws')}/ws`));
+    backoff = RETRY_MS_MIN;
+    poll(new browser.WebSocket(`${web.replace(/^http/, 'ws')}/ws`));
   }
 
-  function talk(socket) {
+  function poll(socket) {
     const sent = new Map(); // request id → time sent
     let id = 0;
     let server = null;
-    let heard = browser.now();
+    let lastFrameAt = browser.now();
     let known = ''; // the primary and term of the last ELECTIONS
     let electionsAt = -Infinity;
     let isOpen = true;
 
-    const ask = type => {
+    const send = type => {
       sent.set(++id, browser.now());
       socket.send(JSON.stringify({ type, id }));
     };
 
     function tick() {
       const now = browser.now();
-      if (now - heard > SILENCE_MS_MAX) {
+      if (now - lastFrameAt > SILENCE_MS_MAX) {
         end();
       } else if (isOpen) {
         // Keep at most one request in flight, so that requests do not pile up at a paused server.
         if (socket.readyState === 1 && sent.size === 0) {
-          ask(server === null ? 'HELLO' : 'STATUS');
+          send(server === null ? 'HELLO' : 'STATUS');
         }
-        browser.setTimeout(tick, ASK_MS);
+        browser.setTimeout(tick, POLL_INTERVAL_MS);
       }
     }
 
@@ -112,16 +112,16 @@ function linkTo(web, browser, onReply) {
       if (isOpen) {
         isOpen = false;
         socket.close();
-        browser.setTimeout(connect, pause);
+        browser.setTimeout(connect, backoff);
       }
     }
 
-    socket.onopen = () => ask('HELLO');
+    socket.onopen = () => send('HELLO');
     socket.onclose = end;
     socket.onmessage = ({ data }) => {
       const frame = JSON.parse(data);
       const sentAt = sent.get(frame.id);
-      heard = browser.now();
+      lastFrameAt = browser.now();
       if (sentAt === undefined || frame.type !== 'OK') {
         sent.delete(frame.id);
         return;
@@ -129,18 +129,18 @@ function linkTo(web, browser, onReply) {
       sent.delete(frame.id);
       if (frame.payload.protocol) {
         server = frame.payload.server_id;
-        ask('STATUS');
+        send('STATUS');
         return;
       }
       onReply({ from: server, web, payload: frame.payload }, sentAt);
       const present = `${frame.payload.primary}/${frame.payload.term}`;
-      if (frame.payload.servers && (present !== known || heard - electionsAt > ELECTIONS_MS)) {
+      if (frame.payload.servers && (present !== known || lastFrameAt - electionsAt > ELECTIONS_MS)) {
         known = present;
-        electionsAt = heard;
-        ask('ELECTIONS');
+        electionsAt = lastFrameAt;
+        send('ELECTIONS');
       }
     };
-    browser.setTimeout(tick, ASK_MS);
+    browser.setTimeout(tick, POLL_INTERVAL_MS);
   }
 
   connect();

@@ -17,45 +17,45 @@ export function termText(term) {
  * @param silent the unresponsive servers, which are ignored when deciding whether the last term has ended
  * @returns [{ term, primary, begin, votes, gap, end, why }], ascending; `end` is null for the current primary
  */
-export function mergeTerms(told, silent = []) {
+export function mergeTerms(reported, silent = []) {
   const byTerm = new Map();
-  for (const [teller, elections] of Object.entries(told)) {
+  for (const [reporter, elections] of Object.entries(reported)) {
     for (const election of elections) {
-      const tellers = byTerm.get(election.term) ?? new Map();
-      const first = tellers.get(teller);
+      const reporters = byTerm.get(election.term) ?? new Map();
+      const first = reporters.get(reporter);
       // A server that loses its primary and then finds it again reports the same term twice.
-      tellers.set(teller, {
+      reporters.set(reporter, {
         ...election,
         begin: first?.begin ?? election.time,
         end: election.ended ?? null,
       });
-      byTerm.set(election.term, tellers);
+      byTerm.set(election.term, reporters);
     }
   }
   const terms = [...byTerm].sort(([left], [right]) => left - right);
-  return terms.map(([term, tellers], i) => oneTerm(term, tellers, terms[i + 1]?.[1], silent));
+  return terms.map(([term, reporters], i) => oneTerm(term, reporters, terms[i + 1]?.[1], silent));
 }
 
-function oneTerm(term, tellers, nextTellers, silent) {
-  const all = [...tellers.values()];
+function oneTerm(term, reporters, nextReporters, silent) {
+  const all = [...reporters.values()];
   const primary = all[0].primary;
-  const own = tellers.get(primary);
-  const begin = Math.min(...all.map(told => told.begin));
-  const next = nextTellers && [...nextTellers.values()];
-  const nextBegin = next ? Math.min(...next.map(told => told.begin)) : Infinity;
+  const own = reporters.get(primary);
+  const begin = Math.min(...all.map(reported => reported.begin));
+  const next = nextReporters && [...nextReporters.values()];
+  const nextBegin = next ? Math.min(...next.map(reported => reported.begin)) : Infinity;
   // Prefer the next primary's report of how this term ended.
-  const successor = next && tellers.get(next[0].primary);
+  const successor = next && reporters.get(next[0].primary);
   const loss = next
     ? successor && successor.end !== null
       ? successor
       : firstLoss(all)
-    : lossByMost([...tellers].filter(([teller]) => !silent.includes(teller)).map(([, says]) => says));
+    : lossByMost([...reporters].filter(([reporter]) => !silent.includes(reporter)).map(([, report]) => report));
   return {
     term,
     primary,
     begin,
     votes: own?.votes ?? [],
-    gap: (own?.gap_ms !== undefined ? own : all.find(told => told.gap_ms !== undefined))?.gap_ms ?? null,
+    gap: (own?.gap_ms !== undefined ? own : all.find(reported => reported.gap_ms !== undefined))?.gap_ms ?? null,
     end: loss ? Math.max(begin, Math.min(loss.end, nextBegin)) : next ? nextBegin : null,
     why: loss?.why ?? null,
   };
@@ -93,20 +93,20 @@ export function gaps(terms) {
  * which are exact. The other roles come from polling.
  */
 export function laneParts(lane, terms, id, from, to) {
-  const reigns = terms
+  const tenures = terms
     .filter(term => term.primary === id)
     .map(term => ({ from: term.begin, to: term.end ?? to, role: 'PRIMARY' }));
   const rest = [];
   for (const part of lane) {
     const begin = rest.at(-1)?.to ?? part.from;
     if (part.role === 'PRIMARY') {
-      const end = reigns.findLast(reign => reign.from <= part.to && reign.to >= part.from)?.to ?? part.to;
+      const end = tenures.findLast(tenure => tenure.from <= part.to && tenure.to >= part.from)?.to ?? part.to;
       rest.push({ from: begin, to: Math.max(begin, Math.min(part.to, end)), role: 'BACKUP' });
     } else {
       rest.push({ from: begin, to: part.to, role: part.role });
     }
   }
-  return [...rest, ...reigns]
+  return [...rest, ...tenures]
     .map(part => ({ ...part, from: Math.max(from, part.from), to: Math.min(to, part.to) }))
     .filter(part => part.to > part.from);
 }

@@ -24,7 +24,7 @@ const ELECTIONS_SHOWN = 5;
  */
 export function ClusterView({ model, now, extra: { header = null, actions = null, timeline = null } = {} }) {
   const view = bestView(model, now);
-  const terms = presentTerms(model, now);
+  const terms = currentTerms(model, now);
   const last = terms.at(-1);
   const ids = view?.status.servers.map(row => row.server_id);
   return html`
@@ -42,10 +42,10 @@ export function ClusterView({ model, now, extra: { header = null, actions = null
 }
 
 /** Returns the terms that the servers report. */
-export function presentTerms(model, now) {
+export function currentTerms(model, now) {
   return mergeTerms(
-    model.told,
-    Object.keys(model.told).filter(id => !isFresh(model.answers[id], now)),
+    model.reported,
+    Object.keys(model.reported).filter(id => !isFresh(model.responses[id], now)),
   );
 }
 
@@ -99,11 +99,11 @@ function Servers({ model, now, view, terms, actions }) {
 function Server({ row, hasPrimary, model, now, terms, actions }) {
   const id = row.server_id;
   const role = roleOf(model, id, now);
-  const answer = model.answers[id];
+  const response = model.responses[id];
   // The server's own report is more recent than the primary's view of it.
-  const own = (isFresh(answer, now) && rowOf(answer.status, id)) || row;
-  const reign = terms.findLast(term => term.primary === id && term.end === null);
-  const since = role === 'PRIMARY' && reign ? reign.begin : upSince(model, own);
+  const own = (isFresh(response, now) && rowOf(response.status, id)) || row;
+  const tenure = terms.findLast(term => term.primary === id && term.end === null);
+  const since = role === 'PRIMARY' && tenure ? tenure.begin : upSince(model, own);
   const isUp = role !== SILENT;
   return html`
     <tr role="row" class=${role.toLowerCase()}>
@@ -173,7 +173,7 @@ function Opinions({ model, now }) {
       <h2 id="opinions">What each server says</h2>
       <p class=${agree ? 'remark' : 'notice warn'}>${text}</p>
       <ul class="opinions">
-        ${all.map(({ id, text: says, isOdd }) => html`<li key=${id} class=${isOdd ? 'odd' : ''}><b>Server ${id}</b><span>${says}</span></li>`)}
+        ${all.map(({ id, text: report, isOdd }) => html`<li key=${id} class=${isOdd ? 'odd' : ''}><b>Server ${id}</b><span>${report}</span></li>`)}
       </ul>
     </section>`;
 }

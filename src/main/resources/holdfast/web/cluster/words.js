@@ -100,36 +100,36 @@ export function opinions(model, now) {
   const view = bestView(model, now);
   const ids = view?.status.servers.map(row => row.server_id) ?? [];
   const believed = id => {
-    const answer = model.answers[id];
-    return isFresh(answer, now) ? `${answer.status.primary ?? ''}/${answer.status.term}` : null;
+    const response = model.responses[id];
+    return isFresh(response, now) ? `${response.status.primary ?? ''}/${response.status.term}` : null;
   };
   const common = view && isFresh(view, now) ? `${view.status.primary ?? ''}/${view.status.term}` : null;
-  const all = ids.map(id => ({ id, text: opinion(model.answers[id], now), isOdd: believed(id) !== common }));
-  const answering = all.filter(({ id }) => believed(id) !== null);
+  const all = ids.map(id => ({ id, text: opinion(model.responses[id], now), isOdd: believed(id) !== common }));
+  const responding = all.filter(({ id }) => believed(id) !== null);
   const silent = all.filter(({ id }) => believed(id) === null).map(({ id }) => id);
-  const odd = answering.filter(({ isOdd }) => isOdd).map(({ id }) => id);
+  const odd = responding.filter(({ isOdd }) => isOdd).map(({ id }) => id);
   const agree = odd.length === 0;
   const about = view?.status.primary ? `that server ${view.status.primary} is primary` : 'that there is no primary';
   const parts = [
-    answering.length === 0
+    responding.length === 0
       ? 'No server is responding.'
       : !agree
         ? `${capital(servers(odd))} ${odd.length === 1 ? 'disagrees' : 'disagree'}.`
-        : answering.length === 1
-          ? `Server ${answering[0].id} says ${about}.`
-          : `${silent.length === 0 ? 'All' : 'The'} ${answering.length} ${silent.length === 0 ? 'servers' : 'responding servers'} agree ${about}.`,
-    silent.length > 0 && answering.length > 0
+        : responding.length === 1
+          ? `Server ${responding[0].id} says ${about}.`
+          : `${silent.length === 0 ? 'All' : 'The'} ${responding.length} ${silent.length === 0 ? 'servers' : 'responding servers'} agree ${about}.`,
+    silent.length > 0 && responding.length > 0
       ? `${capital(servers(silent))} ${silent.length === 1 ? 'is' : 'are'} not responding.`
       : '',
   ];
   return { text: parts.filter(Boolean).join(' '), agree, opinions: all };
 }
 
-function opinion(answer, now) {
-  if (!isFresh(answer, now)) {
-    return answer ? `No response for ${span(now - answer.time)}` : 'No response yet';
+function opinion(response, now) {
+  if (!isFresh(response, now)) {
+    return response ? `No response for ${span(now - response.time)}` : 'No response yet';
   }
-  const { primary, term, why } = answer.status;
+  const { primary, term, why } = response.status;
   return primary ? `Server ${primary} is primary in term ${termText(term)}` : capital(why ?? 'there is no primary');
 }
 

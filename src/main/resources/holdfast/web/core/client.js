@@ -22,21 +22,21 @@ import { Timers } from './timers.js';
 import { markedUnread, positionAfter, positionOf, unreadMentions, unreadOf } from './unread.js';
 import { Writes } from './writes.js';
 
-const READ_PATIENCE_MS = 15_000;
-const WRITE_PATIENCE_MS = 60_000;
+const READ_TIMEOUT_MS = 15_000;
+const WRITE_TIMEOUT_MS = 60_000;
 
 // If the server demands a longer back-off than this, sign-in fails with an error instead of waiting silently.
-const LOGIN_PAUSE_MAX_MS = 3_000;
+const LOGIN_BACKOFF_MAX_MS = 3_000;
 
-const SIGN_OUT_PATIENCE_MS = 2_000;
+const SIGN_OUT_TIMEOUT_MS = 2_000;
 
 // Time allowed for another tab that has just changed the password to store the new token.
-const TOKEN_PATIENCE_MS = 500;
+const NEW_TOKEN_WAIT_MS = 500;
 
-const READ_MARK_PAUSE_MS = 300;
-const RETURN_PAUSE_MS = 200;
-const ROOM_PAUSE_MS = 100;
-const TYPING_PAUSE_MS = 3_000;
+const READ_MARK_DELAY_MS = 300;
+const PREFERENCES_DELAY_MS = 200;
+const ROOM_REFRESH_DELAY_MS = 100;
+const TYPING_INTERVAL_MS = 3_000;
 
 // Creates the chat client that the UI uses. Tests pass `replacements` for parts of the browser environment.
 /** @param {Partial<Environment>} replacements */
@@ -84,7 +84,7 @@ class Client {
     this.#requests = new Requests(env, {
       onWritten: index => this.#session.wrote(index),
       onLeave: () => this.#connector.leave(),
-      onNotLoggedIn: error => this.#onLoginRefused(error),
+      onNotLoggedIn: error => this.#onLoginRejected(error),
     });
     this.#sync = new Sync({
       env,
@@ -105,18 +105,18 @@ class Client {
     this.#room = new Room(this.#store, read);
     this.#profiles = new Profiles(this.#store, this.#timers, read);
     this.#connector = new Connector(env, this.#servers, this.#session, {
-      onRefused: why => this.#showRefusal(`The server rejected this page: ${why}. Contact the server operator.`),
+      onRejected: why => this.#showRejection(`The server rejected this page: ${why}. Contact the server operator.`),
       onSearching: () => this.#showConnection('connecting'),
       onDraining: () => this.#requests.pause(),
       onRecovered: () => this.#showConnection('connected'),
       onLost: () => this.#onLost(),
       onConnected: (connection, login) => this.#onConnected(connection, login),
-      onLoginRefused: error => this.#onLoginRefused(error),
+      onLoginRejected: error => this.#onLoginRejected(error),
       onEvent: (type, event) => this.#onEvent(type, event),
     });
     env.onHide(() => this.#outbox.leave());
     env.onWake(() => this.#outbox.comeBack());
-    env.attention.subscribe(() => env.attention.isPresent && this.#refreshSilentChanges());
+    env.attention.subscribe(() => env.attention.isPresent && this.#refreshBestEffortState());
     env.onStorage(key => this.#onStored(Storage.nameOf(key)));
     this.#store.change({ phase: 'signedOut', servers: this.#servers.list });
     if (this.#session.token) this.#beginAccount();
@@ -144,8 +144,8 @@ class Client {
   // Sends any request in PROTOCOL.md. A write is retried across failovers and takes effect only once.
   async request(type, payload = {}, { write = false } = {}) {
     const options = write
-      ? { requestId: this.#env.randomId(), since: this.#requests.index, patience: WRITE_PATIENCE_MS }
-      : { patience: READ_PATIENCE_MS };
+      ? { requestId: this.#env.randomId(), since: this.#requests.index, timeoutMs: WRITE_TIMEOUT_MS }
+      : { timeoutMs: READ_TIMEOUT_MS };
     return this.#requests.add({ type, payload, ...options });
   }
 
@@ -174,14 +174,14 @@ class Client {
   }
 
   // Reauthenticates with the password, which administrative changes require. The login session stays the same.
-  async renewSignIn(password) {
+  async reauthenticate(password) {
     const { token } = await this.#requests.add({
       type: 'LOGIN',
       payload: { username: this.state.me, password, cursor: this.#session.cursor },
-      patience: READ_PATIENCE_MS,
-      pauseMax: LOGIN_PAUSE_MAX_MS,
+      timeoutMs: READ_TIMEOUT_MS,
+      backoffMaxMs: LOGIN_BACKOFF_MAX_MS,
     });
-    this.#session.keepToken(token);
+    this.#session.storeToken(token);
   }
 
   // Signs in without a password. The guest account is deleted soon after its last tab is closed.
@@ -192,7 +192,7 @@ class Client {
   // Turns a guest into a regular account by setting a password. The username, rooms and messages are kept.
   async keepAccount(password) {
     await this.request('REGISTER', { username: this.state.me, password, general: true }, { write: true });
-    this.#session.keepToken(this.#session.token, false);
+    this.#session.storeToken(this.#session.token, false);
     this.#store.change({ isGuest: false });
   }
 
@@ -208,8 +208,8 @@ class Client {
       const { username, token } = await this.#requests.add({
         type: 'SSO_TOKEN',
         payload,
-        patience: WRITE_PATIENCE_MS,
-        pauseMax: LOGIN_PAUSE_MAX_MS,
+        timeoutMs: WRITE_TIMEOUT_MS,
+        backoffMaxMs: LOGIN_BACKOFF_MAX_MS,
       });
       const mustLogOut = this.#session.token !== null && !payload.link;
       const isOtherAccount = username !== this.#session.username;
@@ -217,7 +217,7 @@ class Client {
       this.#session.begin({ username, token, cursor: null });
       // Bypasses Session.end: otherwise every tab would revoke the old session at once and conclude that the new one
       // had ended.
-      if (mustLogOut) await this.#connector.connection?.call('LOGOUT', { end: true }, {}, SIGN_OUT_PATIENCE_MS);
+      if (mustLogOut) await this.#connector.connection?.call('LOGOUT', { end: true }, {}, SIGN_OUT_TIMEOUT_MS);
       if (isOtherAccount) this.#beginAccount();
     } finally {
       this.#isReplacingLogin = false;
@@ -226,22 +226,22 @@ class Client {
   }
 
   async #signIn(payload, options = {}) {
-    const answer = await this.#requests.add({
+    const response = await this.#requests.add({
       type: 'LOGIN',
       payload,
-      patience: READ_PATIENCE_MS,
-      pauseMax: LOGIN_PAUSE_MAX_MS,
+      timeoutMs: READ_TIMEOUT_MS,
+      backoffMaxMs: LOGIN_BACKOFF_MAX_MS,
       ...options,
     });
-    this.#session.begin(answer);
+    this.#session.begin(response);
     this.#beginAccount();
-    this.#store.change({ isAdministrator: answer.administrator === true, isSso: answer.sso === true });
-    this.#load(answer);
+    this.#store.change({ isAdministrator: response.administrator === true, isSso: response.sso === true });
+    this.#load(response);
   }
 
   // Waits briefly for pending writes, then signs out. The token is revoked on the next connection to a server.
   async signOut() {
-    const end = this.#env.monotonic() + SIGN_OUT_PATIENCE_MS;
+    const end = this.#env.monotonic() + SIGN_OUT_TIMEOUT_MS;
     while (this.#requests.hasWrites && this.#env.monotonic() < end) {
       await new Promise(resolve => this.#env.setTimeout(resolve, 20));
     }
@@ -255,8 +255,8 @@ class Client {
     this.#session.passwords = [password, old];
     try {
       const { token } = await this.request('SET_PASSWORD', { old, new: password }, { write: true });
-      this.#session.keepToken(token);
-      this.#files.forgetLinks();
+      this.#session.storeToken(token);
+      this.#files.clearLinks();
     } finally {
       this.#session.passwords = [];
     }
@@ -280,26 +280,24 @@ class Client {
     this.#mentions.clear();
     this.#alerts.clear();
     this.#readMarks.clear();
-    this.#files.forgetLinks();
+    this.#files.clearLinks();
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
   }
 
   // Handles a rejected login. Returns true if there was a session. Waits before signing out, because another tab may
   // have changed the password and be about to store a new token. Only the first rejection counts: later ones on the
   // same connection still refer to the old token.
-  #onLoginRefused(error) {
+  #onLoginRejected(error) {
     if (this.#isReplacingLogin) return false;
     const { token } = this.#session;
-    if (token) this.#timers.once('refused', TOKEN_PATIENCE_MS, () => this.#renewLogin(token, error));
+    if (token) this.#timers.once('rejected', NEW_TOKEN_WAIT_MS, () => this.#renewLogin(token, error));
     return token !== null;
   }
 
   #renewLogin(token, error) {
     this.#session.read();
     if (this.#session.token === token) {
-      const text = this.#session.isGuest
-        ? 'Your guest session has ended.'
-        : `You were signed out: ${error.message}`;
+      const text = this.#session.isGuest ? 'Your guest session has ended.' : `You were signed out: ${error.message}`;
       this.#session.end(true);
       this.#endAccount({ id: ++this.#noticeId, kind: 'info', text });
     }
@@ -329,14 +327,14 @@ class Client {
     const { server_id: id, host, client_port: port, web = null } = connection.server;
     this.#store.change({ servers: this.#servers.list });
     this.#showConnection('connected', { id, address: `${host}:${port}`, web }, connection.isSolo);
-    const { takesGuests, sso } = connection;
-    this.#store.change({ connection: { ...this.state.connection, takesGuests, sso } });
-    this.#showRefusal(null);
+    const { allowsGuests, sso } = connection;
+    this.#store.change({ connection: { ...this.state.connection, allowsGuests, sso } });
+    this.#showRejection(null);
     this.#showPrimary(connection.hasPrimary);
     this.#requests.use(connection);
     if (!login) return;
-    this.#files.forgetLinks();
-    this.#session.keepToken(login.token, login.guest === true);
+    this.#files.clearLinks();
+    this.#session.storeToken(login.token, login.guest === true);
     this.#store.change({
       isGuest: this.#session.isGuest,
       isAdministrator: login.administrator === true,
@@ -346,16 +344,16 @@ class Client {
     if (!this.#session.cursor || login.reset) this.#load(login);
     else {
       this.#sync.refreshPresence();
-      this.#refreshSilentChanges();
+      this.#refreshBestEffortState();
       this.#mentions.refresh();
     }
   }
 
   // Reloads preferences and unread marks. Their change events are best-effort and may have been missed.
-  #refreshSilentChanges() {
+  #refreshBestEffortState() {
     const { phase, connection } = this.state;
     if (phase !== 'signedIn' || connection.status !== 'connected') return;
-    this.#timers.once('preferences', RETURN_PAUSE_MS, () => this.#sync.loadPreferences());
+    this.#timers.once('preferences', PREFERENCES_DELAY_MS, () => this.#sync.loadPreferences());
     this.#mentions.refreshIfUnread();
   }
 
@@ -366,9 +364,9 @@ class Client {
     this.#store.change({ connection: { ...connection, status, server, since, solo } });
   }
 
-  #showRefusal(refusal) {
-    this.#requests.refusal = refusal;
-    this.#store.change({ connection: { ...this.state.connection, refusal } });
+  #showRejection(rejection) {
+    this.#requests.rejection = rejection;
+    this.#store.change({ connection: { ...this.state.connection, rejection } });
   }
 
   #showPrimary(isKnown) {
@@ -416,7 +414,7 @@ class Client {
     if (type === 'MESSAGE' && event.notifies?.includes(this.state.me)) this.#profiles.want(event.sender);
     if (event.cursor) this.#session.cursor = event.cursor;
     if (type === 'ROOM' && event.change !== 'topic' && event.room === this.state.open?.name) {
-      this.#timers.once('room', ROOM_PAUSE_MS, () => this.#room.refresh());
+      this.#timers.once('room', ROOM_REFRESH_DELAY_MS, () => this.#room.refresh());
     }
   }
 
@@ -554,7 +552,7 @@ class Client {
     if (!name || seq <= readSeq) return;
     this.#readMarks.set(name, seq);
     this.#store.set(readUpTo(this.state, name, seq));
-    this.#timers.once(`read ${name}`, READ_MARK_PAUSE_MS, () =>
+    this.#timers.once(`read ${name}`, READ_MARK_DELAY_MS, () =>
       this.#writes.write('MARK_READ', { conversation: name, seq: this.#readMarks.get(name) }),
     );
   }
@@ -613,9 +611,9 @@ class Client {
 
   typing() {
     const now = this.#env.monotonic();
-    if (!this.state.open || now - this.#typedAt < TYPING_PAUSE_MS) return;
+    if (!this.state.open || now - this.#typedAt < TYPING_INTERVAL_MS) return;
     this.#typedAt = now;
-    this.#connector.connection?.ask('TYPING', { conversation: this.state.open.name }, {}, () => {});
+    this.#connector.connection?.send('TYPING', { conversation: this.state.open.name }, {}, () => {});
   }
 
   draft(name) {

@@ -17,10 +17,10 @@ const duration = ms =>
  */
 export function sentence(error) {
   const { code, message, retryAfter } = error ?? {};
-  const said = (message ?? '')
+  const serverText = (message ?? '')
     .replace(/`([a-z][a-z_]*)`/g, (_, field) => `the ${NAMES[field] ?? field.replace(/_/g, ' ')}`)
     .replace(/`/g, '');
-  const values = { message: PROTOCOL_WORD.test(said) ? '' : said, wait: duration(retryAfter ?? 0) };
+  const values = { message: PROTOCOL_WORD.test(serverText) ? '' : serverText, wait: duration(retryAfter ?? 0) };
   const text = (SENTENCES[code] ?? '{message|It did not work.}').replace(
     /\{(\w+)\|(.+)\}/,
     (_, name, other) => values[name] || other,

@@ -1,11 +1,11 @@
 import { RequestError } from './requests.js';
 
 // The chunk size adapts to the bandwidth, so that a text message never waits long behind an upload.
-const PIECE_BYTES_MIN = 4096;
-const PIECE_DELAY_MAX_MS = 200;
+const CHUNK_BYTES_MIN = 4096;
+const CHUNK_DELAY_MAX_MS = 200;
 
 const LINKS_MAX = 50;
-const LINK_KEPT_MS = 86_400_000; // A link is valid for at least a week.
+const LINK_CACHE_MS = 86_400_000; // A link is valid for at least a week.
 
 /**
  * A message attachment as the servers describe it. `file` and `preview` are ids. Only unsent files have `previewSize`.
@@ -98,7 +98,7 @@ export class Files {
   async #send(key, parts, part, check, isDone) {
     const { id: file, size } = part;
     const blob = await this.local(file);
-    let length = 2 * PIECE_BYTES_MIN;
+    let length = 2 * CHUNK_BYTES_MIN;
     let fastest = Infinity;
     while (!isDone()) {
       check();
@@ -115,8 +115,8 @@ export class Files {
       const took = this.#env.monotonic() - begun;
       fastest = Math.min(fastest, took);
       length = Math.max(
-        PIECE_BYTES_MIN,
-        Math.min(max, Math.round(length * (took - fastest <= PIECE_DELAY_MAX_MS ? 2 : 0.5))),
+        CHUNK_BYTES_MIN,
+        Math.min(max, Math.round(length * (took - fastest <= CHUNK_DELAY_MAX_MS ? 2 : 0.5))),
       );
       Object.assign(part, { held, copies, needed });
       this.#show(key, parts);
@@ -138,10 +138,10 @@ export class Files {
   // Resolves with the path of a file, which is the same on all servers. Calls in the same tick share one request.
   path(id) {
     const known = this.#links.get(id);
-    if (known && this.#env.now() - known.time < LINK_KEPT_MS) return known.path;
+    if (known && this.#env.now() - known.time < LINK_CACHE_MS) return known.path;
     if (!this.#wanted || this.#wanted.files.length === LINKS_MAX) this.#wanted = this.#newBatch();
     this.#wanted.files.push(id);
-    const path = this.#wanted.answer.then(({ links }) => links.find(link => link.file === id).path);
+    const path = this.#wanted.response.then(({ links }) => links.find(link => link.file === id).path);
     this.#links.set(id, { path, time: this.#env.now() });
     path.catch(() => this.#links.delete(id));
     return path;
@@ -149,15 +149,15 @@ export class Files {
 
   #newBatch() {
     const files = [];
-    const answer = new Promise(resolve => this.#env.setTimeout(resolve, 0)).then(() => {
+    const response = new Promise(resolve => this.#env.setTimeout(resolve, 0)).then(() => {
       if (this.#wanted?.files === files) this.#wanted = null;
       return this.#requests.add({ type: 'LINKS', payload: { files } });
     });
-    return { files, answer };
+    return { files, response };
   }
 
   // Clears the cached links. They become invalid when the login ends or the password changes.
-  forgetLinks() {
+  clearLinks() {
     this.#links.clear();
   }
 }
@@ -165,8 +165,8 @@ export class Files {
 async function base64(blob) {
   const bytes = new Uint8Array(await blob.arrayBuffer());
   let text = '';
-  for (let at = 0; at < bytes.length; at += PIECE_BYTES_MIN)
-    text += String.fromCharCode(...bytes.subarray(at, at + PIECE_BYTES_MIN));
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES_MIN)
+    text += String.fromCharCode(...bytes.subarray(at, at + CHUNK_BYTES_MIN));
   return btoa(text);
 }
 

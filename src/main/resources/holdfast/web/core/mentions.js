@@ -6,7 +6,7 @@ import { fromServer, isFor } from './messages.js';
 const PAGE = 50;
 const LISTED_MAX = 1_000;
 const SEQS_MAX = 64; // Per MARK_SEEN request.
-const REFRESH_PAUSE_MS = 200;
+const REFRESH_DELAY_MS = 200;
 const SCREENS_MAX = 20;
 
 // unread.js derives from these fields whether a mention is unread.
@@ -45,7 +45,7 @@ export class Mentions {
   }
 
   refresh() {
-    this.#timers.once('mentions', REFRESH_PAUSE_MS, () => this.#load());
+    this.#timers.once('mentions', REFRESH_DELAY_MS, () => this.#load());
   }
 
   // Reloads the list if it has unread items. SEEN events are not replayed after a reconnect, and 1.1 servers do not

@@ -64,7 +64,7 @@ export function fromOutbox(record, me) {
     files: record.payload.files ?? [],
     senderDeleted: false,
     isGuest: false,
-    status: record.error ? (record.error.code === 'FORGOTTEN' ? 'unknown' : 'refused') : 'sending',
+    status: record.error ? (record.error.code === 'FORGOTTEN' ? 'unknown' : 'rejected') : 'sending',
     error: record.error ?? null,
   };
 }
@@ -92,13 +92,13 @@ export function withReplyCounted(messages, { root, seq, sender }) {
 }
 
 /** @param {Message[]} messages */
-export const sentOnes = messages => messages.filter(message => message.seq !== null);
+export const sentMessages = messages => messages.filter(message => message.seq !== null);
 
 // Adds confirmed messages, replacing known copies. The user's own messages keep their key, so that their DOM elements
 // are reused.
 /** @param {Message[]} messages @param {Message[]} added */
 export function merge(messages, added) {
-  const bySeq = new Map(sentOnes(messages).map(message => [message.seq, message]));
+  const bySeq = new Map(sentMessages(messages).map(message => [message.seq, message]));
   const byRequest = new Map(messages.filter(m => m.requestId).map(message => [message.requestId, message]));
   for (const message of added) {
     const known = byRequest.get(message.requestId) ?? bySeq.get(message.seq);
@@ -115,7 +115,7 @@ export function merge(messages, added) {
 // Replaces the unsent messages, leaving out those that the server has confirmed in the meantime.
 /** @param {Message[]} messages @param {Message[]} unsent */
 export function withUnsent(messages, unsent) {
-  const sent = sentOnes(messages);
+  const sent = sentMessages(messages);
   const requests = new Set(sent.map(message => message.requestId));
   const known = new Map(messages.map(message => [message.key, message]));
   const shown = unsent
@@ -146,7 +146,7 @@ export function react(reactions, { username, emoji, removed }) {
 // Trims the list to MESSAGES_MAX sent messages, keeping the newest if `keepLast`, otherwise the oldest. Returns
 // {messages, isCut}.
 export function cut(messages, keepLast) {
-  const sent = sentOnes(messages);
+  const sent = sentMessages(messages);
   if (sent.length <= MESSAGES_MAX) return { messages, isCut: false };
   const kept = keepLast ? sent.slice(-MESSAGES_MAX) : sent.slice(0, MESSAGES_MAX);
   return { messages: [...kept, ...messages.slice(sent.length)], isCut: true };

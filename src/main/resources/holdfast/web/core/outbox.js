@@ -1,5 +1,5 @@
 // Other tabs wait this long before taking over an outbox, so that a reloaded tab can take over its own first.
-const SUCCESSOR_PATIENCE_MS = 2_000;
+const TAKEOVER_DELAY_MS = 2_000;
 
 // Persists unacknowledged writes, so that reloading or closing a tab loses none.
 //
@@ -40,7 +40,7 @@ export class Outbox {
     const before = this.#tabStorage.get('ended');
     this.#tabStorage.remove('ended');
     if (before) this.#takeOver(before);
-    // Without locks, live pages cannot be told from closed ones, so take over everything. The servers ignore
+    // Without locks, live and closed pages look the same, so take over everything. The servers ignore
     // duplicates.
     if (this.#env.locks) this.claimOthers();
     else this.#others().forEach(owner => this.#takeOver(owner));
@@ -93,7 +93,7 @@ export class Outbox {
       if (this.#claimed.has(owner)) continue;
       this.#claimed.add(owner);
       const takeOver = () => locks.request(lockOf(owner), () => this.#takeOver(owner));
-      locks.request(lockOf(owner), () => void this.#env.setTimeout(takeOver, SUCCESSOR_PATIENCE_MS));
+      locks.request(lockOf(owner), () => void this.#env.setTimeout(takeOver, TAKEOVER_DELAY_MS));
     }
   }
 

@@ -4,9 +4,9 @@ import { own } from './messages.js';
 
 // Maximum accounts per request, without and with avatars (PROTOCOL.md, Limits).
 const NAMES_MAX = 200;
-const FACES_MAX = 20;
+const AVATARS_MAX = 20;
 // Delay that batches the accounts of one render into one request.
-const GATHER_MS = 20;
+const BATCH_DELAY_MS = 20;
 // Matches usernames. Webhooks and former guests do not match, and have no profile.
 const ACCOUNT = /^[a-z0-9][a-z0-9_.-]{0,31}$/;
 
@@ -39,7 +39,7 @@ export class Profiles {
   refresh(usernames = [...this.#wanted]) {
     usernames.filter(name => this.#wanted.has(name)).forEach(name => this.#due.add(name));
     if (this.#due.size === 0) return;
-    this.#timers.once('profiles', GATHER_MS, () => {
+    this.#timers.once('profiles', BATCH_DELAY_MS, () => {
       this.#loading = this.#loading.then(() => this.#load()).catch(() => {});
     });
   }
@@ -52,24 +52,24 @@ export class Profiles {
   async #load() {
     const due = [...this.#due];
     this.#due.clear();
-    await this.#ask(due, NAMES_MAX, false);
+    await this.#request(due, NAMES_MAX, false);
     const { profiles } = this.#store.state;
-    await this.#ask(
-      due.filter(name => own(profiles, name)?.faceId && !profiles[name].face),
-      FACES_MAX,
+    await this.#request(
+      due.filter(name => own(profiles, name)?.avatarId && !profiles[name].avatar),
+      AVATARS_MAX,
       true,
     );
   }
 
-  async #ask(names, max, faces) {
+  async #request(names, max, faces) {
     for (let from = 0; from < names.length; from += max) {
       const usernames = names.slice(from, from + max);
-      const answer = await this.#read('PROFILES', { usernames, faces });
+      const response = await this.#read('PROFILES', { usernames, faces });
       const profiles = { ...this.#store.state.profiles };
-      const found = answer.profiles.map(({ username, name, face_id: faceId, face }) => {
+      const found = response.profiles.map(({ username, name, face_id: avatarId, face }) => {
         const known = own(profiles, username);
-        const kept = known?.faceId === faceId ? known?.face : undefined;
-        return [username, { name, faceId, face: face ? `data:image/jpeg;base64,${face}` : kept }];
+        const kept = known?.avatarId === avatarId ? known?.avatar : undefined;
+        return [username, { name, avatarId, avatar: face ? `data:image/jpeg;base64,${face}` : kept }];
       });
       usernames.forEach(name => delete profiles[name]);
       this.#store.change({ profiles: { ...profiles, ...Object.fromEntries(found) } });

@@ -7,7 +7,7 @@ const BACKOFF_MAX_MS = 2_000;
 // The client switches to another server after this many consecutive failures.
 const FAILURES_MAX = 6;
 
-const ELSEWHERE = new Set(['NO_PRIMARY', 'BEHIND', 'DISK_FULL', 'SHUTTING_DOWN']);
+const SWITCH_SERVER_CODES = new Set(['NO_PRIMARY', 'BEHIND', 'DISK_FULL', 'SHUTTING_DOWN']);
 
 export class RequestError extends Error {
   constructor({ code, message, retry = false, retry_after_ms: retryAfter = 0 }) {
@@ -24,7 +24,7 @@ export class RequestError extends Error {
 // PROTOCOL.md). So a failure pauses all writes briefly, and then all pending writes are resent, oldest first.
 export class Requests {
   // A sentence that explains why servers reject the connection, or null if no reason is known.
-  refusal = null;
+  rejection = null;
 
   #env;
   #listener;
@@ -32,7 +32,7 @@ export class Requests {
   #connection = null;
   #isPaused = false;
   #areWritesPaused = false;
-  #repairTimer;
+  #retryTimer;
   #failures = 0;
 
   // The latest `index` that a server has reported. A write carries the index known before its first attempt.
@@ -57,9 +57,9 @@ export class Requests {
   // - backoffMaxMs: the request fails instead of waiting longer than this for a retry.
   add(request) {
     return new Promise((resolve, reject) => {
-      Object.assign(request, { resolve, reject, state: 'waiting', attempts: 0, unclear: 0 });
-      if (request.patience) {
-        request.timer = this.#env.setTimeout(() => this.#onExpired(request), request.patience);
+      Object.assign(request, { resolve, reject, state: 'waiting', attempts: 0, unresolved: 0 });
+      if (request.timeoutMs) {
+        request.timer = this.#env.setTimeout(() => this.#onExpired(request), request.timeoutMs);
       }
       const place = this.#queue.findIndex(each => each.attempts === 0 && each.time > request.time);
       this.#queue.splice(place < 0 ? this.#queue.length : place, 0, request);
@@ -81,7 +81,7 @@ export class Requests {
   }
 
   #endWithdrawn(request) {
-    const isOver = request.isWithdrawn && request.unclear === 0;
+    const isOver = request.isWithdrawn && request.unresolved === 0;
     if (isOver) this.#settle(request, () => request.reject(new RequestError({ code: 'WITHDRAWN', message: '' })));
     return isOver;
   }
@@ -92,7 +92,7 @@ export class Requests {
       this.#env.clearTimeout(request.timer);
       request.reject(new RequestError(error));
     }
-    this.#endRepair();
+    this.#cancelWriteRetry();
   }
 
   // Resends all pending requests on a new connection. With null, requests wait for the next connection.
@@ -100,7 +100,7 @@ export class Requests {
     this.#index = this.index;
     this.#connection = connection;
     this.#isPaused = false;
-    this.#endRepair();
+    this.#cancelWriteRetry();
     this.#failures = 0;
     this.#queue.forEach(request => (request.state = 'waiting'));
     this.#send();
@@ -118,7 +118,7 @@ export class Requests {
 
   #send() {
     for (const request of [...this.#queue]) {
-      if (!this.#connection || this.#isPaused || this.#connection.unanswered >= IN_FLIGHT_MAX) return;
+      if (!this.#connection || this.#isPaused || this.#connection.inFlight >= IN_FLIGHT_MAX) return;
       if (request.state === 'waiting' && !(request.requestId && this.#areWritesPaused)) this.#attempt(request);
     }
   }
@@ -126,7 +126,7 @@ export class Requests {
   #attempt(request) {
     const connection = this.#connection;
     const attempt = ++request.attempts;
-    request.unclear++; // Attempts that a server may have applied.
+    request.unresolved++; // Attempts that a server may have applied.
     request.state = 'sent';
     let header;
     if (request.requestId) {
@@ -134,20 +134,20 @@ export class Requests {
       if (attempt === 1) request.onFirstAttempt?.(request.since);
       header = { request_id: request.requestId, since: request.since ?? undefined };
     }
-    connection.ask(request.type, request.payload, header, answer => {
-      if (!answer || !this.#queue.includes(request)) return;
-      if (answer.error?.code === 'NO_PRIMARY') request.unclear--;
-      if (answer.payload) {
-        if (request.requestId) this.#onWritten(answer.payload.index);
-        this.#settle(request, () => request.resolve(answer.payload));
-      } else if (answer.error.code === 'NOT_LOGGED_IN' && this.#listener.onNotLoggedIn(answer.error)) {
+    connection.send(request.type, request.payload, header, response => {
+      if (!response || !this.#queue.includes(request)) return;
+      if (response.error?.code === 'NO_PRIMARY') request.unresolved--;
+      if (response.payload) {
+        if (request.requestId) this.#onWritten(response.payload.index);
+        this.#settle(request, () => request.resolve(response.payload));
+      } else if (response.error.code === 'NOT_LOGGED_IN' && this.#listener.onNotLoggedIn(response.error)) {
         request.state = 'held';
-      } else if (!answer.error.retry) {
-        this.#settle(request, () => request.reject(new RequestError(answer.error)));
+      } else if (!response.error.retry) {
+        this.#settle(request, () => request.reject(new RequestError(response.error)));
       } else if (this.#endWithdrawn(request)) {
         this.#listener.onLeave();
       } else if (attempt === request.attempts) {
-        this.#onFailure(request, answer.error);
+        this.#onFailure(request, response.error);
       }
     });
   }
@@ -157,9 +157,9 @@ export class Requests {
     if (index) this.#listener.onWritten(index);
   }
 
-  #settle(request, tell) {
+  #settle(request, complete) {
     this.#remove(request);
-    tell();
+    complete();
     this.#send();
   }
 
@@ -172,34 +172,34 @@ export class Requests {
 
   #onFailure(request, error) {
     const wait = Math.max(error.retry_after_ms ?? 0, Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** this.#failures));
-    if (wait > request.pauseMax) {
+    if (wait > request.backoffMaxMs) {
       return this.#settle(request, () => request.reject(new RequestError(error)));
     }
     request.state = 'failed';
     if (!request.requestId) {
-      this.#env.setTimeout(() => this.#repeat(request), wait);
+      this.#env.setTimeout(() => this.#retry(request), wait);
     } else if (!this.#areWritesPaused) {
       this.#failures++;
       this.#areWritesPaused = true;
-      this.#repairTimer = this.#env.setTimeout(() => this.#repeatWrites(), wait);
+      this.#retryTimer = this.#env.setTimeout(() => this.#retryWrites(), wait);
     }
-    if (ELSEWHERE.has(error.code)) this.#listener.onLeave();
+    if (SWITCH_SERVER_CODES.has(error.code)) this.#listener.onLeave();
     else if (this.#failures >= FAILURES_MAX && error.code !== 'RATE_LIMITED') this.#listener.onLeave();
   }
 
-  #repeat(request) {
+  #retry(request) {
     if (request.state === 'failed') request.state = 'waiting';
     this.#send();
   }
 
-  #repeatWrites() {
+  #retryWrites() {
     this.#areWritesPaused = false;
     this.#queue.filter(request => request.requestId).forEach(request => (request.state = 'waiting'));
     this.#send();
   }
 
-  #endRepair() {
-    this.#env.clearTimeout(this.#repairTimer);
+  #cancelWriteRetry() {
+    this.#env.clearTimeout(this.#retryTimer);
     this.#areWritesPaused = false;
   }
 
@@ -212,7 +212,7 @@ export class Requests {
       new RequestError(
         wasSent
           ? { code: 'TIMEOUT', message: 'No server responded in time.', retry: true }
-          : { code: 'OFFLINE', message: this.refusal ?? '', retry: true },
+          : { code: 'OFFLINE', message: this.rejection ?? '', retry: true },
       ),
     );
     if (wasSent && request.requestId) this.#listener.onLeave();

@@ -30,8 +30,8 @@ export class Room {
         members: [first],
       },
     ] = await Promise.all([
-      this.#ask('ROOMS', { pattern: open.name, limit: 1 }),
-      this.#ask('MEMBERS', { room: open.name, after: nameBefore(me), limit: 1 }),
+      this.#request('ROOMS', { pattern: open.name, limit: 1 }),
+      this.#request('MEMBERS', { room: open.name, after: nameBefore(me), limit: 1 }),
     ]);
     if (!room) return;
     const { topic, private: isPrivate, members: memberCount } = room;
@@ -50,7 +50,7 @@ export class Room {
     if (!name?.startsWith('#')) return;
     const members = [];
     for (let more = true; more && members.length < MEMBERS_MAX;) {
-      const page = await this.#ask('MEMBERS', { room: name, after: members.at(-1)?.username, limit: MEMBERS_PAGE });
+      const page = await this.#request('MEMBERS', { room: name, after: members.at(-1)?.username, limit: MEMBERS_PAGE });
       members.push(...page.members);
       more = page.more;
     }
@@ -60,11 +60,11 @@ export class Room {
   async loadPins() {
     const name = this.#store.state.open?.name;
     if (!name?.startsWith('#')) return;
-    const { messages } = await this.#ask('PINS', { room: name });
+    const { messages } = await this.#request('PINS', { room: name });
     this.#show(name, { pins: messages.map(fromServer) });
   }
 
-  #ask(type, payload) {
+  #request(type, payload) {
     return this.#read(type, payload);
   }
 

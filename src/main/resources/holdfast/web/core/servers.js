@@ -2,16 +2,16 @@ const STAGGER_MS = 250;
 
 // The probe timeout starts at the minimum and doubles with each attempt. A quick retry may reach another server behind
 // a shared address, while slow networks need the longer timeouts.
-const ANSWER_PATIENCE_MIN_MS = 2_000;
-const ANSWER_PATIENCE_MS = 8_000;
+const PROBE_TIMEOUT_MIN_MS = 2_000;
+const PROBE_TIMEOUT_MAX_MS = 8_000;
 
 // A server without a primary is accepted if no ready server responds within this time.
-const BETTER_PATIENCE_MS = 150;
+const UNREADY_GRACE_MS = 150;
 
 // An election takes about a second, so the first probes are frequent.
-const PAUSE_MIN_MS = 200;
-const PAUSE_MAX_MS = 2_000;
-const PAUSE_HIDDEN_MS = 10_000;
+const BACKOFF_MIN_MS = 200;
+const BACKOFF_MAX_MS = 2_000;
+const BACKOFF_HIDDEN_MS = 10_000;
 const QUICK_ATTEMPTS = 15;
 
 // Fewer quick probes while a read-only connection exists. An election may be in progress, but if the quorum is lost,
@@ -67,22 +67,22 @@ export class Servers {
       ({ server_id: id, web }) =>
         running.has(id) && web?.startsWith('https:') && !(isShared && new URL(web).hostname === here.hostname),
     );
-    const answers = await Promise.all(others.map(({ web }) => this.#ask(web, new AbortController().signal)));
-    return others.filter((_, i) => answers[i] === 0);
+    const statuses = await Promise.all(others.map(({ web }) => this.#probe(web, new AbortController().signal)));
+    return others.filter((_, i) => statuses[i] === 0);
   }
 
   // Asks the page's server why it rejects WebSockets, since browsers hide the reason. Returns null if the reason is
   // unknown.
-  async whyRefused(address) {
+  async rejectionReason(address) {
     if (address !== this.#env.origin) return null;
     try {
-      const answer = await this.#env.fetch(address + '/ws', {
+      const response = await this.#env.fetch(address + '/ws', {
         method: 'POST',
-        signal: AbortSignal.timeout(ANSWER_PATIENCE_MS),
+        signal: AbortSignal.timeout(PROBE_TIMEOUT_MAX_MS),
       });
       const isOurs =
-        [403, 421, 426].includes(answer.status) && answer.headers.get('content-type')?.startsWith('text/plain');
-      return isOurs ? await answer.text() : `a proxy answers /ws with status ${answer.status}`;
+        [403, 421, 426].includes(response.status) && response.headers.get('content-type')?.startsWith('text/plain');
+      return isOurs ? await response.text() : `a proxy responds to /ws with status ${response.status}`;
     } catch {
       return null;
     }
@@ -96,12 +96,12 @@ export class Servers {
   failed(address, serverId) {
     for (const each of new Set([address, this.byId(serverId)?.web ?? address])) {
       const count = (this.#failures.get(each)?.count ?? 0) + 1;
-      const pause = Math.min(AVOID_MAX_MS, AVOID_MIN_MS * 2 ** (count - 1));
-      this.#failures.set(each, { count, until: this.#env.monotonic() + pause });
+      const backoff = Math.min(AVOID_MAX_MS, AVOID_MIN_MS * 2 ** (count - 1));
+      this.#failures.set(each, { count, until: this.#env.monotonic() + backoff });
     }
   }
 
-  worked(address) {
+  succeeded(address) {
     this.#failures.delete(address);
   }
 
@@ -137,26 +137,26 @@ export class Servers {
         search.abort();
       };
       const stop = () => finish(null);
-      const askNext = async () => {
+      const probeNext = async () => {
         if (queue.length === 0) return;
         const candidate = queue.shift();
-        later(STAGGER_MS, askNext);
-        const status = await this.#ask(
+        later(STAGGER_MS, probeNext);
+        const status = await this.#probe(
           candidate.address,
           search.signal,
-          ANSWER_PATIENCE_MIN_MS * 2 ** candidate.attempts,
+          PROBE_TIMEOUT_MIN_MS * 2 ** candidate.attempts,
         );
         if (search.signal.aborted) return;
         if (status === 200) return finish(candidate.address);
-        if (status && acceptUnready) later(BETTER_PATIENCE_MS, () => finish(candidate.address));
-        later(this.#pauseAfter(++candidate.attempts, acceptUnready ? QUICK_ATTEMPTS : QUICK_ATTEMPTS_CONNECTED), () =>
+        if (status && acceptUnready) later(UNREADY_GRACE_MS, () => finish(candidate.address));
+        later(this.#backoffAfter(++candidate.attempts, acceptUnready ? QUICK_ATTEMPTS : QUICK_ATTEMPTS_CONNECTED), () =>
           enqueue(candidate),
         );
-        askNext();
+        probeNext();
       };
       const enqueue = candidate => {
         queue.push(candidate);
-        if (queue.length === 1) askNext();
+        if (queue.length === 1) probeNext();
       };
       signal.addEventListener('abort', stop);
       this.#wake = stop;
@@ -165,7 +165,7 @@ export class Servers {
         if (wait > 0) later(wait, () => enqueue(candidate));
         else queue.push(candidate);
       }
-      askNext();
+      probeNext();
     });
   }
 
@@ -185,22 +185,22 @@ export class Servers {
   }
 
   // Returns the delay before the next probe. Probing continues while offline, because servers may run on this device.
-  #pauseAfter(attempts, quickAttempts) {
+  #backoffAfter(attempts, quickAttempts) {
     const { isVisible, isOnline, random } = this.#env;
-    const quick = Math.min(PAUSE_MAX_MS, PAUSE_MIN_MS * 2 ** Math.max(0, attempts - quickAttempts));
-    const pause = isVisible() ? (isOnline() ? quick : PAUSE_MAX_MS) : PAUSE_HIDDEN_MS;
-    return pause * (0.75 + random() / 2);
+    const quick = Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** Math.max(0, attempts - quickAttempts));
+    const backoff = isVisible() ? (isOnline() ? quick : BACKOFF_MAX_MS) : BACKOFF_HIDDEN_MS;
+    return backoff * (0.75 + random() / 2);
   }
 
   // Probes a server. Resolves with the HTTP status, or with 0 if there is no response.
-  async #ask(address, signal, patienceMs = ANSWER_PATIENCE_MS) {
+  async #probe(address, signal, timeoutMs = PROBE_TIMEOUT_MAX_MS) {
     const begin = this.#env.monotonic();
-    const patience = new AbortController();
-    const giveUp = () => patience.abort();
-    const timer = this.#env.setTimeout(giveUp, Math.min(patienceMs, ANSWER_PATIENCE_MS));
-    signal.addEventListener('abort', giveUp);
+    const controller = new AbortController();
+    const abort = () => controller.abort();
+    const timer = this.#env.setTimeout(abort, Math.min(timeoutMs, PROBE_TIMEOUT_MAX_MS));
+    signal.addEventListener('abort', abort);
     try {
-      const options = { cache: 'no-store', credentials: 'omit', signal: patience.signal };
+      const options = { cache: 'no-store', credentials: 'omit', signal: controller.signal };
       const { status } = await this.#env.fetch(address + '/readyz', options);
       this.roundTrip = this.#env.monotonic() - begin;
       return status;
@@ -208,7 +208,7 @@ export class Servers {
       return 0;
     } finally {
       this.#env.clearTimeout(timer);
-      signal.removeEventListener('abort', giveUp);
+      signal.removeEventListener('abort', abort);
     }
   }
 }

@@ -1,4 +1,4 @@
-const LOGOUT_PATIENCE_MS = 2_000;
+const LOGOUT_TIMEOUT_MS = 2_000;
 
 // The signed-in account, and the state that a new connection needs to resume. All tabs share the username and the
 // token.
@@ -31,13 +31,13 @@ export class Session {
 
   begin({ username, token, cursor, guest = false }) {
     this.username = username;
-    this.keepToken(token, guest);
+    this.storeToken(token, guest);
     this.cursor = cursor;
   }
 
   // Stores the token. `guest` marks an account without a password, which is deleted soon after its last connection
   // closes.
-  keepToken(token, guest = this.isGuest) {
+  storeToken(token, guest = this.isGuest) {
     const stored = this.#storage.get('session');
     if (token === this.token && guest === this.isGuest && stored?.username === this.username) return;
     this.token = token;
@@ -56,8 +56,8 @@ export class Session {
   }
 
   // Ends the session. Queues its token for revocation, unless `isRevoked` says that it is already invalid.
-  end(isVoid) {
-    if (!isVoid && this.token) {
+  end(isRevoked) {
+    if (!isRevoked && this.token) {
       this.#storage.set('ending', [...(this.#storage.get('ending') ?? []), this.token]);
     }
     this.#storage.remove('session');
@@ -68,11 +68,11 @@ export class Session {
 
   // Revokes the tokens of ended sessions, on a connection that is not in use yet. A token stays in storage until a
   // server confirms, because users can sign out while offline.
-  async endTokens(connection) {
+  async revokeTokens(connection) {
     for (const token of this.#storage.get('ending') ?? []) {
-      const login = await connection.call('LOGIN', { token }, {}, LOGOUT_PATIENCE_MS);
+      const login = await connection.call('LOGIN', { token }, {}, LOGOUT_TIMEOUT_MS);
       if (!login || login.error?.retry) return;
-      const logout = login.payload && (await connection.call('LOGOUT', { end: true }, {}, LOGOUT_PATIENCE_MS));
+      const logout = login.payload && (await connection.call('LOGOUT', { end: true }, {}, LOGOUT_TIMEOUT_MS));
       if (login.payload && !logout?.payload) return;
       const others = (this.#storage.get('ending') ?? []).filter(each => each !== token);
       this.#storage.set('ending', others.length ? others : null);

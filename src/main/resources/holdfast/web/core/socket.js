@@ -1,16 +1,16 @@
 // A PING is sent when a request has had no response for this long. Servers respond to PINGs ahead of other requests.
-const REPLY_PATIENCE_MS = 400;
+const PING_DELAY_MS = 400;
 
 // After a PING, the server has this long to send any frame.
-const PING_PATIENCE_MS = 1_100;
-const PING_PATIENCE_MAX_MS = 8_000;
-const CHECK_PATIENCE_MS = 1_000;
+const PING_TIMEOUT_MS = 1_100;
+const PING_TIMEOUT_MAX_MS = 8_000;
+const CHECK_TIMEOUT_MS = 1_000;
 
 const IDLE_PING_VISIBLE_MS = 4_000;
 const IDLE_PING_HIDDEN_MS = 45_000;
 
 // The client also abandons a server that responds to PINGs but leaves a request pending for this long.
-const REQUEST_PATIENCE_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 
 const LATE_MS = 800;
 
@@ -23,11 +23,11 @@ export class Connection {
   #env;
   #socket;
   #listener = null;
-  #early = [];
+  #buffered = [];
   #unsent = [];
-  #unanswered = new Map();
+  #inFlight = new Map();
   #lastId = 0;
-  #heardTick;
+  #lastFrameTick;
   #pingedAt;
   #ping = null;
   #isSilent = false;
@@ -43,9 +43,9 @@ export class Connection {
     this.address = address;
     this.server = null;
     this.isSolo = false;
-    this.heardAt = env.now();
+    this.lastFrameAt = env.now();
     this.index = null;
-    this.#heardTick = this.#pingedAt = env.monotonic();
+    this.#lastFrameTick = this.#pingedAt = env.monotonic();
     this.#socket = new env.WebSocket(address.replace(/^http/, 'ws') + '/ws');
     this.wasOpen = false;
     this.#socket.onopen = () => {
@@ -62,7 +62,7 @@ export class Connection {
   // onEvent(type, payload), onError(error) for errors without an id, onSilent, onRecovered, onStuck and onClosed.
   listen(listener) {
     this.#listener = listener;
-    this.#early.splice(0).forEach(([method, ...values]) => listener[method](...values));
+    this.#buffered.splice(0).forEach(([method, ...values]) => listener[method](...values));
     this.#watch();
   }
 
@@ -70,15 +70,15 @@ export class Connection {
     return this.#isClosed;
   }
 
-  get unanswered() {
-    return this.#unanswered.size;
+  get inFlight() {
+    return this.#inFlight.size;
   }
 
   // Sends a request. `callback` receives {payload}, {error}, or null if the connection closes first.
-  ask(type, payload, header, answered) {
-    if (this.#isClosed) return answered(null);
+  send(type, payload, header, callback) {
+    if (this.#isClosed) return callback(null);
     const id = ++this.#lastId;
-    this.#unanswered.set(id, { answered, sentAt: this.#env.monotonic() });
+    this.#inFlight.set(id, { callback, sentAt: this.#env.monotonic() });
     const line = JSON.stringify({ type, id, ...header, payload });
     if (this.#socket.readyState === CONNECTING) this.#unsent.push(line);
     else if (this.#socket.readyState === OPEN) this.#socket.send(line);
@@ -86,19 +86,19 @@ export class Connection {
   }
 
   // Sends a request. Resolves with {payload}, {error}, or null if there is no response within `timeoutMs`.
-  call(type, payload, header, patience) {
+  call(type, payload, header, timeoutMs) {
     return new Promise(resolve => {
-      const timer = this.#env.setTimeout(() => resolve(null), patience);
-      this.ask(type, payload, header, answer => {
+      const timer = this.#env.setTimeout(() => resolve(null), timeoutMs);
+      this.send(type, payload, header, response => {
         this.#env.clearTimeout(timer);
-        resolve(answer);
+        resolve(response);
       });
     });
   }
 
   // Sends a PING with a short timeout to check that the connection is still alive.
   check() {
-    if (!this.#isClosed) this.#sendPing(this.#patience(CHECK_PATIENCE_MS));
+    if (!this.#isClosed) this.#sendPing(this.#adjustedTimeout(CHECK_TIMEOUT_MS));
     this.#watch();
   }
 
@@ -111,8 +111,8 @@ export class Connection {
 
   #onMessage(text) {
     if (this.#isClosed) return;
-    this.#heardTick = this.#env.monotonic();
-    this.heardAt = this.#env.now();
+    this.#lastFrameTick = this.#env.monotonic();
+    this.lastFrameAt = this.#env.now();
     let frame;
     try {
       frame = JSON.parse(text);
@@ -121,26 +121,26 @@ export class Connection {
     }
     if (this.#isSilent) {
       this.#isSilent = false;
-      this.#tell('onRecovered');
+      this.#notify('onRecovered');
     }
-    if (frame.id != null) this.#onAnswer(frame);
-    else if (frame.type === 'ERROR') this.#tell('onError', frame.payload);
-    else if (frame.type !== 'OK') this.#tell('onEvent', frame.type, frame.payload);
+    if (frame.id != null) this.#onResponse(frame);
+    else if (frame.type === 'ERROR') this.#notify('onError', frame.payload);
+    else if (frame.type !== 'OK') this.#notify('onEvent', frame.type, frame.payload);
     this.#watch();
   }
 
-  #onAnswer(frame) {
-    const request = this.#unanswered.get(frame.id);
+  #onResponse(frame) {
+    const request = this.#inFlight.get(frame.id);
     if (!request) return;
-    this.#unanswered.delete(frame.id);
+    this.#inFlight.delete(frame.id);
     const payload = frame.payload ?? {};
     if (frame.type === 'OK' && payload.index) this.index = payload.index;
-    request.answered(frame.type === 'OK' ? { payload } : { error: payload });
+    request.callback(frame.type === 'OK' ? { payload } : { error: payload });
   }
 
-  #tell(method, ...values) {
+  #notify(method, ...values) {
     if (this.#listener) this.#listener[method](...values);
-    else this.#early.push([method, ...values]);
+    else this.#buffered.push([method, ...values]);
   }
 
   #end() {
@@ -152,26 +152,26 @@ export class Connection {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#env.clearTimeout(this.#timer);
-    const requests = [...this.#unanswered.values()];
-    this.#unanswered.clear();
-    requests.forEach(request => request.answered(null));
-    this.#tell('onClosed');
+    const requests = [...this.#inFlight.values()];
+    this.#inFlight.clear();
+    requests.forEach(request => request.callback(null));
+    this.#notify('onClosed');
   }
 
   // ---- deadlines
 
   // Extends a timeout on a slow network. It uses the faster of the last two round trips, because a server pause delays
   // only one.
-  #patience(ms) {
-    return Math.min(PING_PATIENCE_MAX_MS, Math.max(ms, 4 * Math.min(...this.#roundTrips)));
+  #adjustedTimeout(ms) {
+    return Math.min(PING_TIMEOUT_MAX_MS, Math.max(ms, 4 * Math.min(...this.#roundTrips)));
   }
 
-  #sendPing(patience, isSecond = false) {
-    const ping = { sentAt: this.#env.monotonic(), patience, isSecond };
+  #sendPing(timeoutMs, isSecond = false) {
+    const ping = { sentAt: this.#env.monotonic(), timeoutMs, isSecond };
     this.#ping = ping;
     this.#pingedAt = ping.sentAt;
-    this.ask('PING', undefined, undefined, answer => {
-      if (answer) this.#roundTrips = [this.#roundTrips[1], this.#env.monotonic() - ping.sentAt];
+    this.send('PING', undefined, undefined, response => {
+      if (response) this.#roundTrips = [this.#roundTrips[1], this.#env.monotonic() - ping.sentAt];
       if (this.#ping === ping) this.#ping = null;
     });
   }
@@ -180,15 +180,18 @@ export class Connection {
   #nextCheck() {
     if (this.#isSilent) return null;
     if (this.#ping) {
-      return { at: Math.max(this.#ping.sentAt, this.#heardTick) + this.#ping.patience, act: () => this.#onSilence() };
+      return {
+        at: Math.max(this.#ping.sentAt, this.#lastFrameTick) + this.#ping.timeoutMs,
+        act: () => this.#onSilence(),
+      };
     }
-    const oldest = this.#unanswered.values().next().value;
-    if (oldest && this.#env.monotonic() - oldest.sentAt >= REQUEST_PATIENCE_MS) {
-      return { at: oldest.sentAt + REQUEST_PATIENCE_MS, act: () => this.#onStuck(oldest) };
+    const oldest = this.#inFlight.values().next().value;
+    if (oldest && this.#env.monotonic() - oldest.sentAt >= REQUEST_TIMEOUT_MS) {
+      return { at: oldest.sentAt + REQUEST_TIMEOUT_MS, act: () => this.#onStuck(oldest) };
     }
     const idle = this.#pingedAt + (this.#env.isVisible() ? IDLE_PING_VISIBLE_MS : IDLE_PING_HIDDEN_MS);
-    const late = oldest ? Math.max(oldest.sentAt, this.#heardTick) + REPLY_PATIENCE_MS : Infinity;
-    return { at: Math.min(idle, late), act: () => this.#sendPing(this.#patience(PING_PATIENCE_MS)) };
+    const late = oldest ? Math.max(oldest.sentAt, this.#lastFrameTick) + PING_DELAY_MS : Infinity;
+    return { at: Math.min(idle, late), act: () => this.#sendPing(this.#adjustedTimeout(PING_TIMEOUT_MS)) };
   }
 
   #watch() {
@@ -205,18 +208,18 @@ export class Connection {
     const now = this.#env.monotonic();
     const check = this.#nextCheck();
     const isLate = now - this.#timerDue > LATE_MS;
-    if (isLate && !this.#ping?.isSecond) this.#sendPing(this.#patience(PING_PATIENCE_MS), true);
+    if (isLate && !this.#ping?.isSecond) this.#sendPing(this.#adjustedTimeout(PING_TIMEOUT_MS), true);
     else if (check && check.at <= now) check.act();
     this.#watch();
   }
 
   #onSilence() {
     this.#isSilent = true;
-    this.#tell('onSilent');
+    this.#notify('onSilent');
   }
 
   #onStuck(request) {
     request.sentAt = this.#env.monotonic();
-    this.#tell('onStuck');
+    this.#notify('onStuck');
   }
 }

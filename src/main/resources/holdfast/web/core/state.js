@@ -8,7 +8,7 @@ import {
   merge,
   MESSAGES_MAX,
   react,
-  sentOnes,
+  sentMessages,
   withReplyCounted,
 } from './messages.js';
 import { isIgnored, UNREAD_LISTED_MAX, unreadOf } from './unread.js';
@@ -38,11 +38,11 @@ export const INITIAL = {
     server: null,
     since: 0,
     solo: false,
-    takesGuests: false,
+    allowsGuests: false,
     // The host name of the single sign-on provider, if there is one.
     sso: null,
     noPrimarySince: null,
-    refusal: null,
+    rejection: null,
   },
   servers: [],
   /** @type {Conversation[]} */
@@ -71,7 +71,7 @@ export const INITIAL = {
   /** @type {Record<string, number>} */
   lastSeen: {},
   // By username. `avatar` is a data URL.
-  /** @type {Record<string, { name?: string, faceId?: string, face?: string }>} */
+  /** @type {Record<string, { name?: string, avatarId?: string, avatar?: string }>} */
   profiles: {},
   /** @type {{ text: string, time: number }[]} */
   announcements: [],
@@ -286,13 +286,13 @@ export function onEvent(state, type, event, isWatched) {
 
 // Returns whether a message belongs to a new conversation that reuses a known name. The names of closed rooms and
 // former guests can be reused.
-export const isAnother = (known, { seq, time }) => known?.last && seq <= known.last.seq && time > known.last.time;
+export const isNameReused = (known, { seq, time }) => known?.last && seq <= known.last.seq && time > known.last.time;
 
 /** @param {State} state @returns {State} */
 function onMessage(state, event, isWatched) {
   const { conversation: name, seq, sender, time } = event;
   const isOwn = sender === state.me;
-  if (isAnother(conversationOf(state, name), event)) {
+  if (isNameReused(conversationOf(state, name), event)) {
     const fresh = inMessages(withoutConversation(state, name), name, messages =>
       messages.filter(each => each.seq === null),
     );
@@ -327,7 +327,7 @@ function onMessage(state, event, isWatched) {
 /** @param {Open} open @param {Message} arrived @returns {Open} */
 function received(open, arrived, startsUnread) {
   const { seq, sender, time } = arrived;
-  const sent = sentOnes(open.messages);
+  const sent = sentMessages(open.messages);
   const isNewer = seq > (sent.at(-1)?.seq ?? 0);
   const isFull = open.isReadingBack && sent.length >= MESSAGES_MAX;
   const typing = open.typing.includes(sender) ? open.typing.filter(name => name !== sender) : open.typing;
@@ -397,7 +397,7 @@ function onRoom(before, event) {
     const next = withoutConversation(state, name);
     if (state.open?.name !== name) return next;
     const message = what === 'left' ? 'You have left this room.' : `${event.by} removed you from this room.`;
-    return { ...next, open: { ...state.open, status: 'refused', error: { code: 'NOT_A_MEMBER', message } } };
+    return { ...next, open: { ...state.open, status: 'rejected', error: { code: 'NOT_A_MEMBER', message } } };
   }
   if (state.open?.name !== name || !state.open.room) return state;
   const room = { ...state.open.room };

@@ -9,7 +9,7 @@ export class Store {
   #env;
   #listeners = new Set();
   #isDue = false;
-  #toldAt = -Infinity;
+  #notifiedAt = -Infinity;
 
   /**
    * @param {Environment} env
@@ -26,10 +26,10 @@ export class Store {
     this.state = next;
     if (this.#isDue) return;
     this.#isDue = true;
-    const wait = this.#toldAt + FRAME_MS - this.#env.monotonic();
+    const wait = this.#notifiedAt + FRAME_MS - this.#env.monotonic();
     // Timers in hidden tabs can fire a minute late.
-    if (wait > 0 && this.#env.isVisible()) this.#env.setTimeout(() => this.#tell(), wait);
-    else queueMicrotask(() => this.#tell());
+    if (wait > 0 && this.#env.isVisible()) this.#env.setTimeout(() => this.#notify(), wait);
+    else queueMicrotask(() => this.#notify());
   }
 
   /** @param {Partial<State>} changes */
@@ -42,9 +42,9 @@ export class Store {
     return () => this.#listeners.delete(listener);
   }
 
-  #tell() {
+  #notify() {
     this.#isDue = false;
-    this.#toldAt = this.#env.monotonic();
+    this.#notifiedAt = this.#env.monotonic();
     this.#listeners.forEach(listener => listener());
   }
 }

@@ -1,12 +1,12 @@
 import { own } from './messages.js';
-import { announced, conversationOf, conversationsLoaded, INITIAL, isAnother, onEvent } from './state.js';
+import { announced, conversationOf, conversationsLoaded, INITIAL, isNameReused, onEvent } from './state.js';
 import { affectsUnread, unreadOf } from './unread.js';
 
 const CONVERSATIONS_PAGE = 50;
 const CONVERSATIONS_MAX = 200;
-const REFRESH_PAUSE_MS = 100;
-const PRESENCE_PAUSE_MS = 1_000;
-const PRESENCE_ASKED_MAX = 20;
+const REFRESH_DELAY_MS = 100;
+const PRESENCE_DELAY_MS = 1_000;
+const PRESENCE_REQUESTS_MAX = 20;
 const TYPING_SHOWN_MS = 6_000;
 
 const MEMBER_CHANGES = new Set(['created', 'joined', 'invited', 'left', 'kicked', 'closed']);
@@ -37,10 +37,10 @@ export class Sync {
     const journal = [];
     this.#journals.add(journal);
     try {
-      const answer = await this.#requests.add({ type, payload });
-      const next = apply(this.#store.state, answer);
+      const response = await this.#requests.add({ type, payload });
+      const next = apply(this.#store.state, response);
       this.#store.set(journal.reduce((state, [event, content]) => onEvent(state, event, content, true), next));
-      return answer;
+      return response;
     } finally {
       this.#journals.delete(journal);
     }
@@ -49,7 +49,7 @@ export class Sync {
   async load({ announcements = [] }) {
     this.#store.set(announced(this.#store.state, announcements));
     await Promise.all([this.#readPreferences(), this.#refreshConversations()]);
-    await this.#learnPresence();
+    await this.#loadPresence();
   }
 
   async loadPreferences() {
@@ -88,7 +88,7 @@ export class Sync {
   }
 
   #refreshSoon() {
-    this.#timers.once('conversations', REFRESH_PAUSE_MS, () => this.#refreshConversations());
+    this.#timers.once('conversations', REFRESH_DELAY_MS, () => this.#refreshConversations());
   }
 
   #readConversations(range, isOutdated = () => false) {
@@ -105,15 +105,15 @@ export class Sync {
 
   // Reloads presence after a reconnect. PRESENCE events report only changes and are not replayed.
   refreshPresence() {
-    this.#timers.once('presence', PRESENCE_PAUSE_MS, () => this.#learnPresence());
+    this.#timers.once('presence', PRESENCE_DELAY_MS, () => this.#loadPresence());
   }
 
-  async #learnPresence() {
+  async #loadPresence() {
     const people = this.#store.state.conversations.filter(each => each.name.startsWith('@'));
-    await Promise.all(people.slice(0, PRESENCE_ASKED_MAX).map(({ name }) => this.#learnPresenceOf(name.slice(1))));
+    await Promise.all(people.slice(0, PRESENCE_REQUESTS_MAX).map(({ name }) => this.#loadPresenceOf(name.slice(1))));
   }
 
-  #learnPresenceOf(username) {
+  #loadPresenceOf(username) {
     return this.read('USERS', { pattern: username, limit: 1 }, withUser);
   }
 
@@ -145,7 +145,7 @@ export class Sync {
     }
     // Creating a group also sets a preference for each member.
     if (type === 'ROOM' && event.username === me && MEMBER_CHANGES.has(event.change)) {
-      this.#timers.once('preferences', REFRESH_PAUSE_MS, () => this.loadPreferences());
+      this.#timers.once('preferences', REFRESH_DELAY_MS, () => this.loadPreferences());
     }
     const left = type === 'PRESENCE' && !event.online && event.username;
     const met = type === 'MESSAGE' && event.conversation.startsWith('@') && event.conversation.slice(1);
@@ -153,14 +153,14 @@ export class Sync {
     // Servers send no PRESENCE event for a guest who reuses the name of an earlier guest.
     const isNew = met && (event.sender === met ? !own(presence, met) : !Object.hasOwn(presence, met));
     if (left || isNew) {
-      this.#timers.once(`presence ${left || met}`, PRESENCE_PAUSE_MS, () => this.#learnPresenceOf(left || met));
+      this.#timers.once(`presence ${left || met}`, PRESENCE_DELAY_MS, () => this.#loadPresenceOf(left || met));
     }
   }
 
   // Returns whether the conversation list must be reloaded after this event.
   #isListStale(type, event, me) {
     const known = conversationOf(this.#store.state, event.conversation);
-    if (type === 'MESSAGE') return !known || isAnother(known, event);
+    if (type === 'MESSAGE') return !known || isNameReused(known, event);
     if (type === 'MESSAGE_DELETED') return unreadOf(this.#store.state, event.conversation).isTruncated;
     if (type === 'PREFERENCE') return affectsUnread(event.name);
     return type === 'ROOM' && event.username === me && MEMBER_CHANGES.has(event.change);
@@ -172,7 +172,7 @@ export class Sync {
       if (open?.name === conversation) this.#store.change({ open: { ...open, typing: names(open.typing) } });
     };
     change(names => (names.includes(username) ? names : [...names, username]));
-    this.#timers.last(`typing ${username}`, TYPING_SHOWN_MS, () =>
+    this.#timers.debounce(`typing ${username}`, TYPING_SHOWN_MS, () =>
       change(names => names.filter(name => name !== username)),
     );
   }

@@ -35,7 +35,7 @@ export class Thread {
       }
       this.#change(visit, { status: 'ready' });
     } catch ({ code, message }) {
-      this.#change(visit, { status: 'refused', error: { code, message } });
+      this.#change(visit, { status: 'rejected', error: { code, message } });
     }
   }
 

@@ -1,6 +1,6 @@
 /** @import { Open } from './state.js' */
 /** @import { Store } from './store.js' */
-import { cut, fromServer, isInTimeline, merge, sentOnes } from './messages.js';
+import { cut, fromServer, isInTimeline, merge, sentMessages } from './messages.js';
 import { conversationOf, inAllMessages, opened } from './state.js';
 import { isIgnored, markedUnread, unreadOf } from './unread.js';
 
@@ -40,7 +40,7 @@ export class Timeline {
   async reload(isReset) {
     const open = this.#open;
     if (!open) return;
-    const sent = sentOnes(open.messages);
+    const sent = sentMessages(open.messages);
     const place = open.isReadingBack && !isReset ? (sent[Math.floor(sent.length / 2)]?.seq ?? null) : null;
     if (isReset)
       this.#change(open.visit, { messages: this.#unsentOf(open.name), firstUnread: null, unreadSince: null });
@@ -49,7 +49,7 @@ export class Timeline {
 
   async loadOlder() {
     const open = this.#open;
-    const first = open && sentOnes(open.messages)[0];
+    const first = open && sentMessages(open.messages)[0];
     if (!first || !open.hasOlder || open.isLoading) return;
     await this.#page(open, { before: first.seq, limit: PAGE }, (now, loaded, more) => {
       const { messages, isCut } = cut(merge(now.messages, loaded), false);
@@ -59,7 +59,7 @@ export class Timeline {
 
   async loadNewer() {
     const open = this.#open;
-    const last = open && sentOnes(open.messages).at(-1);
+    const last = open && sentMessages(open.messages).at(-1);
     if (!last || !open.hasNewer || open.isLoading) return;
     await this.#page(open, { after: last.seq, limit: PAGE }, (now, loaded, more) => {
       const { messages, isCut } = cut(merge(now.messages, loaded), true);
@@ -115,14 +115,14 @@ export class Timeline {
       this.#change(visit, { status: 'ready', error: null, isLoading: false });
       this.#markUnread(visit);
     } catch ({ code, message }) {
-      this.#change(visit, { status: 'refused', error: { code, message }, isLoading: false });
+      this.#change(visit, { status: 'rejected', error: { code, message }, isLoading: false });
     }
   }
 
   async #loadAround(seq) {
     const open = this.#open;
     await this.#history(open, { before: seq, limit: AROUND }, (now, loaded, more) => ({
-      messages: merge(unsentOnes(now), loaded),
+      messages: merge(unsentMessages(now), loaded),
       hasOlder: more,
       hasNewer: true,
       isReadingBack: true,
@@ -179,10 +179,10 @@ export class Timeline {
   }
 }
 
-const unsentOnes = open => open.messages.filter(message => message.seq === null);
+const unsentMessages = open => open.messages.filter(message => message.seq === null);
 
 const toEnd = (now, loaded, more) => ({
-  messages: merge(unsentOnes(now), loaded),
+  messages: merge(unsentMessages(now), loaded),
   hasOlder: more,
   hasNewer: false,
   isReadingBack: false,

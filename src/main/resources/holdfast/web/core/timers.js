@@ -13,7 +13,7 @@ export class Timers {
   }
 
   // Runs the action after `ms`, replacing any pending timer with this name.
-  last(name, ms, action) {
+  debounce(name, ms, action) {
     this.#env.clearTimeout(this.#running.get(name));
     this.#start(name, ms, action);
   }

@@ -35,7 +35,10 @@ export class Writes {
 
   send(name, text, { replyTo, isBroadcast, attachments }) {
     if (this.#outbox.records.length >= UNSENT_MAX) {
-      throw new RequestError({ code: 'LIMIT', message: `${UNSENT_MAX} messages are already waiting for a connection.` });
+      throw new RequestError({
+        code: 'LIMIT',
+        message: `${UNSENT_MAX} messages are already waiting for a connection.`,
+      });
     }
     const afterSeq = conversationOf(this.#store.state, name)?.lastSeq ?? 0;
     const files = attachments.length > 0 ? this.#files.keep(attachments) : undefined;
@@ -122,13 +125,13 @@ export class Writes {
     const onFirstAttempt = sent => sent !== since && this.#outbox.change(key, { since: sent });
     try {
       const request = () => this.#requests.add({ type, payload, requestId, since, time, onFirstAttempt });
-      const answer = await (payload.files ? this.#afterUpload(record, request) : request());
-      if (type === 'SEND') this.#onSent(record, answer);
+      const response = await (payload.files ? this.#afterUpload(record, request) : request());
+      if (type === 'SEND') this.#onSent(record, response);
       else this.#outbox.remove(key);
-      return answer;
+      return response;
     } catch (error) {
       if (error.code === 'FORGOTTEN') return this.#onForgotten(record, error);
-      this.#onRefused(record, error);
+      this.#onRejected(record, error);
       throw error;
     }
   }
@@ -191,7 +194,7 @@ export class Writes {
   }
 
   // Records a rejection. After NOT_LOGGED_IN, the record stays in the outbox until the next sign-in.
-  #onRefused(record, error) {
+  #onRejected(record, error) {
     const { key, type } = record;
     if (error.code === 'NOT_LOGGED_IN') return;
     const { code, message } = error;
@@ -209,7 +212,7 @@ export class Writes {
       return found;
     }
     if (found === undefined) {
-      this.#onRefused(record, error);
+      this.#onRejected(record, error);
       throw error;
     }
     if (this.#isUnwanted(record.key)) return this.#end(record);

@@ -42,7 +42,7 @@ function AboutRoom({ open }) {
       <${Invite} name=${name} isOwner=${room.role === 'owner'} memberCount=${room.memberCount} />
       <${Bans} name=${name} memberCount=${room.memberCount} />`}
     ${room?.role === 'owner' && html`<${Webhooks} room=${name} />`}
-    <section><${Confirmed} label="Leave ${title(name)}" question=${room?.private ? 'You need a new invitation to rejoin.' :
+    <section><${ConfirmButton} label="Leave ${title(name)}" question=${room?.private ? 'You need a new invitation to rejoin.' :
       'You can join again at any time.'} run=${leave} /></section>`;
 }
 
@@ -139,7 +139,7 @@ function AboutPerson({ name }) {
   const ignored = useChat(state => state.preferences.ignore ?? '')
     .split(' ')
     .filter(Boolean);
-  const [found, , again] = useRequest('USERS', { pattern: person, limit: 1 });
+  const [found, , reload] = useRequest('USERS', { pattern: person, limit: 1 });
   const user = found?.users[0];
   if (person === me) return html`<${Mute} name=${name} /><p class="hint">This conversation is for your own notes.</p>`;
   const ignore = on =>
@@ -149,7 +149,7 @@ function AboutPerson({ name }) {
         (on ? [...ignored, person] : ignored.filter(one => one !== person)).join(' ') || undefined,
       ),
     );
-  const block = on => attempt(client.block(person, on).then(again));
+  const block = on => attempt(client.block(person, on).then(reload));
   return html`
     ${user && html`<p class="hint">${user.online ? 'Online now.' : `Last seen ${moment(user.last_seen)}.`}</p>`}
     <${Mute} name=${name} />
@@ -160,7 +160,7 @@ function AboutPerson({ name }) {
 }
 
 /** A button that asks for confirmation before it acts. */
-export function Confirmed({ label, question, run }) {
+export function ConfirmButton({ label, question, run }) {
   const [asks, setAsks] = useState(false);
   if (!asks) return html`<button type="button" class="button danger" onClick=${() => setAsks(true)}>${label}</button>`;
   return html`

@@ -60,7 +60,7 @@ export const adminAddress = (section, item = '') => `#/-/admin/${section}${item 
 
 export const searchAddress = query => `#/search/${encodeURIComponent(query)}`;
 /** Returns whether the page was loaded from a loopback address, which other devices cannot use. */
-export const isOnlyHere = () => /^(localhost|.*\.localhost|127\..*|\[::1\])$/.test(location.hostname);
+export const isLocalOnly = () => /^(localhost|.*\.localhost|127\..*|\[::1\])$/.test(location.hostname);
 export const joinLink = code => `${location.origin}/#/join/${code}`;
 export const ticketLink = ticket => `${location.origin}/#/ticket/${ticket}`;
 

@@ -56,7 +56,7 @@ export function Chat({ address }) {
     deviceStorage.set(LAST_OPEN, name);
     const { open } = client.state;
     const isShown =
-      open?.name === name && open.status !== 'refused' && (!seq || open.messages.some(message => message.seq === seq));
+      open?.name === name && open.status !== 'rejected' && (!seq || open.messages.some(message => message.seq === seq));
     if (!isShown) openConversation(address);
   }, [page, name, seq, code]);
 

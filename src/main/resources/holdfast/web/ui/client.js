@@ -16,14 +16,14 @@ export const client = createClient();
  * @param {(state: State) => T} select
  */
 export function useChat(select) {
-  const [, draw] = useReducer(count => count + 1, 0);
+  const [, rerender] = useReducer(count => count + 1, 0);
   const latest = useRef();
   const value = select(client.state);
   latest.current = { select, value };
   useLayoutEffect(() => {
     const check = () => {
       const { select: current, value: shown } = latest.current;
-      if (current(client.state) !== shown) draw();
+      if (current(client.state) !== shown) rerender();
     };
     check();
     return client.subscribe(check);

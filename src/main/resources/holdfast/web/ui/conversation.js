@@ -6,7 +6,7 @@ import { client, isRoom, sentence, title, useChat } from './client.js';
 import { go, messageAddress } from './address.js';
 import { Composer, useWriting } from './composer.js';
 import { About, ThreadPanel } from './deferred.js';
-import { Head } from './head.js';
+import { Head } from './header.js';
 import { toast } from './layers.js';
 import { Log } from './log.js';
 import { attempt } from './message.js';
@@ -35,7 +35,7 @@ export function Conversation({ name, address }) {
   return html`
     <main class="conversation ${hasThread ? 'with-thread' : ''}">
       <${Head} name=${name} open=${open} panel=${panel} />
-      ${open?.status === 'refused' ? html`<${Refused} name=${name} error=${open.error} />` : html`
+      ${open?.status === 'rejected' ? html`<${Rejected} name=${name} error=${open.error} />` : html`
         ${isReady && html`<${Missed} name=${name} openRoot=${address.root} />`}
         ${open && html`<${Log} key=${isReady} open=${open} address=${address} peerReadSeq=${peerReadSeq} ignored=${ignored}
           editing=${editing} actions=${actions} />`}
@@ -61,7 +61,7 @@ function Missed({ name, openRoot }) {
 }
 
 /** Explains why a conversation cannot be shown, and what the user can do. */
-function Refused({ name, error }) {
+function Rejected({ name, error }) {
   const isInvited = useChat(state => state.invitedTo.includes(name));
   const shown = useChat(() => title(name));
   const act = run => async () => {

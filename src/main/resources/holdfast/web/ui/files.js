@@ -2,7 +2,7 @@
 
 /** @import { FileInfo } from '../core/files.js' */
 /** @import { Message } from '../core/messages.js' */
-import { isPicture, isStrip, prepare } from '../core/pictures.js';
+import { isImage, isStrip, prepare } from '../core/images.js';
 import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { client, useChat } from './client.js';
 import { hidesConversation } from './address.js';
@@ -24,22 +24,22 @@ export function sizeText(bytes) {
 
 /** Truncates a long name but keeps its extension visible, because that distinguishes a program from a document. */
 export function FileName({ name }) {
-  const [, stem, ending = ''] = /^(.*?)(\.[^.]{1,16}[.\s]{0,4})?$/su.exec(name);
-  return html`<span class="file-name" dir="ltr"><bdi>${stem}</bdi><bdi dir="ltr">${ending}</bdi></span>`;
+  const [, stem, extension = ''] = /^(.*?)(\.[^.]{1,16}[.\s]{0,4})?$/su.exec(name);
+  return html`<span class="file-name" dir="ltr"><bdi>${stem}</bdi><bdi dir="ltr">${extension}</bdi></span>`;
 }
 
-const isShown = file => isPicture(file.type) && !file.removed;
+const isShown = file => isImage(file.type) && !file.removed;
 const isPlayed = file => /^(video|audio)\//.test(file.type);
 
 // ---- in a message
 
 /** @param {{ message: Partial<Message> }} props */
 export function Attachments({ message: { key, files, status } }) {
-  const pictures = files.filter(isShown);
+  const images = files.filter(isShown);
   const isSent = status === 'sent';
   return html`
-    ${pictures.length > 0 && html`<div class="pictures ${pictures.length > 1 ? 'several' : ''}">
-      ${pictures.map(file => html`<${Picture} key=${file.file} file=${file} isSent=${isSent} siblings=${pictures} />`)}</div>`}
+    ${images.length > 0 && html`<div class="images ${images.length > 1 ? 'several' : ''}">
+      ${images.map(file => html`<${ImagePreview} key=${file.file} file=${file} isSent=${isSent} siblings=${images} />`)}</div>`}
     ${files.filter(file => !isShown(file)).map(file => file.removed
       ? html`<p key=${file.file} class="missing"><bdi>${file.name}</bdi> was removed by an administrator.</p>`
       : html`${isSent && isPlayed(file) && html`<${Player} key=${`player ${file.file}`} file=${file} />`}
@@ -97,7 +97,7 @@ function Image({ file, id, isSent }) {
  *
  * @param {{ file: FileInfo, isSent: boolean, siblings: FileInfo[] }} props
  */
-function Picture({ file, isSent, siblings }) {
+function ImagePreview({ file, isSent, siblings }) {
   const [width, height] = file.width && file.height ? [file.width, file.height] : [BOX.width, BOX.height];
   const scale = Math.min(1, BOX.width / width, BOX.height / height);
   const widthMin = isTall(file) ? Math.min(width, BOX.stripMin) : 0;
@@ -108,12 +108,12 @@ function Picture({ file, isSent, siblings }) {
     const lists = [open?.messages, open?.thread?.messages].map(messages =>
       (messages ?? []).flatMap(message => (message.status === 'sent' ? message.files.filter(isShown) : [])),
     );
-    const pictures = lists.find(list => list.some(one => one.file === file.file)) ?? siblings;
-    const first = pictures.findIndex(one => one.file === file.file);
-    openDialog('Image', html`<${Viewer} pictures=${pictures} first=${first} isSent=${isSent} />`, { wide: true });
+    const images = lists.find(list => list.some(one => one.file === file.file)) ?? siblings;
+    const first = images.findIndex(one => one.file === file.file);
+    openDialog('Image', html`<${Viewer} images=${images} first=${first} isSent=${isSent} />`, { wide: true });
   };
   return html`
-    <button type="button" class="picture ${isTall(file) ? 'tall' : ''}" title=${file.name} onClick=${enlarge}
+    <button type="button" class="image ${isTall(file) ? 'tall' : ''}" title=${file.name} onClick=${enlarge}
       style=${siblings.length === 1 ? { width: `${shownWidth}px`, aspectRatio: `${shownWidth} / ${shownHeight}` } : null}>
       <${Image} file=${file} id=${file.preview ?? file.file} isSent=${isSent} /></button>`;
 }
@@ -125,14 +125,14 @@ const isTall = file => isStrip(file) && file.height > file.width;
  *
  * @param {{ images: FileInfo[], first: number, isSent: boolean }} props
  */
-function Viewer({ pictures, first, isSent }) {
+function Viewer({ images, first, isSent }) {
   const [at, setAt] = useState(first);
   const [zoom, setZoom] = useState(null); // The point to center, as fractions of the image.
   const frame = useRef();
   const touched = useRef(null);
-  const file = pictures[at];
+  const file = images[at];
   const move = step => {
-    if (!pictures[at + step]) return;
+    if (!images[at + step]) return;
     setAt(at + step);
     setZoom(null);
   };
@@ -159,10 +159,10 @@ function Viewer({ pictures, first, isSent }) {
     <footer class="viewer-foot">
       <${FileCard} key=${file.file} file=${file} isSent=${isSent} />
       <span class="viewer-controls"><${IconButton} icon="search" label="Zoom" aria-pressed=${zoom !== null} onClick=${() => setZoom(zoom ? null : { x: 0.5, y: 0 })} />
-      ${pictures.length > 1 && html`
+      ${images.length > 1 && html`
         <${IconButton} icon="back" label="Previous image" aria-disabled=${at === 0} onClick=${() => move(-1)} />
-        <small aria-live="polite">${at + 1} of ${pictures.length}</small>
-        <${IconButton} icon="next" label="Next image" aria-disabled=${at === pictures.length - 1} onClick=${() => move(1)} />`}</span>
+        <small aria-live="polite">${at + 1} of ${images.length}</small>
+        <${IconButton} icon="next" label="Next image" aria-disabled=${at === images.length - 1} onClick=${() => move(1)} />`}</span>
     </footer>`;
 }
 
@@ -249,7 +249,7 @@ export function useAttached(name, box) {
   const last = useRef(Promise.resolve(null));
   const change = next => setItems(attachedTo.set(place, next).get(place));
   const remove = file => change(latest().filter(item => item.file !== file));
-  const addOne = (file, refusals) => {
+  const addOne = (file, rejections) => {
     // Prepare files sequentially, because a decoded photo takes 50 MB.
     const ready = last.current
       .then(() => prepare(file))
@@ -260,8 +260,8 @@ export function useAttached(name, box) {
         return prepared;
       })
       .catch(error => {
-        refusals.push(error instanceof RangeError ? error.message : `${file.name} cannot be read.`);
-        toast(refusals.join(' '));
+        rejections.push(error instanceof RangeError ? error.message : `${file.name} cannot be read.`);
+        toast(rejections.join(' '));
         remove(file);
         return null;
       });
@@ -273,8 +273,8 @@ export function useAttached(name, box) {
     const room = FILES_MAX - latest().length;
     if (client.state.isGuest) return toast('Guests cannot send files. Choose a password in the settings first.');
     if (files.length > room) toast(`A message can have at most ${FILES_MAX} files.`);
-    const refusals = [];
-    [...files].slice(0, room).forEach(file => addOne(file, refusals));
+    const rejections = [];
+    [...files].slice(0, room).forEach(file => addOne(file, rejections));
     box.current.focus();
     return files.length <= room;
   };

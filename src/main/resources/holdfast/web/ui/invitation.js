@@ -9,17 +9,17 @@ const NOT_VALID = 'This invitation is not valid or has expired. Ask for a new li
 
 /** Looks up an invite code. Returns { room, text, error }, where `text` says who invites the user to which room. */
 export function useInvitation(code) {
-  const [answer, setAnswer] = useState({ room: null, text: 'You are invited', error: null });
+  const [response, setResponse] = useState({ room: null, text: 'You are invited', error: null });
   useEffect(() => {
     if (!code) return;
     client.request('INVITATION', { invite_code: code }).then(
       ({ room, by, title }) => {
-        if (room) setAnswer({ room, text: `${by ?? 'An operator'} invites you to ${title ?? room}`, error: null });
+        if (room) setResponse({ room, text: `${by ?? 'An operator'} invites you to ${title ?? room}`, error: null });
       },
-      ({ code: why }) => why === 'INVITE_CODE_NEEDED' && setAnswer(old => ({ ...old, error: NOT_VALID })),
+      ({ code: why }) => why === 'INVITE_CODE_NEEDED' && setResponse(old => ({ ...old, error: NOT_VALID })),
     );
   }, [code]);
-  return answer;
+  return response;
 }
 
 let registeredWith = null; // The code used for sign-up. Signing up redeems it, so it is not offered again.

@@ -13,7 +13,7 @@ const open = { dialog: null, popup: null, toast: null };
 
 function set(layer, value) {
   open[layer] = value;
-  if (value && layer !== 'toast') standAbove();
+  if (value && layer !== 'toast') pushHistoryEntry();
   change({ ...open });
 }
 
@@ -21,7 +21,7 @@ function set(layer, value) {
 // way, the entry remains and the next "back" skips it.
 let isAbove = history.state?.layer === 'above';
 
-function standAbove() {
+function pushHistoryEntry() {
   if (hasMouse() || isAbove) return;
   history.replaceState({ layer: 'below' }, '');
   history.pushState({ layer: 'above' }, '');

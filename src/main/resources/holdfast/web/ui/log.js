@@ -30,11 +30,11 @@ export class Log extends Component {
     // A message that is not rendered here can also move the read position.
     let { mentions, conversations } = client.state;
     const onChange = () => {
-      if (mentions !== client.state.mentions || conversations !== client.state.conversations) this.look();
+      if (mentions !== client.state.mentions || conversations !== client.state.conversations) this.scheduleCheck();
       ({ mentions, conversations } = client.state);
     };
-    this.subscriptions = [client.attention.subscribe(this.look), client.subscribe(onChange)];
-    this.look();
+    this.subscriptions = [client.attention.subscribe(this.scheduleCheck), client.subscribe(onChange)];
+    this.scheduleCheck();
   }
 
   componentWillUnmount() {
@@ -74,7 +74,7 @@ export class Log extends Component {
     else if (wrote || (this.atEnd && !previous.open.hasNewer)) this.scrollToEnd();
     else if (anchor) this.restore(anchor);
     if (!previous.open.hasNewer) this.announce(before);
-    this.look();
+    this.scheduleCheck();
   }
 
   restore({ key, offset }) {
@@ -116,11 +116,11 @@ export class Log extends Component {
     else if (scrollTop < this.top) this.atEnd = false;
     this.top = scrollTop;
     this.box.parentElement.classList.toggle('at-end', this.atEnd);
-    this.look();
+    this.scheduleCheck();
   };
 
   /** After a short delay, loads nearby messages and marks the visible ones as read. */
-  look = () => {
+  scheduleCheck = () => {
     this.timer ??= setTimeout(() => {
       this.timer = null;
       this.loadNearby();

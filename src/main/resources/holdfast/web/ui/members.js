@@ -3,7 +3,7 @@
 /** @import { Open } from '../core/state.js' */
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, realName, sentence, useChat } from './client.js';
-import { conversationAddress, go, isOnlyHere, joinLink } from './address.js';
+import { conversationAddress, go, isLocalOnly, joinLink } from './address.js';
 import { openMenu, toast } from './layers.js';
 import { attempt } from './message.js';
 import { useRequest } from './panel.js';
@@ -27,8 +27,8 @@ export function Members({ open }) {
   const [word, setWord] = useState('');
   useEffect(() => {
     attempt(client.loadMembers());
-    const again = () => document.visibilityState === 'visible' && client.loadMembers().catch(() => {});
-    const timers = [setTimeout(again, SIGN_IN_MS), setInterval(again, REFRESH_MS)];
+    const reload = () => document.visibilityState === 'visible' && client.loadMembers().catch(() => {});
+    const timers = [setTimeout(reload, SIGN_IN_MS), setInterval(reload, REFRESH_MS)];
     return () => timers.forEach(clearTimeout);
   }, [name, room?.memberCount]);
   if (!members) return html`<section><h3>Members</h3><p class="hint">Loading…</p></section>`;
@@ -94,7 +94,7 @@ export const newCode = () =>
  * once.
  */
 function InviteLinks({ name, memberCount }) {
-  const [found, , again] = useRequest('INVITE_CODES', { room: name }, memberCount);
+  const [found, , reload] = useRequest('INVITE_CODES', { room: name }, memberCount);
   const [link, setLink] = useState(null);
   const [uses, setUses] = useState(10);
   const create = async () => {
@@ -102,14 +102,14 @@ function InviteLinks({ name, memberCount }) {
     try {
       await client.request('SET_INVITE_CODE', { invite_code: code, room: name, uses, days: 7 }, { write: true });
       setLink(joinLink(code));
-      again();
+      reload();
     } catch (error) {
       toast(sentence(error));
     }
   };
   const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('Link copied.')));
   const end = id =>
-    attempt(client.request('SET_INVITE_CODE', { invite_code: id, room: name, uses: 0 }, { write: true }).then(again));
+    attempt(client.request('SET_INVITE_CODE', { invite_code: id, room: name, uses: 0 }, { write: true }).then(reload));
   return html`
     <div class="invite-link">
       ${link ? html`
@@ -117,7 +117,7 @@ function InviteLinks({ name, memberCount }) {
           <span class="with-button"><input class="input" readonly value=${link} onFocus=${event => event.target.select()} /><button
             type="button" class="button" onClick=${copy}>Copy</button></span>
           <span class="hint">It is shown only once. Anyone who has it can create an account and join the room.</span>
-          ${isOnlyHere() && html`<span class="notice warn">It works on this computer only. To allow other devices, the server operator must
+          ${isLocalOnly() && html`<span class="notice warn">It works on this computer only. To allow other devices, the server operator must
             run “holdfast open”. Then open this page at its new address.</span>`}</label>`
       : html`
         <p class="hint">Use a link to invite people who have no account yet. It is valid for 7 days.</p>
@@ -140,9 +140,9 @@ function InviteLinks({ name, memberCount }) {
 }
 
 export function Bans({ name, memberCount }) {
-  const [found, , again] = useRequest('BANS', { room: name }, memberCount);
+  const [found, , reload] = useRequest('BANS', { room: name }, memberCount);
   if (!found?.bans.length) return null;
-  const unban = username => attempt(client.request('UNBAN', { room: name, username }, { write: true }).then(again));
+  const unban = username => attempt(client.request('UNBAN', { room: name, username }, { write: true }).then(reload));
   return html`
     <section>
       <h3>Banned</h3>

@@ -153,10 +153,10 @@ class Text extends Component {
 
   render({ message, me }) {
     const { key, sender, text, edited, status, files } = message;
-    const deed = action(text);
+    const actionText = action(text);
     return html`
-      <div class="text ${isOnlyEmoji(text) ? 'only-emoji' : ''} ${deed ? 'deed' : ''}" dir="auto" translate="yes">
-        ${deed ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(deed, me, message, ownRoomTitle)] : formatted(text, me, message, ownRoomTitle)}
+      <div class="text ${isOnlyEmoji(text) ? 'only-emoji' : ''} ${actionText ? 'action' : ''}" dir="auto" translate="yes">
+        ${actionText ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(actionText, me, message, ownRoomTitle)] : formatted(text, me, message, ownRoomTitle)}
         ${edited && html` <small class="edited" title="Edited: ${full(edited)}">edited</small>`}
         ${status === 'sending' && files.length === 0 && html` <small class="waiting">waiting to be sent <button type="button" class="link-button"
           onClick=${() => client.discard(key)}>Discard</button></small>`}
@@ -297,10 +297,10 @@ function Reactions({ message, me }) {
  * @param {{ message: MessageData, conversation: string }} props
  */
 function Failure({ message: { key, status, error }, conversation }) {
-  if (status !== 'refused' && status !== 'unknown') return null;
+  if (status !== 'rejected' && status !== 'unknown') return null;
   return html`
     <p class="failure" role="alert">
-      <span>${status === 'refused' ? `Not sent. ${sentence(error)}` :
+      <span>${status === 'rejected' ? `Not sent. ${sentence(error)}` :
         'No server has confirmed this message. It may already have been sent.'}</span>
       ${error?.code === 'NOT_A_MEMBER' && isRoom(conversation) ? html`<button type="button" class="link-button"
         onClick=${() => attempt(client.joinRoom(conversation).then(() => client.retry(key)))}>Join and send</button>` : html`<button

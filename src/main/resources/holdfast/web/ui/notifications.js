@@ -13,7 +13,7 @@ import { plain } from './text.js';
 
 const WANTED = 'notifications'; // Storage key: 'on' when the user asked for them on this device.
 const TEXT_MAX = 160; // Characters.
-const TOLD_MS = 5000; // Other tabs receive the same message within this time.
+const NOTIFIED_LOCK_MS = 5000; // Other tabs receive the same message within this time.
 const NOTIFIED = 'notified'; // Name of a cache that is shared with worker.js.
 
 export const canNotify = () => 'Notification' in globalThis;
@@ -86,7 +86,8 @@ async function subscribe() {
   const { me, isGuest } = client.state;
   if (!me || !notifies()) return unsubscribe();
   if (isGuest) return 'Guests do not get push notifications. Choose a password to keep your account.';
-  if (!navigator.serviceWorker) return isSecureContext ? 'This browser does not support push notifications.' : UNTRUSTED;
+  if (!navigator.serviceWorker)
+    return isSecureContext ? 'This browser does not support push notifications.' : UNTRUSTED;
   const worker = await activeWorker();
   if (!worker) return UNTRUSTED;
   if (!worker.pushManager) return 'This browser does not support push notifications.';
@@ -164,7 +165,7 @@ let release = () => {};
 let held = [];
 
 /** Holds a lock for each conversation that the user is viewing in this tab, so that other tabs can see it. */
-function tellTabs() {
+function publishViewed() {
   const open = client.attention.isPresent && client.state.open;
   const places = !open ? [] : open.thread ? [open.name, `${open.name}/${open.thread.root}`] : [open.name];
   if (places.join() === held.join()) return;
@@ -207,7 +208,7 @@ const isFirst = (name, { seq }) =>
           return (
             lock &&
             new Promise(release => {
-              setTimeout(release, TOLD_MS);
+              setTimeout(release, NOTIFIED_LOCK_MS);
             })
           );
         })
@@ -218,7 +219,7 @@ const isFirst = (name, { seq }) =>
  * Records a message as notified, so that the service worker stays silent for it. Resolves to false if it was already
  * recorded.
  */
-async function isNews(name, { seq, time }) {
+async function recordIfNew(name, { seq, time }) {
   const cache = await caches.open(NOTIFIED);
   const key = `/${NOTIFIED}/${encodeURIComponent(name)}`;
   const last = await (await cache.match(key))?.json();
@@ -229,7 +230,7 @@ async function isNews(name, { seq, time }) {
 
 async function notify(name, message) {
   if (!notifies() || (await isShown(name, message)) || !(await isFirst(name, message))) return;
-  if (!(await isNews(name, message).catch(() => true))) return;
+  if (!(await recordIfNew(name, message).catch(() => true))) return;
   const { sender, text } = message;
   const address = messageAddress(name, message);
   // The username comes first, because a lock screen truncates the end.
@@ -267,18 +268,18 @@ async function notify(name, message) {
  */
 export function followMessages() {
   let alerting = [];
-  const look = () => {
+  const onChange = () => {
     const { state } = client;
     const hasAlerts = name => unreadOf(state, name).alerts.length > 0;
-    tellTabs();
+    publishViewed();
     alerting.filter(name => !hasAlerts(name)).forEach(name => closeNotifications(name).catch(() => {}));
     alerting = state.conversations.map(one => one.name).filter(hasAlerts);
   };
-  const stop = client.subscribe(look);
+  const stop = client.subscribe(onChange);
   const stopAlerts = client.onAlert(notify);
   const onWorker = ({ data }) => data.address && location.assign(data.address);
   navigator.serviceWorker?.addEventListener('message', onWorker);
-  const stopAttention = client.attention.subscribe(tellTabs);
+  const stopAttention = client.attention.subscribe(publishViewed);
   return () => {
     stop();
     stopAlerts();

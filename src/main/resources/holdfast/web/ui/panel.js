@@ -19,16 +19,16 @@ export function Panel({ name, panel, heading, children }) {
 /** Sends a read request, and repeats it when `changes` changes. Returns [payload or null, error or null, reload]. */
 export function useRequest(type, payload, changes = null) {
   const [round, setRound] = useState(0);
-  const [answer, setAnswer] = useState([null, null]);
+  const [response, setResponse] = useState([null, null]);
   useEffect(() => {
     let current = true;
     client.request(type, payload).then(
-      found => current && setAnswer([found, null]),
-      error => current && setAnswer([null, error]),
+      found => current && setResponse([found, null]),
+      error => current && setResponse([null, error]),
     );
     return () => {
       current = false;
     };
   }, [type, JSON.stringify(payload), changes, round]);
-  return [...answer, () => setRound(count => count + 1)];
+  return [...response, () => setRound(count => count + 1)];
 }

@@ -71,11 +71,11 @@ const TONES = 8;
 const tone = name => [...name].reduce((sum, letter) => (sum * 31 + letter.codePointAt(0)) % 9973, 7) % TONES;
 
 export function Avatar({ name, online = undefined, small = false }) {
-  const { face } = useProfile(name);
+  const { avatar } = useProfile(name);
   return html`
     <span class="avatar tone-${tone(name)} ${small ? 'small' : ''}"
       data-letter=${name.replace(/[^a-z0-9]/g, '').slice(0, 1).toUpperCase()} aria-hidden="true">
-      ${face && html`<img src=${face} alt="" />`}
+      ${avatar && html`<img src=${avatar} alt="" />`}
       ${online === undefined ? null : html`<i class="presence ${online ? 'online' : ''}"></i>`}
     </span>`;
 }
@@ -96,7 +96,7 @@ export const Names = ({ name, username, otherwise = username }) =>
     : html`<bdi>${otherwise}</bdi>`;
 
 /** The icon or avatar before a conversation's name in lists. */
-export const Sign = ({ name, online = undefined, isPrivate = false }) =>
+export const ConversationIcon = ({ name, online = undefined, isPrivate = false }) =>
   name.startsWith('#')
     ? html`<span class="sign" aria-hidden="true"><${Icon} name=${isPrivate ? 'lock' : 'hash'} size=${16} /></span>`
     : html`<${Avatar} name=${name.slice(1)} online=${online} small />`;

@@ -15,20 +15,20 @@ const SUGGESTIONS_MAX = 5;
 const NAME_MAX = 32;
 const GROUP_MAX = 20;
 
-const sought = text => folded(text).trim().replace(/^@/, '');
+const searchTerm = text => folded(text).trim().replace(/^@/, '');
 
 /** Returns the accounts whose username starts with the word, followed by those whose real name contains it. */
 async function find(word) {
   const name = [...word].slice(0, NAME_MAX).join('');
-  const questions = [/^[a-z0-9_.-]*$/.test(name) && { pattern: name + '*' }, name && { name }].filter(Boolean);
-  const answers = await Promise.all(questions.map(payload => client.request('USERS', payload)));
-  return [...new Map(answers.flatMap(({ users }) => users).map(user => [user.username, user])).values()];
+  const requests = [/^[a-z0-9_.-]*$/.test(name) && { pattern: name + '*' }, name && { name }].filter(Boolean);
+  const responses = await Promise.all(requests.map(payload => client.request('USERS', payload)));
+  return [...new Map(responses.flatMap(({ users }) => users).map(user => [user.username, user])).values()];
 }
 
 /** Returns { users, error } for the typed text. `users` is null until the first response, and if `text` is null. */
 export function usePeople(text) {
   const [found, setFound] = useState({ users: null, error: null });
-  const word = text === null ? null : sought(text);
+  const word = text === null ? null : searchTerm(text);
   useEffect(() => {
     if (word === null) return setFound({ users: null, error: null });
     let isCurrent = true;
@@ -53,7 +53,7 @@ export function usePeople(text) {
 export function PersonForm({ label, action, run }) {
   const [text, setText] = useState('');
   const { users } = usePeople(text.trim() || null);
-  const word = sought(text);
+  const word = searchTerm(text);
   const suggested = users?.some(user => user.username === word) ? [] : (users?.slice(0, SUGGESTIONS_MAX) ?? []);
   const choose = async username => (await run(username)) && setText('');
   const submit = event => {
@@ -126,7 +126,7 @@ export function People() {
   // Searches again instead of taking the first list entry, which may be stale or one of several matches.
   const submit = async event => {
     event.preventDefault();
-    const word = sought(text);
+    const word = searchTerm(text);
     try {
       const matches = word ? (await find(word)).filter(user => !group || user.username !== me) : [];
       const chosen = matches.find(one => one.username === word) ?? (matches.length === 1 && matches[0]);
@@ -165,5 +165,5 @@ export function People() {
           </button>
         </li>`)}
     </ul>
-    ${shown?.length === 0 && html`<p class="hint">Nobody is named “${sought(text)}”.</p>`}`;
+    ${shown?.length === 0 && html`<p class="hint">Nobody is named “${searchTerm(text)}”.</p>`}`;
 }

@@ -29,11 +29,11 @@ export function Phone({ children }) {
     }, showUnconfirmed);
   };
   const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('Link copied.')));
-  const isHereOnly = isLoopback(location.hostname);
+  const isLocalOnly = isLoopback(location.hostname);
   return html`
     <section>
       <h3>Use on your phone</h3>
-      ${isHereOnly && html`<p class="hint">Other devices cannot use the address of this page, ${location.host}. To get an address that they can use,
+      ${isLocalOnly && html`<p class="hint">Other devices cannot use the address of this page, ${location.host}. To get an address that they can use,
         run “holdfast open” on the server, and open that address here too. Until then, the link only works in another browser on this
         machine.</p>`}
       ${!link ? html`<form class="form" onSubmit=${create}>
@@ -41,10 +41,10 @@ export function Phone({ children }) {
           ${!isSso && html`<div class="field"><label for="ticket-password">Your password</label><input id="ticket-password" class="input" type="password"
             autocomplete="current-password" required maxlength="256" value=${password}
             onInput=${event => setPassword(event.target.value)} /></div>`}
-          <div class="buttons"><button class="button">${isHereOnly ? 'Show a link' : 'Show a code'}</button></div>
+          <div class="buttons"><button class="button">${isLocalOnly ? 'Show a link' : 'Show a code'}</button></div>
         </form>` : html`
-        ${!isHereOnly && html`<${Code} text=${link} />`}
-        <label class="field"><span class="label">${isHereOnly ? 'Link' : 'Scan the code, or open this link'}</span>
+        ${!isLocalOnly && html`<${Code} text=${link} />`}
+        <label class="field"><span class="label">${isLocalOnly ? 'Link' : 'Scan the code, or open this link'}</span>
           <span class="with-button"><input class="input" readonly value=${link} onFocus=${event => event.target.select()} /><button
             type="button" class="button" onClick=${copy}>Copy</button></span>
           <span class="hint">It signs in one device as you and expires in a minute. Do not share it.</span></label>`}
@@ -56,7 +56,7 @@ function Code({ text }) {
   const [rows, setRows] = useState(null);
   useEffect(() => {
     client.request('QR_CODE', { text }).then(
-      answer => setRows(answer.rows),
+      response => setRows(response.rows),
       () => setRows(null),
     );
   }, [text]);

@@ -22,7 +22,7 @@ const RESULTS_MIN = 10; // If a server ends a search early, continue until this 
 
 export function Search({ query }) {
   const [text, setText] = useState(query);
-  const [{ messages, next, error, busy }, setFound] = useState(/** @type {SearchResults} */ ({ messages: null }));
+  const [{ messages, next, error, busy }, setResults] = useState(/** @type {SearchResults} */ ({ messages: null }));
   const filters = (query.match(FILTER) ?? []).filter(filter => !/:[@#]?$/.test(filter));
   const words = query.replace(FILTER, ' ').trim();
   const isAsked = words !== '' || filters.some(filter => /^(from|has)/i.test(filter));
@@ -52,7 +52,7 @@ export function Search({ query }) {
     try {
       let page;
       do {
-        setFound({ messages: found, busy: true });
+        setResults({ messages: found, busy: true });
         page = await client.request('SEARCH', {
           query: [asked, ...filters].join(' ').trim(),
           ...(before && { before }),
@@ -61,15 +61,15 @@ export function Search({ query }) {
         found = [...(found ?? []), ...page.messages];
         before = page.next;
       } while (page.unfinished && found.length < wanted);
-      setFound({ messages: found, next: page.more ? before : null });
+      setResults({ messages: found, next: page.more ? before : null });
     } catch (failure) {
-      if (mine === round.current) setFound({ messages: found, error: failure });
+      if (mine === round.current) setResults({ messages: found, error: failure });
     }
   };
   useEffect(() => {
     round.current++;
     if (isAsked) load(null);
-    else setFound({ messages: null });
+    else setResults({ messages: null });
   }, [words, filters.join()]);
 
   const completeFilter = name => {

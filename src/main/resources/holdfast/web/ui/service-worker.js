@@ -5,7 +5,7 @@ import { toast } from './layers.js';
 
 const BACKOFF_MIN_MS = 1_000;
 const BACKOFF_MAX_MS = 5 * 60_000;
-const PATIENCE_MS = 20_000;
+const ACTIVATION_TIMEOUT_MS = 20_000;
 
 // The user is notified once, after this many failed installations.
 const QUIET_FAILURES = 3;
@@ -56,5 +56,8 @@ export async function activeWorker() {
   const known = await navigator.serviceWorker?.getRegistration().catch(() => null);
   if (known?.active) return known;
   if (!(await isSupported)) return null;
-  return Promise.race([navigator.serviceWorker.ready, new Promise(end => setTimeout(end, PATIENCE_MS, null))]);
+  return Promise.race([
+    navigator.serviceWorker.ready,
+    new Promise(end => setTimeout(end, ACTIVATION_TIMEOUT_MS, null)),
+  ]);
 }

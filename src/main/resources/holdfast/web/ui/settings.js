@@ -89,7 +89,7 @@ const REACH = {
 
 function Notifications() {
   const [on, setOn] = useState(notifies());
-  const [refused, setRefused] = useState(false);
+  const [isBlocked, setBlocked] = useState(false);
   const [reached, setReached] = useState(null);
   const hasText = useChat(state => showsText(state.preferences));
   useEffect(() => {
@@ -101,7 +101,7 @@ function Notifications() {
   const change = async wanted => {
     const result = await setNotifications(wanted);
     setOn(result);
-    setRefused(wanted && !result);
+    setBlocked(wanted && !result);
     return result === wanted;
   };
   return html`
@@ -116,7 +116,7 @@ function Notifications() {
       ${on && reached && html`<p class=${reached.why ? 'notice warn' : 'hint'} role="status">${REACH[reached.when]} ${reached.why}</p>`}
       ${on && reached?.when !== 'never' && html`<${Switch} label="Show the message text" hint="Otherwise they show only who wrote, on all your devices." checked=${hasText}
         change=${wanted => attempt(client.setPreference('notify.text', wanted ? undefined : 'off'))} />`}
-      ${refused && html`<p class="notice warn" role="alert">The browser has blocked notifications. You can allow them in its site settings.</p>`}
+      ${isBlocked && html`<p class="notice warn" role="alert">The browser has blocked notifications. You can allow them in its site settings.</p>`}
     </section>`;
 }
 
@@ -198,14 +198,14 @@ function Password({ me, onChanged }) {
 }
 
 function Sessions() {
-  const [found, error, again] = useRequest('SESSIONS', {});
+  const [found, error, reload] = useRequest('SESSIONS', {});
   const isListed = found?.sessions.some(({ current }) => current) ?? true;
   useEffect(() => {
     if (isListed) return;
-    const timer = setTimeout(again, LISTED_MS);
+    const timer = setTimeout(reload, LISTED_MS);
     return () => clearTimeout(timer);
   }, [found]);
-  const end = session => attempt(client.request('END_SESSION', { session }, { write: true }).then(again));
+  const end = session => attempt(client.request('END_SESSION', { session }, { write: true }).then(reload));
   return html`
     <section>
       <h3>Where you are signed in</h3>

@@ -7,7 +7,7 @@ import { client, isMuted, isRoom, senderName, title, useChat, useProfile, useTit
 import { adminAddress, conversationAddress, MENTIONS_ADDRESS, WIDE } from './address.js';
 import { openDialog } from './layers.js';
 import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
-import { Avatar, badge, Icon, IconButton, Name, Sign } from './parts.js';
+import { Avatar, badge, Icon, IconButton, Name, ConversationIcon } from './parts.js';
 import { Logo } from './logo.js';
 import { Saved } from './pins.js';
 import { ConnectionStatus } from './status.js';
@@ -155,7 +155,7 @@ function Row({ conversation, isCurrent, me }) {
   // matters.
   return html`
     <li class=${states}>
-      <${Sign} name=${name} online=${online} isPrivate=${conversation.isPrivate} />
+      <${ConversationIcon} name=${name} online=${online} isPrivate=${conversation.isPrivate} />
       <a class="row-name" href=${conversationAddress(name)} aria-current=${isCurrent ? 'page' : null} aria-label=${label}
         onClick=${() => isCurrent && client.clearUnreadMark(name)}>
         ${isRoom(name) ? html`<${RoomName} name=${name} />` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>

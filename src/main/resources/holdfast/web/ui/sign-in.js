@@ -15,7 +15,7 @@ const NAME_RULE =
 const PASSWORD_MIN = 8; // Characters, as the servers require.
 
 /** Returns what is wrong with a new account's name or password, or null. */
-function objection(name, password) {
+function validationError(name, password) {
   if (!NAME.test(name)) return NAME_RULE;
   if ([...password].length < PASSWORD_MIN) return `Choose a password of at least ${PASSWORD_MIN} characters.`;
   return null;
@@ -46,12 +46,12 @@ function Untrusted() {
   const server = useChat(state => state.connection.server?.id);
   const [untrusted, setUntrusted] = useState([]);
   useEffect(() => {
-    const look = () => {
+    const check = () => {
       if (server && document.visibilityState === 'visible') client.untrusted().then(setUntrusted, () => {});
     };
-    look();
-    document.addEventListener('visibilitychange', look);
-    return () => document.removeEventListener('visibilitychange', look);
+    check();
+    document.addEventListener('visibilitychange', check);
+    return () => document.removeEventListener('visibilitychange', check);
   }, [server]);
   return (
     untrusted.length > 0 &&
@@ -97,7 +97,7 @@ export function SignIn({ invitation, address }) {
   const isSignUp = wantsAccount || Boolean(invitation);
   const [busy, setBusy] = useState(false);
   const [visible, setVisible] = useState(false);
-  const takesGuests = useChat(state => state.connection.takesGuests);
+  const allowsGuests = useChat(state => state.connection.allowsGuests);
   const provider = useChat(state => state.connection.sso);
   const form = useRef();
   const notice = useRef();
@@ -132,7 +132,7 @@ export function SignIn({ invitation, address }) {
       form.current.elements[name ? 'password' : 'name'].focus();
       return;
     }
-    const wrong = creates ? objection(name, password) : visits && !NAME.test(name) ? NAME_RULE : null;
+    const wrong = creates ? validationError(name, password) : visits && !NAME.test(name) ? NAME_RULE : null;
     setError(wrong);
     if (wrong) return;
     setBusy(true);
@@ -198,7 +198,7 @@ export function SignIn({ invitation, address }) {
               spellcheck=${false} maxlength="64" />
           </div>`}
         <div class="sign-in-buttons">${isSignUp ? buttons.reverse() : buttons}</div>
-        ${takesGuests && !invitation && html`
+        ${allowsGuests && !invitation && html`
           <button class="link-button" value="guest" disabled=${busy}>Look around as a guest, without a password</button>`}
         ${!invitation && html`
           <details class="hint"><summary>Forgot the password?</summary>Ask an administrator for a one-time password. An operator can create one

@@ -19,8 +19,8 @@ export function LinkAccount() {
 export function AppPassword({ onCreated }) {
   const [password, setPassword] = useState(null);
   const create = () =>
-    client.request('APP_PASSWORD').then(answer => {
-      setPassword(answer.password);
+    client.request('APP_PASSWORD').then(response => {
+      setPassword(response.password);
       onCreated();
     }, showUnconfirmed);
   return html`

@@ -18,7 +18,7 @@ function useAfter(ms, since, active) {
 }
 
 export function ConnectionStatus() {
-  const { status, server, since, solo, noPrimarySince, refusal } = useChat(state => state.connection);
+  const { status, server, since, solo, noPrimarySince, rejection } = useChat(state => state.connection);
   const [last, setLast] = useState(server);
   useEffect(() => {
     if (server) setLast(server);
@@ -31,8 +31,8 @@ export function ConnectionStatus() {
     : 'You are offline. Your messages will be sent when you reconnect.';
   const text = waits
     ? 'Too few servers are up. You can still read, and your messages will be sent later.'
-    : refusal
-      ? refusal
+    : rejection
+      ? rejection
       : lost || !shown
         ? noServer
         : `Connected to server ${shown.id}`;

@@ -5,7 +5,7 @@ import { html, useState } from '/lib/preact.js';
 import { client, isRoom, realName, title, useChat } from './client.js';
 import { conversationAddress, go, searchAddress } from './address.js';
 import { closeDialog } from './layers.js';
-import { badge, Icon, Name, Sign } from './parts.js';
+import { badge, Icon, Name, ConversationIcon } from './parts.js';
 import { usePeople } from './people.js';
 import { folded } from './folding.js';
 import { hasInTitle } from './titles.js';
@@ -63,7 +63,7 @@ export function Switcher() {
     .map(({ username }) => ({
       key: '@' + username,
       address: conversationAddress('@' + username),
-      sign: html`<${Sign} name=${'@' + username} />`,
+      sign: html`<${ConversationIcon} name=${'@' + username} />`,
       label: html`<${Name} of=${username} />`,
       more: '',
     }));
@@ -71,7 +71,7 @@ export function Switcher() {
     ...found.map(one => ({
       key: one.name,
       address: conversationAddress(one.name),
-      sign: html`<${Sign} name=${one.name} />`,
+      sign: html`<${ConversationIcon} name=${one.name} />`,
       label: isRoom(one.name)
         ? title(one.name)
         : html`<${Name} of=${one.name.slice(1)} otherwise=${title(one.name)} />`,

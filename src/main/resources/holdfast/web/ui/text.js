@@ -65,12 +65,12 @@ export function marked(text, words) {
 }
 
 /** Splits a text by a pattern. Maps each match with onMatch(match), and the text between matches with rest(text). */
-function split(text, pattern, made, rest) {
+function split(text, pattern, onMatch, rest) {
   const parts = [];
   let end = 0;
   for (const match of text.matchAll(pattern)) {
     if (match.index > end) parts.push(rest(text.slice(end, match.index)));
-    parts.push(made(match));
+    parts.push(onMatch(match));
     end = match.index + match[0].length;
   }
   if (end < text.length) parts.push(rest(text.slice(end)));

@@ -59,7 +59,7 @@ export function ThreadPanel({ open, address, ignored }) {
         <${IconButton} icon="close" label="Close" onClick=${close} />
       </header>
       ${thread?.isMuted && html`<p class="hint thread-note" role="status">Muted: only mentions notify you.</p>`}
-      ${thread?.status === 'refused' ? html`
+      ${thread?.status === 'rejected' ? html`
         <div class="empty"><p role="alert">${sentence(thread.error)}</p>
           <button type="button" class="button" onClick=${() => client.openThread(root, reply)}>Try again</button></div>` : html`
         <${Log} key=${isReady} open=${shown} root=${root} address=${target} peerReadSeq=${0} ignored=${ignored} editing=${editing}

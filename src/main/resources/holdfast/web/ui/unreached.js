@@ -11,14 +11,14 @@ export function Unreached({ conversation, seq }) {
   const accounts = useChat(state => own(state.unreached, `${conversation}/${seq}`));
   return accounts?.map(({ username, reason }) =>
     reason === 'not_member'
-      ? html`<${Outsider} key=${username} room=${conversation} seq=${seq} username=${username} />`
+      ? html`<${NonMember} key=${username} room=${conversation} seq=${seq} username=${username} />`
       : html`<p key=${username} class="unreached" role="status"><span><${Name} of=${username} /> was not notified: the
           ${' '}account is ${reason}.</span></p>`,
   );
 }
 
 /** Offers to invite a non-member. Only moderators can invite; other users can send a link to a public room. */
-function Outsider({ room, seq, username }) {
+function NonMember({ room, seq, username }) {
   const details = useChat(state => state.open?.room);
   const [done, setDone] = useState(null);
   const invite = () =>

@@ -2,7 +2,7 @@
 
 import { html, useState } from '/lib/preact.js';
 import { client } from './client.js';
-import { isOnlyHere } from './address.js';
+import { isLocalOnly } from './address.js';
 import { toast } from './layers.js';
 import { attempt } from './message.js';
 import { useRequest } from './panel.js';
@@ -10,7 +10,7 @@ import { moment } from './time.js';
 
 const SECRET_BYTES = 16;
 const NAME_MAX = 24;
-const ANSWER_MAX_MS = 5_000;
+const PROBE_TIMEOUT_MS = 5_000;
 
 const newSecret = () =>
   Array.from(crypto.getRandomValues(new Uint8Array(SECRET_BYTES)), byte => byte.toString(16).padStart(2, '0')).join('');
@@ -22,15 +22,15 @@ const newSecret = () =>
 async function reachableOrigin() {
   const isIpAddress = origin => /^https:\/\/([\d.]+|\[.*\])(:\d+)?$/.test(origin);
   for (const origin of [location.origin, client.serverOrigin()]) {
-    const options = { signal: AbortSignal.timeout(ANSWER_MAX_MS) };
-    const answer = await fetch(`${origin}/readyz`, options).catch(() => null);
-    if (answer) return { origin, isUnverified: answer.headers.has('Holdfast-Certificate') || isIpAddress(origin) };
+    const options = { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) };
+    const response = await fetch(`${origin}/readyz`, options).catch(() => null);
+    if (response) return { origin, isUnverified: response.headers.has('Holdfast-Certificate') || isIpAddress(origin) };
   }
   return { origin: location.origin, isUnverified: isIpAddress(location.origin) };
 }
 
 export function Webhooks({ room }) {
-  const [found, , again] = useRequest('WEBHOOKS', { room });
+  const [found, , reload] = useRequest('WEBHOOKS', { room });
   const [created, setCreated] = useState(null);
   const create = event => {
     event.preventDefault();
@@ -40,7 +40,7 @@ export function Webhooks({ room }) {
       client.request('CREATE_WEBHOOK', { room, secret, name }, { write: true }).then(async () => {
         const { origin, isUnverified } = await reachableOrigin();
         setCreated({ address: `${origin}/hooks/${secret}`, isUnverified });
-        again();
+        reload();
       }),
     );
   };
@@ -48,7 +48,7 @@ export function Webhooks({ room }) {
     attempt(
       client.request('END_WEBHOOK', { room, webhook }, { write: true }).then(() => {
         setCreated(null);
-        again();
+        reload();
       }),
     );
   return html`
@@ -84,7 +84,7 @@ function Instructions({ address, isUnverified }) {
       <button type="button" class="button" aria-label="Copy the address" onClick=${copy}>Copy</button>
     </div>
     <p class="hint">It is shown only once. Anyone who has it can post here, for as long as you own this room. Every server accepts the same path.</p>
-    ${isOnlyHere() && html`<p class="notice warn">It works on this computer only.</p>`}
+    ${isLocalOnly() && html`<p class="notice warn">It works on this computer only.</p>`}
     <pre class="card example">${`curl ${isUnverified ? '-k ' : ''}-d 'backup done' ${argument}`}</pre>
     ${isUnverified && html`<p class="hint">This address has no public certificate, so senders must skip its verification (-k).
       Use it only in a network that you trust.</p>`}

@@ -33,7 +33,7 @@ function Password({ resolve }) {
   const submit = async event => {
     event.preventDefault();
     try {
-      await client.renewSignIn(new FormData(event.target).get('password'));
+      await client.reauthenticate(new FormData(event.target).get('password'));
       resolve(true);
       closeDialog();
     } catch (failure) {

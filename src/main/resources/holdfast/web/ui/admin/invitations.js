@@ -1,7 +1,7 @@
 // Administration: who may sign up, and invitation links.
 
 import { html, useState } from '/lib/preact.js';
-import { isOnlyHere, joinLink } from '../address.js';
+import { isLocalOnly, joinLink } from '../address.js';
 import { newCode } from '../members.js';
 import { useRequest } from '../panel.js';
 import { count } from '../parts.js';
@@ -63,7 +63,7 @@ function Links() {
         <button class="button">Create a link</button>
       </form>
       ${link && html`<${Secret} label="Invitation link" value=${link}>It is valid for ${LINK_DAYS} days, and shown only once.
-        ${isOnlyHere() && ' It works on this computer only, until an operator runs “holdfast open”.'}<//>`}
+        ${isLocalOnly() && ' It works on this computer only, until an operator runs “holdfast open”.'}<//>`}
       <ul class="people">
         ${items?.map(({ id, uses, until, by }) => html`
           <li key=${id}><span class="person">${count(uses, 'use')} left, until ${brief(until)}${by && `, by ${by}`}</span><button type="button"

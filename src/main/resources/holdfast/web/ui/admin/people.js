@@ -1,7 +1,7 @@
 // Administration: accounts, their passwords and their devices.
 
 import { html, useState } from '/lib/preact.js';
-import { Confirmed } from '../about.js';
+import { ConfirmButton } from '../about.js';
 import { adminAddress } from '../address.js';
 import { sentence } from '../client.js';
 import { useRequest } from '../panel.js';
@@ -113,7 +113,7 @@ function Password({ username, onChanged }) {
     <section>
       <h3>Password</h3>
       ${password ? html`<${OneTimePassword} username=${username} password=${password} />` : html`
-        <${Confirmed} label="Reset the password" run=${reset}
+        <${ConfirmButton} label="Reset the password" run=${reset}
           question="This signs ${username} out everywhere. The one-time password gives you access to the account, so ${username} gets a permanent notice that you reset it." />`}
     </section>`;
 }
@@ -143,7 +143,7 @@ function Access({ account: { username, disabled }, onChanged }) {
     <section>
       <h3>Access</h3>
       ${disabled ? html`<button type="button" class="button" onClick=${run}>Enable the account</button>` : html`
-        <${Confirmed} label="Disable the account" run=${run}
+        <${ConfirmButton} label="Disable the account" run=${run}
           question="${username} is signed out, and cannot sign in until the account is enabled. Messages stay." />`}
     </section>`;
 }

@@ -1,7 +1,7 @@
 // Administration: rooms and their owners.
 
 import { html } from '/lib/preact.js';
-import { Confirmed } from '../about.js';
+import { ConfirmButton } from '../about.js';
 import { adminAddress, conversationAddress, go } from '../address.js';
 import { client } from '../client.js';
 import { toast } from '../layers.js';
@@ -44,7 +44,7 @@ function Room({ name }) {
     <section>
       <h3>Settings</h3>
       <p class="hint">Owners can change the title, make the room read-only, archive it, and remove members.</p>
-      <${Confirmed} label="Manage as an owner" question="You become an owner of ${room.title ?? name}. Its members can see that." run=${takeOver} />
+      <${ConfirmButton} label="Manage as an owner" question="You become an owner of ${room.title ?? name}. Its members can see that." run=${takeOver} />
     </section>
     <section><h3>Add an owner</h3><${PersonForm} label="Name of the new owner" action="Add" run=${addOwner} /></section>`;
 }

@@ -1,7 +1,7 @@
 // Administration: file storage usage, and deleting files.
 
 import { html, useState } from '/lib/preact.js';
-import { Confirmed } from '../about.js';
+import { ConfirmButton } from '../about.js';
 import { adminAddress } from '../address.js';
 import { client, sentence } from '../client.js';
 import { FileName, sizeText } from '../files.js';
@@ -70,7 +70,7 @@ function DeleteAll({ filter, onDone }) {
     setBusy(true);
     attempt(removePages()).then(onDone);
   };
-  return html`<${Confirmed} label="Delete ${total(first)}" run=${run}
+  return html`<${ConfirmButton} label="Delete ${total(first)}" run=${run}
     question="This cannot be undone. The messages stay, and say that their files were removed." />`;
 }
 

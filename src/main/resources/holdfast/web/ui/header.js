@@ -33,9 +33,9 @@ export function Head({ name, open, panel }) {
       </div>
       ${room && html`<${IconButton} icon="pin" label="Pinned" aria-pressed=${panel === 'pins'}
         onClick=${() => togglePanel(name, 'pins', panel)} />`}
-      ${open?.status !== 'refused' && html`<a class="icon-button head-search" href=${searchAddress(`in:${name} `)}
+      ${open?.status !== 'rejected' && html`<a class="icon-button head-search" href=${searchAddress(`in:${name} `)}
         aria-label="Search in this conversation" title="Search in this conversation"><${Icon} name="search" /></a>`}
-      ${open?.status !== 'refused' && html`<button type="button" class="icon-button about-button"
+      ${open?.status !== 'rejected' && html`<button type="button" class="icon-button about-button"
         aria-label=${room ? `About ${name}, ${count(room.memberCount, 'member')}` : `About ${title(name)}`}
         title=${room ? 'Members and settings' : 'About'}
         aria-pressed=${panel === 'about'} onClick=${() => togglePanel(name, 'about', panel)}>

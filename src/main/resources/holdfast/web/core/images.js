@@ -15,10 +15,10 @@ const PREVIEW_FROM_PIXELS = 2_500_000; // Servers allow ten times this total for
 const HEAD_BYTES = 4096;
 const QUALITY = 0.85;
 const NAME_LENGTH_MAX = 128;
-const ENDINGS = { 'image/png': 'png', 'image/jpeg': 'jpg', 'image/webp': 'webp', 'image/gif': 'gif' };
+const EXTENSIONS = { 'image/png': 'png', 'image/jpeg': 'jpg', 'image/webp': 'webp', 'image/gif': 'gif' };
 
 /** Returns whether servers serve this media type as an image. */
-export const isPicture = type => Object.hasOwn(ENDINGS, type);
+export const isImage = type => Object.hasOwn(EXTENSIONS, type);
 
 /** Returns whether an image is so narrow that it becomes unreadable when scaled to fit a screen. */
 export const isStrip = ({ width = 1, height = 1 }) =>
@@ -60,9 +60,9 @@ export async function prepare(file) {
       screenshot && screenshot.blob.size <= SCREENSHOT_BYTES_MAX ? screenshot : await compress(bitmap, PHOTO);
     const isLarge = scaled.blob.size > PREVIEW_FROM_BYTES || whole.width * whole.height > PREVIEW_FROM_PIXELS;
     const preview = isLarge ? (await compress(bitmap, PREVIEW)).blob : undefined;
-    const name = safeName(`${file.name.replace(/\.\w+$/, '')}.${ENDINGS[scaled.blob.type]}`);
+    const name = safeName(`${file.name.replace(/\.\w+$/, '')}.${EXTENSIONS[scaled.blob.type]}`);
     const isShown =
-      isPicture(file.type) && /^(\x89PNG|\xff\xd8\xff|RIFF)/.test(head) && whole.width * whole.height <= PIXELS_MAX;
+      isImage(file.type) && /^(\x89PNG|\xff\xd8\xff|RIFF)/.test(head) && whole.width * whole.height <= PIXELS_MAX;
     return { ...scaled, name, preview, original: isShown ? { ...whole, preview } : plain };
   } finally {
     bitmap.close();
