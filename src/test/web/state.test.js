@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { withUnsent } from '../../main/resources/holdfast/web/core/messages.js';
 import { nameBefore } from '../../main/resources/holdfast/web/core/room.js';
-import { INITIAL, onEvent, opened } from '../../main/resources/holdfast/web/core/state.js';
+import { INITIAL, opened } from '../../main/resources/holdfast/web/core/model.js';
+import { onEvent } from '../../main/resources/holdfast/web/core/state.js';
 import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
 import { ROOM, texts, textsInChat, twoPeople } from './fakes/scenario.js';
 

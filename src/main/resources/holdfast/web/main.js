@@ -1,7 +1,7 @@
 // Starts the chat page.
 
 import { html, render } from '/lib/preact.js';
-import { App } from './ui/app.js';
+import { App, Chat } from './ui/app.js';
 import { loadDeferredViews } from './ui/deferred.js';
 import { registerWorker } from './ui/service-worker.js';
 import { finishSso } from './ui/sso.js';
@@ -26,5 +26,5 @@ pageLoader.start(() => {
   askTicket();
   finishSso();
   render(html`<${App} />`, document.getElementById('app'));
-  registerWorker(loadDeferredViews());
+  registerWorker(loadDeferredViews(Chat));
 });

@@ -1,4 +1,3 @@
-/** @import { Message } from './messages.js' */
 /** @import { Store } from './store.js' */
 /** @import { Timers } from './timers.js' */
 import { fromServer, isFor } from './messages.js';
@@ -8,9 +7,6 @@ const LISTED_MAX = 1_000;
 const SEQS_MAX = 64; // Per MARK_SEEN request.
 const REFRESH_DELAY_MS = 200;
 const SCREENS_MAX = 20;
-
-// unread.js derives from these fields whether a mention is unread.
-/** @typedef {{ conversation: string, message: Message, isUnseen: boolean, isUntracked: boolean }} Mention */
 
 const keyOf = (conversation, seq) => `${conversation}/${seq}`;
 

@@ -1,5 +1,5 @@
 /** @import { Message } from './messages.js' */
-/** @import { Mention } from './mentions.js' */
+/** @import { Conversation, Open, OpenThread, State } from './model.js' */
 import {
   change,
   cut,
@@ -11,127 +11,14 @@ import {
   sentMessages,
   withReplyCounted,
 } from './messages.js';
-import { isIgnored, UNREAD_LISTED_MAX, unreadOf } from './unread.js';
+import { fromConversation, UNREAD_LISTED_MAX } from './model.js';
+import { isIgnored, unreadOf } from './unread.js';
 
 // Pure reducers that compute the next state from the current state and an event. They are idempotent, because any event
 // may arrive twice: after a failover, or while a history page is loading.
 
 const LAST_TEXT_MAX = 200;
 const ANNOUNCEMENTS_MAX = 10;
-
-/** @typedef {typeof INITIAL} State */
-
-export const INITIAL = {
-  phase: 'starting',
-  me: null,
-  // Signed in without a password.
-  isGuest: false,
-  isAdministrator: false,
-  // The account uses single sign-on, and has no password.
-  isSso: false,
-  // The account was created on this page, and may still lack a real name.
-  isNew: false,
-  // `allowsGuests`: users may enter without a password. `noPrimarySince`: when the server lost its primary, or null if
-  // it has one. Writes wait while there is no primary.
-  connection: {
-    status: 'connecting',
-    server: null,
-    since: 0,
-    solo: false,
-    allowsGuests: false,
-    // The host name of the single sign-on provider, if there is one.
-    sso: null,
-    noPrimarySince: null,
-    rejection: null,
-  },
-  servers: [],
-  /** @type {Conversation[]} */
-  conversations: [],
-  moreConversations: false,
-  /** @type {string[]} */
-  invitedTo: [],
-  // Titles of rooms that are not among the conversations; '' for a room without one.
-  /** @type {Record<string, string>} */
-  titles: {},
-  // The text of the user's last unconfirmed message in each conversation.
-  /** @type {Record<string, string>} */
-  unsent: {},
-  // Upload progress by message key: bytes uploaded, and the number of servers that have a copy.
-  /** @type {Record<string, { held: number, size: number, copies: number, needed: number }>} */
-  uploads: {},
-  // The recipients that the user's recent messages did not reach, by `conversation/seq`.
-  /** @type {Record<string, { username: string, reason: string }[]>} */
-  unreached: {},
-  /** @type {Open} */
-  open: null,
-  /** @type {{ items: Mention[], more: boolean, isLoaded: boolean, error: object }} */
-  mentions: { items: [], more: false, isLoaded: false, error: null },
-  /** @type {Record<string, boolean>} */
-  presence: {},
-  /** @type {Record<string, number>} */
-  lastSeen: {},
-  // By username. `avatar` is a data URL.
-  /** @type {Record<string, { name?: string, avatarId?: string, avatar?: string }>} */
-  profiles: {},
-  /** @type {{ text: string, time: number }[]} */
-  announcements: [],
-  /** @type {Record<string, string>} */
-  preferences: {},
-  notice: null,
-};
-Object.freeze(INITIAL);
-
-/** @typedef {ReturnType<typeof opened>} Open */
-
-// Returns the initial state of an open conversation. `visit` distinguishes repeated openings of the same conversation.
-export function opened(name, visit) {
-  return {
-    name,
-    visit,
-    status: 'loading',
-    error: null,
-    /** @type {Message[]} */
-    messages: [],
-    hasOlder: false,
-    hasNewer: false,
-    isLoading: true,
-    firstUnread: null,
-    unreadSince: null,
-    // The user chose "Mark as unread" during this visit, so reading does not remove the mark.
-    keepsMark: false,
-    /** @type {{ topic: string, private: boolean, role: string | null, memberCount: number }} */
-    room: null,
-    members: null,
-    /** @type {string[]} */
-    typing: [],
-    /** @type {Message[]} */
-    pins: null,
-    /** @type {OpenThread} */
-    thread: null,
-    // The user has scrolled back to older messages, so new messages must not evict them.
-    isReadingBack: false,
-    isGoingToEnd: false,
-  };
-}
-
-/** @typedef {ReturnType<typeof openedThread>} OpenThread */
-
-export function openedThread(root, visit) {
-  return {
-    root,
-    visit,
-    status: 'loading',
-    error: null,
-    /** @type {Message[]} The root, unless the user has hidden it, and consecutive replies that a server has confirmed. */
-    messages: [],
-    hasOlder: false,
-    hasNewer: false,
-    isLoading: true,
-    isMuted: false,
-    // Whether all servers support "Also send to the room".
-    canBroadcast: false,
-  };
-}
 
 /** @param {OpenThread} thread */
 export const oldestReply = ({ root, messages }) => messages.find(message => message.seq !== root);
@@ -166,37 +53,6 @@ export function withReply(state, name, message) {
 export const conversationOf = (state, name) => state.conversations.find(each => each.name === name);
 
 // ---- conversations
-
-/** @typedef {ReturnType<typeof fromConversation>} Conversation */
-
-export function fromConversation(item, draft) {
-  const { last } = item;
-  return {
-    name: item.conversation,
-    lastSeq: item.last_seq,
-    readSeq: item.read_seq,
-    /** @type {number[]} The newest messages of the timeline that may be unread, ascending. See unread.js. */
-    recentSeqs: item.unread_seqs ?? seqsUpTo(item.last_seq, Math.min(item.unread, UNREAD_LISTED_MAX)),
-    // The server has not searched for unread messages at or below this seq.
-    unsearchedSeq: item.unsearched_seq ?? 0,
-    // A 1.1 server returns only a count, so `recentSeqs` includes thread replies and ignored messages.
-    isEstimated: item.unread_seqs === undefined,
-    last: last && {
-      seq: last.seq,
-      sender: last.sender,
-      text: last.text ?? null,
-      time: last.time,
-      deleted: last.deleted === true,
-    },
-    peerReadSeq: item.peer_read_seq ?? null,
-    isPrivate: item.private === true,
-    title: item.title ?? '',
-    posting: item.posting ?? 'members',
-    draft,
-  };
-}
-
-const seqsUpTo = (last, length) => Array.from({ length }, (_, i) => last - length + 1 + i);
 
 // Appends a page of conversations, or replaces all of them if `replacesAll`. Local read positions that no server has
 // confirmed yet are kept.

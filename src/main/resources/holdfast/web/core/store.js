@@ -1,5 +1,5 @@
 /** @import { Environment } from './environment.js' */
-/** @import { State } from './state.js' */
+/** @import { State } from './model.js' */
 
 // Minimum interval between notifications, so that a burst of events causes one render.
 const FRAME_MS = 16;

@@ -1,5 +1,6 @@
 import { own } from './messages.js';
-import { announced, conversationOf, conversationsLoaded, INITIAL, isNameReused, onEvent } from './state.js';
+import { INITIAL } from './model.js';
+import { announced, conversationOf, conversationsLoaded, isNameReused, onEvent } from './state.js';
 import { affectsUnread, unreadOf } from './unread.js';
 
 const CONVERSATIONS_PAGE = 50;

@@ -1,7 +1,8 @@
-/** @import { OpenThread } from './state.js' */
+/** @import { OpenThread } from './model.js' */
 /** @import { Store } from './store.js' */
 import { fromServer, merge } from './messages.js';
-import { oldestReply, openedThread } from './state.js';
+import { openedThread } from './model.js';
+import { oldestReply } from './state.js';
 
 const PAGE = 100;
 // Number of replies to show before a linked reply.

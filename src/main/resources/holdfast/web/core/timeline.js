@@ -1,7 +1,8 @@
-/** @import { Open } from './state.js' */
+/** @import { Open } from './model.js' */
 /** @import { Store } from './store.js' */
 import { cut, fromServer, isInTimeline, merge, sentMessages } from './messages.js';
-import { conversationOf, inAllMessages, opened } from './state.js';
+import { opened } from './model.js';
+import { conversationOf, inAllMessages } from './state.js';
 import { isIgnored, markedUnread, unreadOf } from './unread.js';
 
 const PAGE = 50;

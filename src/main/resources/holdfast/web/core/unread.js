@@ -1,5 +1,5 @@
-/** @import { Mention } from './mentions.js' */
-/** @import { Conversation, State } from './state.js' */
+/** @import { Conversation, Mention, State } from './model.js' */
+import { UNREAD_LISTED_MAX } from './model.js';
 
 // The definition of "unread". Badges, the tab title, the mentions list and notifications all derive from `unreadOf`.
 //
@@ -7,9 +7,6 @@
 // - it is in its conversation's timeline, after the read position; or
 // - it notified this account and has not been on the screen (MENTIONS, MARK_SEEN).
 // A reply that is only in its thread can meet only the second condition, so threads need no read position.
-
-// Servers list at most this many unread messages per timeline. A full list may omit older ones.
-export const UNREAD_LISTED_MAX = 100;
 
 /**
  * @typedef {object} Unread The unread messages of one conversation.

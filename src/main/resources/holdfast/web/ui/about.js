@@ -1,6 +1,6 @@
 // The details panel of a room or a user.
 
-/** @import { Open } from '../core/state.js' */
+/** @import { Open } from '../core/model.js' */
 import { conversationOf } from '../core/state.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isMuted, isRoom, title, useChat, wantsAll } from './client.js';

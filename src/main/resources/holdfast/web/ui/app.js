@@ -4,8 +4,9 @@ import { html, useEffect } from '/lib/preact.js';
 import { client, useChat } from './client.js';
 import { useAddress } from './address.js';
 import { Claim } from './claim.js';
-import { Chat } from './deferred.js';
+import { deferred } from './deferred.js';
 import { Layers, toast } from './layers.js';
+import { Logo } from './logo.js';
 import { useParser } from './markdown.js';
 import { SignIn } from './sign-in.js';
 import { checkVersionSoon, UpdateOffer } from './update.js';
@@ -17,6 +18,17 @@ client.subscribe(() => {
   if (known.server && connection.since !== known.since) checkVersionSoon();
   known = connection;
 });
+
+const splash = () => html`<p class="splash"><${Logo} size=${44} /></p>`;
+
+/** Loads the chat. Activating the preload links that the server put in the page fetches all its modules in parallel. */
+function loadChat(suffix) {
+  document.head.append(/** @type {HTMLTemplateElement} */ (document.getElementById('chat-modules')).content);
+  return import(`./chat.js${suffix}`);
+}
+
+/** @type {typeof import('./chat.js').Chat} */
+export const Chat = deferred(async suffix => (await loadChat(suffix)).Chat, { placeholder: splash });
 
 export function App() {
   const phase = useChat(state => state.phase);

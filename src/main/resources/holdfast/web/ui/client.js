@@ -1,6 +1,6 @@
 // The page's client instance, and the hooks through which components read its state.
 
-/** @import { State } from '../core/state.js' */
+/** @import { State } from '../core/model.js' */
 import { own } from '../core/messages.js';
 import { conversationOf } from '../core/state.js';
 import { useLayoutEffect, useReducer, useRef } from '/lib/preact.js';

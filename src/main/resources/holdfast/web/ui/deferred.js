@@ -2,9 +2,9 @@
 // page's server may be down by the time they are needed.
 
 import { h, html, useEffect, useState } from '/lib/preact.js';
-import { Logo } from './logo.js';
 
-const loaders = [];
+/** @type {Map<unknown, () => Promise<unknown>>} For each deferred view, the function that starts loading it. */
+const loaders = new Map();
 
 /**
  * Returns a lazy wrapper for the component that `load` resolves with. If loading has failed by the time the
@@ -17,7 +17,7 @@ const loaders = [];
  * @param {boolean} [options.isInAddress] whether a reload leads back to the view
  * @returns {T}
  */
-function deferred(load, { placeholder = () => null, isInAddress = true } = {}) {
+export function deferred(load, { placeholder = () => null, isInAddress = true } = {}) {
   let View = null;
   let loading = null;
   const start = () =>
@@ -25,25 +25,24 @@ function deferred(load, { placeholder = () => null, isInAddress = true } = {}) {
       loaded => (View = loaded),
       () => (loading = null),
     ));
-  loaders.push(start);
-  return /** @type {T} */ (
-    function Deferred(props) {
-      const [, setLoaded] = useState(false);
-      const [problem, setProblem] = useState(null);
-      const isMissing = View === null;
-      useEffect(() => {
-        if (!isMissing) return undefined;
-        const recovery = pageLoader.watch(setProblem, { mayReload: isInAddress });
-        start().then(() => {
-          if (!View) return recovery.fail();
-          recovery.stop();
-          setLoaded(true);
-        });
-        return recovery.stop;
-      }, []);
-      return View ? h(View, props) : problem ? html`<${Missing} problem=${problem} />` : placeholder();
-    }
-  );
+  function Deferred(props) {
+    const [, setLoaded] = useState(false);
+    const [problem, setProblem] = useState(null);
+    const isMissing = View === null;
+    useEffect(() => {
+      if (!isMissing) return undefined;
+      const recovery = pageLoader.watch(setProblem, { mayReload: isInAddress });
+      start().then(() => {
+        if (!View) return recovery.fail();
+        recovery.stop();
+        setLoaded(true);
+      });
+      return recovery.stop;
+    }, []);
+    return View ? h(View, props) : problem ? html`<${Missing} problem=${problem} />` : placeholder();
+  }
+  loaders.set(Deferred, start);
+  return /** @type {T} */ (Deferred);
 }
 
 const Missing = ({ problem }) =>
@@ -51,16 +50,6 @@ const Missing = ({ problem }) =>
   <section class="empty"><p role="alert">${problem}</p>
     <button type="button" class="button" onClick=${() => location.reload()}>Reload</button></section>`;
 
-const splash = () => html`<p class="splash"><${Logo} size=${44} /></p>`;
-
-/** Loads the chat. Activating the preload links that the server put in the page fetches all its modules in parallel. */
-function loadChat(suffix) {
-  document.head.append(/** @type {HTMLTemplateElement} */ (document.getElementById('chat-modules')).content);
-  return import(`./chat.js${suffix}`);
-}
-
-/** @type {typeof import('./chat.js').Chat} */
-export const Chat = deferred(async suffix => (await loadChat(suffix)).Chat, { placeholder: splash });
 /** @type {typeof import('./about.js').About} */
 export const About = deferred(async suffix => (await import(`./about.js${suffix}`)).About);
 /** @type {typeof import('./admin/admin.js').Admin} */
@@ -74,9 +63,8 @@ export const Settings = deferred(async suffix => (await import(`./settings.js${s
 /** @type {typeof import('./thread.js').ThreadPanel} */
 export const ThreadPanel = deferred(async suffix => (await import(`./thread.js${suffix}`)).ThreadPanel);
 
-/** Loads the chat, and then the other views, which would compete with it on a slow line. */
-export async function loadDeferredViews() {
-  const [chat, ...others] = loaders;
-  await chat();
-  await Promise.all(others.map(start => start()));
+/** Loads the view `first`, and only then the others, which would compete with it on a slow network. */
+export async function loadDeferredViews(first) {
+  await loaders.get(first)();
+  await Promise.all([...loaders].filter(([view]) => view !== first).map(([, start]) => start()));
 }

@@ -1,6 +1,6 @@
 // The header of a conversation: its name, its topic or the other user's presence, and the panel buttons.
 
-/** @import { Open } from '../core/state.js' */
+/** @import { Open } from '../core/model.js' */
 import { own } from '../core/messages.js';
 import { html } from '/lib/preact.js';
 import { isRoom, title, useChat, useTitle } from './client.js';

@@ -1,6 +1,6 @@
 // The message list of a conversation or thread. It manages the scroll position, paging, and marking messages as read.
 
-/** @import { Open } from '../core/state.js' */
+/** @import { Open } from '../core/model.js' */
 import { isInTimeline } from '../core/messages.js';
 import { unreadOf } from '../core/unread.js';
 import { Component, html } from '/lib/preact.js';

@@ -1,6 +1,6 @@
 // A room's members: presence, roles, invitations and bans.
 
-/** @import { Open } from '../core/state.js' */
+/** @import { Open } from '../core/model.js' */
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, realName, sentence, useChat } from './client.js';
 import { conversationAddress, go, isLocalOnly, joinLink } from './address.js';

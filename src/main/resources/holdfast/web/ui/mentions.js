@@ -1,6 +1,6 @@
 // The list of mentions and replies to this account, across rooms.
 
-/** @import { Mention } from '../core/mentions.js' */
+/** @import { Mention } from '../core/model.js' */
 import { isIgnored, unreadMentions } from '../core/unread.js';
 import { html, useEffect } from '/lib/preact.js';
 import { client, sentence, title, useChat } from './client.js';

@@ -1,6 +1,6 @@
 // The panel of a room's pinned messages, and the dialog of the user's saved messages.
 
-/** @import { Open } from '../core/state.js' */
+/** @import { Open } from '../core/model.js' */
 import { fromServer } from '../core/messages.js';
 import { html, useEffect, useState } from '/lib/preact.js';
 import { canModerate, client, ownRoomTitle, title, useChat } from './client.js';

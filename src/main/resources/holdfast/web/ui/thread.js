@@ -1,6 +1,6 @@
 // The panel of a thread: its first message, the replies, and a message box of its own.
 
-/** @import { Open } from '../core/state.js' */
+/** @import { Open } from '../core/model.js' */
 import { belongsTo } from '../core/state.js';
 import { html, useEffect, useMemo, useRef } from '/lib/preact.js';
 import { client, isRoom, sentence, title } from './client.js';

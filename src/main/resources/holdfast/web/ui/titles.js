@@ -1,6 +1,6 @@
 // Room titles are not unique. This module resolves typed text to rooms, and disambiguates rooms with the same title.
 
-/** @import { Conversation, State } from '../core/state.js' */
+/** @import { Conversation, State } from '../core/model.js' */
 import { folded, suggestedName } from './folding.js';
 
 const NAME = /^#?[a-z0-9][a-z0-9_.-]{0,31}$/;
