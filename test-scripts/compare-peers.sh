@@ -2,7 +2,7 @@
 # The same work on Holdfast and on other replicated systems, in pairs: before or after each peer's run, Holdfast's, so that
 # both see the same machine. Prints a line for each run, and at the end a table with the ratios (medians over the rounds).
 #   test-scripts/compare-peers.sh [OPTION]... [load|rate|failover]      load is the default
-#     --peers A,B,...   of: redis etcd zookeeper rabbitmq jraft ratis nats-always nats; default: all but nats, which
+#     --peers A,B,...   of: redis etcd jraft nats-always nats; default: all but nats, which
 #                       acknowledges before anything is on disk
 #     --rounds N        pairs with each peer (5)
 #     --seconds S       for each number of outstanding writes (15)
@@ -20,7 +20,7 @@ usage() { sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//p}' "${BASH_SOURCE[0]}"; }
 refuse() { printf 'compare-peers.sh: %s\n' "$*" >&2; exit 2; }
 number() { [[ $2 =~ ^[1-9][0-9]{0,5}$ ]] || refuse "$1 needs a number, not '$2'"; }
 
-peers=redis,etcd,zookeeper,rabbitmq,jraft,ratis,nats-always
+peers=redis,etcd,jraft,nats-always
 rounds=5
 seconds=15
 rate=12000

@@ -5,7 +5,7 @@
 #   peer.sh NAME failover [KILLS]    one writer, the leader killed again and again
 #   peer.sh NAME check               prints the version; exit status 3, and how to install it, if it is not there
 #   peer.sh NAME table FILE          the tables of a file of such lines
-# NAME: holdfast redis etcd zookeeper rabbitmq jraft ratis nats nats-always
+# NAME: holdfast redis etcd jraft nats nats-always
 set -euo pipefail
 unset CDPATH
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -13,7 +13,6 @@ checkout=$(cd "$here/../.." && pwd)
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/holdfast-peers   # where setup.sh unpacks what it does not install
 PATH=$PATH:$cache/root/usr/bin:$cache/root/usr/sbin
 export PEER_HOLDFAST=$checkout/setup_distributed.sh
-export PEER_RABBITMQ=${PEER_RABBITMQ:-/usr/lib/rabbitmq/bin}
 
 say() { printf '%s\n' "$*" >&2; }
 die() { say "peer.sh: $*"; exit 1; }
@@ -55,15 +54,8 @@ check() {
     redis) version=$(redis-server --version 2>/dev/null | sed 's/.* v=\([^ ]*\).*/\1/') || missing=redis ;;
     etcd) version=$(etcd --version 2>/dev/null | sed -n 's/etcd Version: //p') || missing=etcd ;;
     nats) version=$(nats-server --version 2>/dev/null | sed 's/.*v//') || missing=nats ;;
-    rabbitmq)
-      if [ -x "$PEER_RABBITMQ/rabbitmq-server" ] && command -v epmd >/dev/null; then
-        version=$(dpkg-query -W -f '${Version}' rabbitmq-server 2>/dev/null) || version=unknown
-      else
-        missing=rabbitmq
-      fi
-      ;;
     holdfast) version=$(git -C "$checkout" describe --always --dirty 2>/dev/null) || version=unknown ;;
-    jraft | ratis | zookeeper) version=$(sed -n "s/.*<$module\.version>\(.*\)<.*/\1/p" "$here/pom.xml") ;;
+    jraft) version=$(sed -n "s/.*<$module\.version>\(.*\)<.*/\1/p" "$here/pom.xml") ;;
   esac
   if [ -n "$missing" ] || [ -z "$version" ]; then
     say "$name is not installed. On Debian: sudo test-scripts/peers/setup.sh $module"
@@ -110,13 +102,10 @@ case $name in
   holdfast) main=peers.Holdfast ;;
   redis) main=peers.Redis ;;
   etcd) main=peers.Etcd ;;
-  zookeeper) main=peers.ZooKeeperPeer ;;
-  rabbitmq) main=peers.Rabbit ;;
   jraft)
     main=peers.JRaft
     export PEER_JVM_ARGS="--add-opens=java.base/java.lang=ALL-UNNAMED ${PEER_JVM_ARGS:-}"   # Hessian, used by Bolt
     ;;
-  ratis) main=peers.Ratis ;;
   nats) main=peers.NatsJs ;;
   nats-always)
     main=peers.NatsJs

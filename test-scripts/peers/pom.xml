@@ -17,12 +17,6 @@
     <jnats.version>2.26.2</jnats.version>
     <!-- 1.4.1's parent is missing from Maven Central. -->
     <jraft.version>1.3.15.bugfix</jraft.version>
-    <ratis.version>3.3.0</ratis.version>
-    <amqp.version>5.37.0</amqp.version>
-    <!-- 3.9.6's parent is missing from Maven Central. The two below are what its server wants at run time. -->
-    <zookeeper.version>3.9.5</zookeeper.version>
-    <zookeeper.metrics.version>4.1.12.1</zookeeper.metrics.version>
-    <zookeeper.snappy.version>1.1.10.5</zookeeper.snappy.version>
     <slf4j.version>2.0.17</slf4j.version>
     <slf4j.old.version>1.7.36</slf4j.old.version>
   </properties>
@@ -33,10 +27,7 @@
     <module>etcd</module>
     <module>jraft</module>
     <module>nats</module>
-    <module>rabbitmq</module>
-    <module>ratis</module>
     <module>redis</module>
-    <module>zookeeper</module>
   </modules>
 
   <build>

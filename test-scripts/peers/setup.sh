@@ -1,19 +1,18 @@
 #!/usr/bin/env bash
-# Installs servers to compare with, on Debian 12 or newer, as root: setup.sh [redis] [rabbitmq] [etcd] [nats]
-# Without arguments: all. ZooKeeper, SOFAJRaft and Ratis come from Maven Central by themselves.
-# Redis and RabbitMQ are installed, but not started as services. etcd 3.5 and NATS 2.10 come from Debian 13 and are only
+# Installs servers to compare with, on Debian 12 or newer, as root: setup.sh [redis] [etcd] [nats]
+# Without arguments: all. SOFAJRaft comes from Maven Central.
+# Redis is installed, but not started as a service. etcd 3.5 and NATS 2.10 come from Debian 13 and are only
 # unpacked (Debian 12 has etcd 3.4, and NATS 2.9, whose JetStream cannot be told to sync every write). All of it comes from the
 # archive or mirror that this machine uses.
 set -euo pipefail
 unset CDPATH
-[ $# -gt 0 ] || set -- redis rabbitmq etcd nats
+[ $# -gt 0 ] || set -- redis etcd nats
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/holdfast-peers
 installed=()
 unpacked=()
 for peer in "$@"; do
   case $peer in
     redis) installed+=(redis-server) ;;
-    rabbitmq) installed+=(rabbitmq-server) ;;
     etcd) unpacked+=(etcd-server) ;;
     nats) unpacked+=(nats-server) ;;
     *) printf 'setup.sh: unknown: %s\n' "$peer" >&2; exit 2 ;;

@@ -86,7 +86,7 @@ public final class Cluster {
     }
   }
 
-  /// Starts a process that serves the system but is none of its servers (epmd, Sentinel).
+  /// Starts a process that serves the system but is none of its servers (Sentinel).
   public synchronized void helper(String name, List<String> command) throws IOException {
     helpers.add(launch(command, Map.of(), name + ".log"));
   }
