@@ -125,7 +125,10 @@ final class OpenIT {
       page.keyboard().press("Escape");
       String status = page.locator(".status").first().textContent();
       String server = status.replaceAll("\\D", "");
-      run("kill", "-9", Files.readString(directory.resolve("data/server-" + server + "/pid")).strip());
+      run(
+          "kill",
+          "-9",
+          Files.readString(directory.resolve("data/server-" + server + "/pid")).strip());
       anna.say("still here");
       anna.sees("still here");
       page.reload();

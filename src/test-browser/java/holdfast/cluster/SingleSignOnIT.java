@@ -66,7 +66,8 @@ final class SingleSignOnIT {
                 "web.address=127.0.0.1",
                 "oidc.issuer=http://127.0.0.1:" + port,
                 "oidc.client=chat",
-                "oidc.secret.file=" + Files.writeString(directory.resolve("s"), NodeProvider.SECRET),
+                "oidc.secret.file="
+                    + Files.writeString(directory.resolve("s"), NodeProvider.SECRET),
                 "oidc.allow=groups=staff")) {
       browsers = chromium;
       servers = cluster;

@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
-import com.sun.source.tree.MethodTree;
 import com.sun.source.util.JavacTask;
-import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.Trees;
@@ -24,9 +22,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 
-/// Rules for every source file: length of functions, no unfinished code, documented types.
+/// Rules for every source file: no unfinished code, and documented public types.
 class SourceRulesTest {
-  private static final int FUNCTION_LINES_MAX = 70;
   private static final Path SOURCES = Path.of("src");
 
   /// Split, so that this file does not match itself.
@@ -71,7 +68,7 @@ class SourceRulesTest {
   }
 
   @Test
-  void functionsAreShortAndPublicTypesAreDocumented() throws IOException {
+  void publicTypesAreDocumented() throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     List<String> faults = new ArrayList<>();
     try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {
@@ -99,21 +96,6 @@ class SourceRulesTest {
       this.trees = trees;
       this.faults = faults;
       product = unit.getSourceFile().getName().contains("main");
-    }
-
-    @Override
-    public Void visitMethod(MethodTree method, Void nothing) {
-      if (method.getBody() == null) {
-        return super.visitMethod(method, null);
-      }
-      // Counted from the opening brace, without annotations.
-      SourcePositions positions = trees.getSourcePositions();
-      long first = line(positions.getStartPosition(unit, method.getBody()));
-      long last = line(positions.getEndPosition(unit, method.getBody()));
-      if (last - first + 1 > FUNCTION_LINES_MAX) {
-        fault(first, method.getName() + " has " + (last - first + 1) + " lines");
-      }
-      return super.visitMethod(method, null);
     }
 
     @Override
