@@ -48,7 +48,7 @@ final class WebPageLoadingAndTitlesIT {
       titlesNeverCollide(alice, bob);
       bob.page().close();
 
-      Path next = withChangedStyle(servers.directory().resolve("next.jar"));
+      Path next = withChangedStyle(servers.folder().resolve("next.jar"));
       alice.textbox("Message").fill("a draft");
       servers.kill(1);
       servers.use(next);
