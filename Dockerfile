@@ -1,4 +1,4 @@
-# Builds from a clone with a container engine alone: docker build --tag holdfast .
+# Builds from a clone, with only a container engine installed: docker build --tag holdfast .
 # The image contains the archive of a release. compose.yaml shows how to run it.
 FROM maven:3.9-eclipse-temurin-25 AS build
 WORKDIR /build
@@ -17,7 +17,7 @@ RUN groupadd --gid 10001 holdfast \
  && ln -s /opt/holdfast/holdfast /usr/local/bin/holdfast
 COPY --from=build /opt/holdfast /opt/holdfast
 ENV HOLDFAST_CONFIG_FILE=/etc/holdfast/servers.properties
-# By number, so that Kubernetes can verify runAsNonRoot.
+# A numeric id lets Kubernetes verify runAsNonRoot.
 USER 10001:10001
 VOLUME /var/lib/holdfast
 ENTRYPOINT ["holdfast"]

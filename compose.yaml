@@ -1,10 +1,10 @@
-# Five servers on one machine, to try it. Only this machine can reach them.
+# Five servers on one machine, for trying Holdfast out. Only this machine can reach them.
 #
 #   docker compose up -d                      builds the image; then open http://localhost:8191
-#   docker kill holdfast-1                    the page moves to another server
+#   docker kill holdfast-1                    the web client switches to another server
 #   docker exec holdfast-2 holdfast status
 #   docker start holdfast-1
-#   docker compose down                       messages stay; --volumes deletes them
+#   docker compose down                       messages are kept; --volumes deletes them
 name: holdfast
 
 x-server: &server
@@ -13,7 +13,7 @@ x-server: &server
   depends_on:
     secret:
       condition: service_completed_successfully
-  # The keys of servers.properties: docs/OPERATING.md
+  # These are the settings of servers.properties; see docs/OPERATING.md.
   environment:
     HOLDFAST_SERVER_1: holdfast-1:8091:8081
     HOLDFAST_SERVER_2: holdfast-2:8091:8081
@@ -23,7 +23,8 @@ x-server: &server
     HOLDFAST_CLUSTER_SECRET_FILE: /mnt/secret/cluster.secret
     HOLDFAST_WEB_ADDRESS: 0.0.0.0
     HOLDFAST_WEB_SERVERS: http://localhost:819{N}
-    # To a server, this machine's browser is on another machine. Remove this line before you publish a port beyond 127.0.0.1.
+    # Inside a container, the host's browser counts as remote. Remove this line before you publish a port beyond
+    # 127.0.0.1.
     HOLDFAST_CLIENT_PLAINTEXT: "yes"
   restart: on-failure
   stop_grace_period: 30s

@@ -20,11 +20,11 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- setup_distributed.sh turns this off: a newer JDK's new warnings must not stop a newcomer's build. -->
+    <!-- setup_distributed.sh turns this off: warnings added by a newer JDK must not break a user's build. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <!-- Newer Error Prone (2.51, 2.52) depends on an artifact that Maven Central does not have. -->
     <error.prone.version>2.50.0</error.prone.version>
-    <!-- Why there are so few: docs/DECISIONS.md -->
+    <!-- docs/DECISIONS.md explains the choice of libraries. -->
     <jackson.version>3.2.4</jackson.version>
     <sqlite.version>3.54.1.0</sqlite.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -55,18 +55,18 @@
     <!-- google-java-format reads the compiler's own syntax tree. -->
     <format.exports>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</format.exports>
     <format.mode>check</format.mode>
-    <!-- The second compiler of the JVM costs more than it gains in a process that lives for a minute; so it does in javac, below.
-         Heap and metaspace begin large: each step of growth is a full collection, which pauses all servers of the tests for seconds. -->
+    <!-- C2 costs more than it gains in a process that runs for a minute. The same applies to javac, below.
+         Heap and metaspace start large, because each growth step is a full collection that pauses all test servers for seconds. -->
     <test.jvm>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g -Xmn300m -XX:MetaspaceSize=200m</test.jvm>
     <!-- -Pall adds the tests with these tags, and all cases of randomized tests. CONTRIBUTING.md describes the tiers. -->
     <test.excluded>slow,nightly</test.excluded>
     <test.all>false</test.all>
-    <!-- What tests and their servers print; see TestReport. -->
+    <!-- The output of tests and their servers; see TestReport. -->
     <test.logs>${project.build.directory}/test-logs</test.logs>
     <test.clusters>2</test.clusters>
-    <!-- .ci/run gives each of its parts a folder, since they run side by side. -->
+    <!-- .ci/run gives each of its parts its own directory, since they run concurrently. -->
     <test.reports>${project.build.directory}</test.reports>
-    <!-- Ends a test JVM in which a test ignores its timeout. -->
+    <!-- Kills a test JVM in which a test ignores its timeout. -->
     <test.jvm.seconds>3600</test.jvm.seconds>
   </properties>
 
@@ -118,7 +118,7 @@
       <artifactId>bcprov-jdk18on</artifactId>
       <version>${bouncycastle.version}</version>
     </dependency>
-    <!-- Of the same version as the one above, which acme4j does not see to. -->
+    <!-- Must have the same version as the dependency above, which acme4j does not ensure. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
@@ -269,11 +269,11 @@
   </dependencies>
 
   <build>
-    <!-- Without what it depends on. Only the whole jar, below, is called holdfast.jar, and takes its place by a rename: servers may
-         run from the one before. -->
+    <!-- The jar without dependencies. The shaded jar, below, replaces holdfast.jar by a rename, because servers may still be
+         running from the previous one. -->
     <finalName>holdfast-alone</finalName>
     <plugins>
-      <!-- Finds a JDK 25 by itself, so that plain `mvn verify` works where the default java is older. -->
+      <!-- Finds a JDK 25 automatically, so that plain `mvn verify` works where the default java is older. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -285,7 +285,7 @@
             </goals>
             <configuration>
               <version>[25,)</version>
-              <!-- Even if Maven runs on one: else `java`, which the plugin below runs, is the first on the path. -->
+              <!-- Even if Maven already runs on JDK 25. Otherwise the plugin below would run the first `java` on the PATH. -->
               <useJdk>Never</useJdk>
             </configuration>
           </execution>
@@ -476,7 +476,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- Commands travel as the bytes they were made of; the records that carry them never change the array. -->
+                <!-- Records carry encoded commands as byte arrays, and never modify them. -->
                 <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
@@ -502,7 +502,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Tests of the web page in Chromium, which must be on the path. A profile: Playwright has 200 MB. -->
+      <!-- Tests of the web client in Chromium, which must be on the PATH. A profile, because Playwright is 200 MB. -->
       <id>browser</id>
       <dependencies>
         <dependency>
@@ -541,7 +541,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Lists the libraries for `./setup_distributed.sh package`. A profile: no other build downloads these plugins. -->
+      <!-- Lists the libraries for `./setup_distributed.sh package`. A profile, so that other builds do not download these plugins. -->
       <id>release</id>
       <build>
         <plugins>
@@ -559,7 +559,7 @@
                   <projectType>application</projectType>
                   <outputFormat>json</outputFormat>
                   <outputDirectory>${project.build.directory}/libraries</outputDirectory>
-                  <!-- It would be the same for all architectures, whose runtimes differ. -->
+                  <!-- The serial number would be the same for all architectures, although their runtimes differ. -->
                   <includeBomSerialNumber>false</includeBomSerialNumber>
                   <includeProvidedScope>false</includeProvidedScope>
                 </configuration>

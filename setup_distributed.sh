@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Builds Holdfast if needed and runs it: ./setup_distributed.sh help
 set -euo pipefail
-# With it, cd may go elsewhere, and says so.
+# With CDPATH set, cd may change to another directory and print its name.
 unset CDPATH
 
 JAVA_MIN=25
 
-# How old a kept program must be to be removed: somebody may be about to start a younger one.
+# Minimum age at which an unused program copy is removed. A newer one may be about to be started.
 PROGRAM_MINUTES_MIN=5
 
 say() { printf '%s\n' "$*" >&2; }
@@ -14,34 +14,34 @@ die() { say "setup_distributed.sh: $*"; exit 1; }
 
 usage() {
   cat <<'END'
-Holdfast: a chat cluster that keeps talking while its servers die.
+Holdfast: a chat cluster that keeps working when servers fail.
 
-  ./setup_distributed.sh up         start the servers of this machine; returns when they serve
-  ./setup_distributed.sh 1          run server 1 in this terminal; likewise 2, 3, ... on their machines
-  ./setup_distributed.sh open       let everybody in your network chat in a browser: prints the address
-  ./setup_distributed.sh status     which server is primary, which are up, how many more failures the cluster tolerates
+  ./setup_distributed.sh up         start this machine's servers and wait until they are ready
+  ./setup_distributed.sh 1          run server 1 in this terminal; likewise 2, 3, ... on other machines
+  ./setup_distributed.sh open       make the web client available on your network and print its address
+  ./setup_distributed.sh status     show the primary, which servers are up, and how many more failures are tolerated
   ./setup_distributed.sh chat       chat in this terminal
-  ./setup_distributed.sh down       stop the servers; messages stay
+  ./setup_distributed.sh down       stop the servers; messages are kept
   ./setup_distributed.sh demo       five servers, two people chatting, two servers killed, nothing lost
 
-All commands; `./setup_distributed.sh COMMAND --help` says more:
+All commands (see `./setup_distributed.sh COMMAND --help` for details):
 
   this machine    up down restart supervise status health open chat demo server
-  the cluster     add join remove replace move transfer certificate found survivor
+  the cluster     add join remove replace move transfer certificate bootstrap survivor
   data            backup restore check import export
-  people          user registration
-  the program     build       only build
+  users           user registration
+  the program     build       build without starting anything
                   package     a release in target/package: archive, Debian package, SBOM, licences, checksums
 
-What starts servers builds first, if a source is newer than the jar; the other commands use what was built last. Servers
-that run keep the program they were started with.
+Commands that start servers rebuild first if a source file has changed; the others use the last build. Running servers
+keep the build they were started with.
 
-Options of all: --config FILE (default: servers.properties beside this script), --set key=value.
-HOLDFAST_LOG=DEBUG logs more; HOLDFAST_JAVA_OPTS replaces the JVM flags.
+Common options: --config FILE (default: servers.properties beside this script), --set key=value.
+HOLDFAST_LOG=DEBUG logs more; HOLDFAST_JAVA_OPTS replaces the JVM tuning flags.
 END
 }
 
-# The file behind a chain of symbolic links (readlink -f is not everywhere).
+# Resolves a chain of symbolic links (readlink -f is not portable).
 resolve() {
   local path=$1 target
   while [ -L "$path" ]; do
@@ -54,7 +54,7 @@ resolve() {
   printf '%s/%s\n' "$(cd -P "$(dirname "$path")" && pwd)" "$(basename "$path")"
 }
 
-# Folders in which a JDK may be, likeliest first, one a line.
+# Prints the directories that may contain a JDK, most likely first, one per line.
 jdk_candidates() {
   local on_path
   if [ -n "${JAVA_HOME:-}" ]; then
@@ -75,7 +75,7 @@ jdk_candidates() {
     /opt/jdk* /opt/java* /opt/*/jdk* /opt/java/* /opt/*
 }
 
-# The major version of the Java in a folder, 0 if there is none.
+# Prints the major version of the Java in directory $1, or 0 if there is none.
 java_major() {
   local home=$1 version=""
   if [ -r "$home/release" ]; then
@@ -87,7 +87,7 @@ java_major() {
   printf '%s\n' "${version:-0}"
 }
 
-# Sets `jdk` to a folder with bin/$1 of Java $JAVA_MIN or newer, or ends with how to get one.
+# Sets `jdk` to a Java $JAVA_MIN or newer that has bin/$1, or exits with installation instructions.
 find_jdk() {
   local tool=$1 home
   while IFS= read -r home; do
@@ -98,7 +98,7 @@ find_jdk() {
   done <<END
 $(jdk_candidates)
 END
-  say "Holdfast needs a JDK $JAVA_MIN or newer, and none was found: not by JAVA_HOME, not on the PATH, not where JDKs usually are."
+  say "Holdfast needs a JDK $JAVA_MIN or newer, but none was found in JAVA_HOME, on the PATH, or in the usual locations."
   say "  Debian, Ubuntu   apt-get install openjdk-$JAVA_MIN-jdk    (or temurin-$JAVA_MIN-jdk)"
   say "  SDKMAN           sdk install java $JAVA_MIN-tem"
   say "  Homebrew         brew install openjdk@$JAVA_MIN"
@@ -106,12 +106,12 @@ END
   exit 1
 }
 
-# Whether the jar is missing or older than what it is made of. A folder changes when a file in it is removed.
+# Succeeds if the jar is missing or older than its sources. Directories count too, which detects deleted files.
 is_stale() {
   [ ! -e "$jar" ] || [ -n "$(find "$root/pom.xml" "$root/src/main" -newer "$jar" | sed -n 1p)" ]
 }
 
-# How this system installs the package $1.
+# Prints this system's command for installing the package $1.
 install_command() {
   local sudo=""
   [ "$(id -u)" = 0 ] || sudo="sudo "
@@ -128,15 +128,15 @@ install_command() {
   elif command -v brew >/dev/null; then
     echo "brew install $1"
   else
-    echo "install the package $1 of your system"
+    echo "install the package $1 with your package manager"
   fi
 }
 
-# Prints what Maven does, one line a step, and everything that it does not say always.
+# Condenses Maven's output to one line per step. Unexpected output, such as errors, is passed through.
 show_progress() {
   local line files=0 hidden=no
   while IFS= read -r line; do
-    # Maven resets colours that it did not set.
+    # Maven emits colour resets even with colours off.
     line=${line//$'\e[0m'/}
     case $line in
       *"Downloaded from "*)
@@ -146,7 +146,7 @@ show_progress() {
       *"--- "*:compile*) say "  compiling" ;;
       *"--- "*:shade*) say "  packing" ;;
       "" | "[INFO]"* | "[WARNING]"* | "Downloading from "* | "Progress ("*) hidden=yes ;;
-      # The line before goes on.
+      # A continuation of the previous line.
       "  "*) [ $hidden = yes ] || say "$line" ;;
       *)
         hidden=no
@@ -156,25 +156,25 @@ show_progress() {
   done
 }
 
-# Says $1, and runs Maven with the other arguments.
+# Prints $1, and runs Maven with the other arguments.
 maven() {
   find_jdk javac
   command -v mvn >/dev/null || die "building needs Maven: $(install_command maven)"
   say "$1"
   shift
-  # The flags keep Maven quiet about its own use of a newer JDK.
+  # These flags suppress the warnings that Maven itself causes on a recent JDK.
   JAVA_HOME=$jdk MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
     mvn -B -Dstyle.color=never -f "$root/pom.xml" "$@" </dev/null 2>&1 | show_progress ||
-    die "the build failed (above is why)"
+    die "the build failed (see the output above)"
 }
 
 build_jar() {
-  # Tests and formatting are what `mvn verify` is for.
+  # Skip the tests and the format check; `mvn verify` runs them.
   maven "Building Holdfast (1 to 3 minutes the first time, when Maven downloads what it needs) ..." \
     -Dmaven.test.skip=true -Dexec.skip=true -Dmaven.compiler.failOnWarning=false package
 }
 
-# Whether the jar still needs its start-up cache, which Maven does not record. A failed rehearsal is not retried.
+# Succeeds if the start-up cache is out of date. Maven does not create it. A failed training run is not retried.
 needs_rehearsal() {
   [ -w "$root/target" ] && [ "$jar" -nt "$cache" ] && [ "$jar" -nt "$cache.failed" ]
 }
@@ -185,7 +185,7 @@ rehearse() {
   [ "$cache" -nt "$jar" ] || touch -r "$jar" "$cache.failed"
 }
 
-# Makes the jar and its start-up cache, unless they are current. The caller holds the build lock.
+# Builds the jar and its start-up cache, unless they are current. The caller holds the build lock.
 build_what_is_missing() {
   if is_stale; then
     build_jar
@@ -195,11 +195,11 @@ build_what_is_missing() {
   fi
 }
 
-# Several starts at once build once: the first builds, the others wait and find nothing left to do.
+# Builds under a lock, so that concurrent invocations build only once.
 build_if_stale() {
   is_stale || needs_rehearsal || return 0
   if [ -e "$jar" ] && [ ! -w "$root/target" ]; then
-    say "$jar is older than its sources, and this user may not write there: it is run as it is."
+    say "$jar is older than its sources, but this user cannot write there. Running it without a rebuild."
     return 0
   fi
   mkdir -p "$root/target"
@@ -210,7 +210,8 @@ build_if_stale() {
     ) 9>"$root/target/build.lock" || exit 1
     return
   fi
-  # Without flock: a folder is made by one only, and it names the process that made it.
+  # Without flock, use mkdir as an atomic lock. The directory records the owner's pid, so that a stale lock can be
+  # removed.
   local lock=$root/target/build.lock.d owner
   until mkdir "$lock" 2>/dev/null; do
     owner=$(cat "$lock/pid" 2>/dev/null || true)
@@ -227,9 +228,9 @@ build_if_stale() {
   trap - EXIT
 }
 
-# Sets `program` to a folder with a copy of the jar and its cache, one folder a build. Servers run from there, so that
-# whatever is built, pulled or deleted later takes nothing from under them, and `supervise` starts again what it began with.
-# The cache must lie beside a jar of that name and time, as when it was made.
+# Sets `program` to a directory with a copy of the jar and its cache, one directory per build. Servers run from that
+# copy, so that a later build, pull or clean cannot affect them, and `supervise` restarts the same version. The cache is
+# only valid beside a jar with the original name and modification time.
 keep_program() {
   local new
   for program in "$programs"/[0-9]*; do
@@ -247,18 +248,18 @@ keep_program() {
   else
     rm -rf "$new"
   fi
-  # What cannot be removed stays.
+  # Failing to remove an old copy is harmless.
   remove_unused_programs 2>/dev/null || true
 }
 
-# The cache is only ever replaced, never written to: a link will do.
+# A hard link is enough, because the cache is replaced but never modified.
 keep_cache() {
   if [ ! -e "$program/holdfast.aot" ] && [ "$cache" -nt "$jar" ]; then
     ln "$cache" "$program/holdfast.aot" 2>/dev/null || cp -p "$cache" "$program/holdfast.aot" || rm -f "$program/holdfast.aot"
   fi
 }
 
-# Programs that no process names in its command line.
+# Removes the program copies that no running process has in its command line.
 remove_unused_programs() {
   local running old
   # Without UTF-8, ps does not show non-ASCII names.
@@ -271,7 +272,7 @@ remove_unused_programs() {
   done
 }
 
-# Sets `program` to what was kept last, if anything was.
+# Sets `program` to the newest program copy. Fails if there is none.
 newest_program() {
   local kept
   program=""
@@ -287,10 +288,10 @@ root=$(dirname "$(resolve "${BASH_SOURCE[0]}")")
 jar=$root/target/holdfast.jar
 cache=$root/target/holdfast.aot
 launcher=$root/src/main/launcher/holdfast
-# Not below target, which `mvn clean` deletes.
+# Outside target, which `mvn clean` deletes.
 programs=$root/.programs
 
-# The first argument that is not an option before the command. The launcher parses the rest.
+# Find the command: the first argument that is not an option. The launcher parses the rest.
 verb=""
 value_of=""
 for argument in "$@"; do
@@ -329,17 +330,17 @@ case $verb in
     find_jdk jlink
     exec "$root/src/package/package.sh" "$jdk"
     ;;
-  # Records the start-up cache again.
+  # Rebuilds the start-up cache.
   rehearse)
     rehearse
     exit 0
     ;;
   up | open | restart | demo | bench) starts_servers=yes ;;
-  # One server may be needed urgently: it waits for a build, but not for a start-up cache alone.
+  # A single server may be needed urgently, so it waits for a build only if the jar is stale, not just the cache.
   [0-9]* | server | supervise) if is_stale; then starts_servers=yes; fi ;;
 esac
 
-# Nothing else builds as long as there is a program: somebody who asks how the servers are cannot wait for minutes.
+# Other commands build only if there is no program at all, because `status` must not take minutes.
 if [ $starts_servers = yes ] || { [ ! -e "$jar" ] && ! newest_program; }; then
   build_if_stale
 fi

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Answers "ping" with "pong", each time once, whichever server or bot dies meanwhile.
+"""Replies to each "ping" with exactly one "pong", even if a server or the bot crashes.
 Run it beside the servers: python3 first-bot.py NAME PASSWORD HOST:PORT [HOST:PORT ...]"""
 import collections, itertools, json, os, socket, sys, time
 
 name, password, *servers = sys.argv[1:]
-place = name + ".cursor"  # has the cursor of the last event that is dealt with
+cursor_file = name + ".cursor"  # stores the cursor of the last processed event
 
 
 class Connection:
@@ -12,7 +12,7 @@ class Connection:
         host, port = server.rsplit(":", 1)
         self.socket = socket.create_connection((host, int(port)), timeout=300)
         self.lines = self.socket.makefile("rb")
-        self.events = collections.deque()  # came while an answer was awaited
+        self.events = collections.deque()  # received while waiting for a response
 
     def read(self):
         line = self.lines.readline()
@@ -21,7 +21,7 @@ class Connection:
             raise OSError("try another server")
         return frame
 
-    def ask(self, kind, payload, request_id=None):
+    def request(self, kind, payload, request_id=None):
         frame = {"type": kind, "id": 1, "request_id": request_id, "payload": payload}
         self.socket.sendall(json.dumps(frame).encode() + b"\n")
         while (frame := self.read()).get("id") != 1:
@@ -31,20 +31,21 @@ class Connection:
 
 def serve(server):
     connection = Connection(server)
-    cursor = open(place).read() if os.path.exists(place) else None
-    event = connection.ask("LOGIN", {"username": name, "password": password, "cursor": cursor})
+    cursor = open(cursor_file).read() if os.path.exists(cursor_file) else None
+    event = connection.request("LOGIN", {"username": name, "password": password, "cursor": cursor})
     if "code" in event:
         sys.exit(event["message"])
     while True:
         if event.get("text") == "ping" and event.get("sender") not in (None, name):
-            there, seq = event["conversation"], event["seq"]
-            pong = {"to": there, "text": "pong", "reply_to": seq}
+            conversation, seq = event["conversation"], event["seq"]
+            pong = {"to": conversation, "text": "pong", "reply_to": seq}
             # A repeat does nothing. With the time, for a room made anew begins with seq 1 again.
-            connection.ask("SEND", pong, request_id=f"pong {there} {seq} {event['time']}")
+            connection.request("SEND", pong, request_id=f"pong {conversation} {seq} {event['time']}")
+            # The request_id makes retries safe. It includes the time, because a recreated room restarts at seq 1.
         if "cursor" in event:
-            with open(place + ".new", "w") as file:
+            with open(cursor_file + ".new", "w") as file:
                 file.write(event["cursor"])
-            os.replace(place + ".new", place)
+            os.replace(cursor_file + ".new", cursor_file)
         event = (connection.events.popleft() if connection.events else connection.read())["payload"]
 
 

@@ -1,24 +1,24 @@
 #!/usr/bin/env bash
-# The same work on Holdfast and on other replicated systems, in pairs: before or after each peer's run, Holdfast's, so that
-# both see the same machine. Prints a line for each run, and at the end a table with the ratios (medians over the rounds).
+# Runs the same workload on Holdfast and on other replicated systems. Each peer's run is paired with a Holdfast run, so that
+# both see the same machine conditions. Prints one line per run, and then a table of the median ratios.
 #   test-scripts/compare-peers.sh [OPTION]... [load|rate|failover]      load is the default
-#     --peers A,B,...   of: redis etcd jraft nats-always nats; default: all but nats, which
-#                       acknowledges before anything is on disk
-#     --rounds N        pairs with each peer (5)
-#     --seconds S       for each number of outstanding writes (15)
-#     --rate R          writes a second in each rate run (12000)
-#     --kills K         of the leader in each failover run (3)
-#     --out FOLDER      where runs.jsonl and table.md go; default: a new one below the temporary folder
-#     --lock FILE       holds a lock on this file during each run, for machines on which others measure, too
-# A peer that is not installed is skipped, with the command that installs it. Exit status 1 only if a run failed.
+#     --peers A,B,...   any of: redis etcd jraft nats-always nats; default: all except nats, which
+#                       acknowledges writes before they are on disk
+#     --rounds N        pairs of runs per peer (5)
+#     --seconds S       duration for each number of outstanding writes (15)
+#     --rate R          writes per second in each rate run (12000)
+#     --kills K         leader kills in each failover run (3)
+#     --out DIR         directory for runs.jsonl and table.md; default: a new temporary directory
+#     --lock FILE       holds a lock on this file during each run, for machines shared with other benchmarks
+# A peer that is not installed is skipped, and its install command is printed. Exits with status 1 only if a run fails.
 set -euo pipefail
 unset CDPATH
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 peer=$here/peers/peer.sh
 
 usage() { sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//p}' "${BASH_SOURCE[0]}"; }
-refuse() { printf 'compare-peers.sh: %s\n' "$*" >&2; exit 2; }
-number() { [[ $2 =~ ^[1-9][0-9]{0,5}$ ]] || refuse "$1 needs a number, not '$2'"; }
+die() { printf 'compare-peers.sh: %s\n' "$*" >&2; exit 2; }
+number() { [[ $2 =~ ^[1-9][0-9]{0,5}$ ]] || die "$1 needs a number, not '$2'"; }
 
 peers=redis,etcd,jraft,nats-always
 rounds=5
@@ -31,7 +31,7 @@ mode=load
 while [ $# -gt 0 ]; do
   case $1 in
     --peers | --rounds | --seconds | --rate | --kills | --out | --lock)
-      [ $# -ge 2 ] || refuse "$1 needs a value"
+      [ $# -ge 2 ] || die "$1 needs a value"
       case $1 in
         --peers) peers=$2 ;;
         --rounds) number "$1" "$2"; rounds=$2 ;;
@@ -45,7 +45,7 @@ while [ $# -gt 0 ]; do
       ;;
     load | rate | failover) mode=$1; shift ;;
     -h | --help | help) usage; exit 0 ;;
-    *) refuse "unknown: $1 (see --help)" ;;
+    *) die "unknown: $1 (see --help)" ;;
   esac
 done
 case $mode in
@@ -60,11 +60,11 @@ fi
 mkdir -p "$out"
 out=$(cd "$out" && pwd)
 if [ "$(stat -f -c %T "${PEER_ROOT:-${TMPDIR:-/tmp}}")" = tmpfs ]; then
-  echo "The data would be in memory, where nothing is slow to sync. Set PEER_ROOT to a folder on a disk." >&2
+  echo "The data would be on tmpfs, where fsync costs nothing. Set PEER_ROOT to a directory on a disk." >&2
   exit 1
 fi
 
-# A word for each number of outstanding writes, or for the gaps, from a line of JSON.
+# Summarizes one JSON result line.
 summary() {
   local line=$1 figures="" c others
   if [ "$mode" = load ]; then
@@ -72,7 +72,7 @@ summary() {
       figures+="c$c $(figure "$line" "c${c}_per_s")/s  "
     done
     figures+="p99 at 256 $(figure "$line" c256_p99_ms) ms"
-    # Processor time that neither servers nor driver used: the figures stand for less.
+    # Flag runs in which other processes used significant CPU time.
     for c in 1 64 256; do
       others=$(figure "$line" "c${c}_other_cores")
       case $others in
@@ -90,7 +90,7 @@ summary() {
 figure() { sed -n "s/.*\"$2\":\([-0-9.]*\).*/\1/p" <<<"$1"; }
 
 child=""
-# The run in progress kills its servers and removes their data when it is told to end.
+# Signals the current run, which then kills its servers and removes their data.
 on_signal() {
   trap '' INT TERM
   if [ -n "$child" ]; then
@@ -103,7 +103,7 @@ trap on_signal INT TERM
 
 failed=0
 done_runs=0
-# One run: NAME, the pair it belongs to, the round.
+# Performs one run. Arguments: the system, the pair that it belongs to, and the round.
 run() {
   local name=$1 pair=$2 round=$3 log=$out/$2-$3-$1-$mode.log status=0 begun=$SECONDS line
   done_runs=$((done_runs + 1))
@@ -134,7 +134,7 @@ run() {
   fi
 }
 
-# What is there. Everything is built now, so that no run waits for a compiler.
+# Find the installed peers and build all drivers now, so that no run waits for a compiler.
 "$peer" holdfast check >/dev/null
 present=()
 IFS=, read -ra asked <<<"$peers"
@@ -143,8 +143,8 @@ for name in "${asked[@]}"; do
   version=$("$peer" "$name" check) || status=$?
   case $status in
     0) present+=("$name"); echo "$name $version" ;;
-    3) ;; # It has said how to install it.
-    *) refuse "no peer '$name'" ;;
+    3) ;; # Not installed; the instructions have been printed.
+    *) die "no peer '$name'" ;;
   esac
 done
 all_runs=$((2 * rounds * ${#present[@]}))
@@ -152,7 +152,7 @@ echo "$mode: $rounds rounds with ${#present[@]} peers, $all_runs runs; results i
 
 for ((round = 1; round <= rounds; round++)); do
   for name in ${present[@]+"${present[@]}"}; do
-    # In turn first and second, in case the machine warms up or tires.
+    # Alternate the order, in case the machine's speed drifts.
     if [ $((round % 2)) -eq 1 ]; then
       run "$name" "$name" "$round"
       run holdfast "$name" "$round"

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Builds the image and starts compose.yaml, kills two containers, and looks for the page and a message at the others:
+# Builds the image, starts compose.yaml, kills two containers, and checks that the others serve the web client and a message:
 #   test-scripts/containers.sh
-# Needs Docker with Compose, curl, and the ports and container names of compose.yaml. Its volumes are those of a project of
-# its own, and are deleted. Exit status: 0 only if all is well.
+# Needs Docker with Compose, curl, and the ports and container names of compose.yaml. It uses a separate Compose project,
+# whose volumes are deleted at the end. Exits with status 0 only if all checks pass.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -19,7 +19,7 @@ clean_up() {
 }
 trap clean_up EXIT
 
-# Waits until these servers are ready, and serve a page that may connect to the others.
+# Waits until these servers are ready, and checks that their page is allowed to connect to the other servers.
 await_pages() {
   local server
   for server in "$@"; do
@@ -29,14 +29,14 @@ await_pages() {
   done
 }
 
-# Sends the lines of standard input to server $1, and prints the answers.
+# Sends standard input to server $1, and prints the responses.
 send() (
   exec 3<>"/dev/tcp/127.0.0.1/809$1"
   cat >&3
   cat <&3
 )
 
-# Anna writes the text $2 at server $1.
+# Sends the message $2 as anna through server $1.
 write() {
   send "$1" <<END | grep -F '"type":"OK","id":1,' >/dev/null
 {"type":"REGISTER","payload":$ANNA}
@@ -46,7 +46,7 @@ QUIT
 END
 }
 
-# Anna finds the text $2 at server $1.
+# Checks that anna can read the message $2 on server $1.
 must_read() {
   send "$1" <<END | grep -F "\"text\":\"$2\"" >/dev/null
 {"type":"LOGIN","payload":$ANNA}
@@ -58,14 +58,14 @@ END
 docker compose up --detach
 await_pages 1 2 3 4 5
 write 1 before
-echo "Five containers serve the page."
+echo "Five containers serve the web client."
 
 docker kill holdfast-1 holdfast-2
 docker exec holdfast-3 holdfast health 3 --live
 await_pages 3 4 5
 write 3 after
 must_read 4 before
-echo "Two are killed: the others serve the page, and have the message."
+echo "With two killed, the others serve the web client and have the message."
 
 docker compose down
 docker compose up --detach

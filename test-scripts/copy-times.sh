@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Measures a start, `backup`, `check` and a new member's copy with MESSAGES (1,600,000) of one day, beside what the disk
-# needs: sqlite3's .backup, its integrity_check and sha256sum of the same file. Prints the elapsed time, its ratio to those
-# three together, and the processor time of the command and the servers. Needs Linux and sqlite3.
+# Measures start-up, `backup`, `check` and a new member's snapshot transfer with MESSAGES (default 1,600,000) from one day.
+# The baseline is sqlite3's .backup, integrity_check and sha256sum of the same file. Prints the elapsed time, its ratio to
+# the baseline, and the CPU time of the command and the servers. Needs Linux and sqlite3.
 #   test-scripts/copy-times.sh [MESSAGES] [--data DIR] [--program FILE] [--writer]
-#     --data DIR       keeps the generated data directory there, or uses the one that is there
+#     --data DIR       keeps the generated data directory there, or reuses an existing one
 #     --program FILE   measures another version's setup_distributed.sh
-#     --writer         then also measures one writer: alone, during backups, and during checks
-# Takes a few minutes and 2 GB for 1,600,000 messages, most of it to generate them.
+#     --writer         also measures one writer: alone, during backups, and during checks
+# Takes a few minutes and 2 GB for 1,600,000 messages, mostly to generate them.
 set -euo pipefail
 unset CDPATH
 export LC_NUMERIC=C
@@ -26,19 +26,19 @@ while [ $# -gt 0 ]; do
 done
 
 wait_seconds=900
-folder=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-copy-XXXXXX")
-data=${data:-$folder/generated}
-server=$folder/data/server-1
-printf '%s\n' server.1=127.0.0.1:28191:28181 http.address=off web.address=off > "$folder/servers.properties"
+work_dir=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-copy-XXXXXX")
+data=${data:-$work_dir/generated}
+server=$work_dir/data/server-1
+printf '%s\n' server.1=127.0.0.1:28191:28181 http.address=off web.address=off > "$work_dir/servers.properties"
 
-holdfast() { "$program" "$@" --config "$folder/servers.properties"; }
-quietly() { "$@" >> "$folder/output.txt" 2>&1; }
+holdfast() { "$program" "$@" --config "$work_dir/servers.properties"; }
+quietly() { "$@" >> "$work_dir/output.txt" 2>&1; }
 finish() {
   if [ "$1" -ne 0 ]; then
-    tail -n 20 "$folder/output.txt" >&2 || true
+    tail -n 20 "$work_dir/output.txt" >&2 || true
   fi
   quietly holdfast down || true
-  rm -rf "$folder"
+  rm -rf "$work_dir"
 }
 trap 'finish $?' EXIT
 trap 'exit 130' INT TERM
@@ -47,12 +47,12 @@ trap 'exit 130' INT TERM
 # of the documentation, so that it compresses as prose does.
 generate() {
   quietly holdfast up --wait "$wait_seconds"
-  quietly holdfast backup "$folder/seed.backup"
-  cat "$root"/docs/*.md | LC_ALL=C tr -cs 'A-Za-z,.' ' ' | fold -w 48 > "$folder/pieces.txt"
-  sqlite3 -bail "$folder/seed.backup" <<END
+  quietly holdfast backup "$work_dir/seed.backup"
+  cat "$root"/docs/*.md | LC_ALL=C tr -cs 'A-Za-z,.' ' ' | fold -w 48 > "$work_dir/pieces.txt"
+  sqlite3 -bail "$work_dir/seed.backup" <<END
 CREATE TEMP TABLE piece(text TEXT);
 .separator "\t"
-.import $folder/pieces.txt piece
+.import $work_dir/pieces.txt piece
 INSERT INTO account(id, username, password_hash, generation, created, last_seen)
   SELECT 1000 + value, 'user' || value, 'none', 1, time, time FROM state, generate_series(0, 399);
 WITH pieces(n) AS MATERIALIZED (SELECT count(*) FROM piece)
@@ -64,8 +64,8 @@ INSERT INTO message(id, low, high, seq, sender, time, text, reply_to, reply_to_s
   FROM state, pieces, generate_series(0, $messages - 1);
 UPDATE state SET applied_index = 2000 + $messages, applied_id = 2000 + $messages;
 END
-  quietly holdfast restore --yes "$folder/seed.backup"
-  rm "$folder/seed.backup"
+  quietly holdfast restore --yes "$work_dir/seed.backup"
+  rm "$work_dir/seed.backup"
   quietly holdfast up --wait "$wait_seconds"
   until [ "$(sqlite3 -readonly "$server/search.db" 'SELECT id FROM searched')" -ge $((1999 + messages)) ]; do
     sleep 2
@@ -74,11 +74,11 @@ END
   mv "$server" "$data"
 }
 
-# Prints the processor time, in clock ticks, of the running servers and of this script's commands that have ended.
+# Prints the CPU time, in clock ticks, of the running servers and of this script's finished commands.
 ticks() {
   local pid
   {
-    for pid in $(cat "$folder"/data/server-*/pid 2>/dev/null | awk '/^[0-9]+$/'); do
+    for pid in $(cat "$work_dir"/data/server-*/pid 2>/dev/null | awk '/^[0-9]+$/'); do
       awk '{ print $14 + $15 }' "/proc/$pid/stat"
     done
     awk '{ print $16 + $17 }' "/proc/$$/stat"
@@ -98,52 +98,52 @@ measure() {
   quietly "$@"
   elapsed=$(awk -v a="$begun" -v b="$EPOCHREALTIME" 'BEGIN { print b - a }')
   reference=${reference:-$elapsed}
-  row "$name" "$elapsed" "$(awk -v t=$(($(ticks) - before)) -v hz="$(getconf CLK_TCK)" 'BEGIN { printf "   processor %6.1f s", t / hz }')"
+  row "$name" "$elapsed" "$(awk -v t=$(($(ticks) - before)) -v hz="$(getconf CLK_TCK)" 'BEGIN { printf "   CPU %6.1f s", t / hz }')"
 }
 
 three_commands() {
-  sqlite3 "$server/holdfast.db" ".backup $folder/sqlite.backup"
-  sqlite3 "$folder/sqlite.backup" 'PRAGMA integrity_check'
-  sha256sum "$folder/sqlite.backup"
+  sqlite3 "$server/holdfast.db" ".backup $work_dir/sqlite.backup"
+  sqlite3 "$work_dir/sqlite.backup" 'PRAGMA integrity_check'
+  sha256sum "$work_dir/sqlite.backup"
 }
 
-# Starts the new member, and returns when it has installed its copy and serves clients.
+# Starts the new member, and returns when it has installed its snapshot and serves clients.
 copy() {
   holdfast up 2 --wait "$wait_seconds"
   holdfast health 2 --wait "${wait_seconds}s"
 }
 
 # Prints when the new member first logged the text $1, in seconds.
-logged() { date -d "$(grep -m 1 "$1" "$folder/data/server-2/server.log" | cut -d ' ' -f 1)" +%s.%N; }
+logged() { date -d "$(grep -m 1 "$1" "$work_dir/data/server-2/server.log" | cut -d ' ' -f 1)" +%s.%N; }
 
 # write_during NAME COMMAND...: prints the rate of one writer while the command is repeated.
 write_during() {
   local name=$1 bench
   shift
-  holdfast bench --outstanding 1 --seconds 10 > "$folder/bench.txt" &
+  holdfast bench --outstanding 1 --seconds 10 > "$work_dir/bench.txt" &
   bench=$!
   while kill -0 "$bench" 2>/dev/null; do
-    rm -f "$folder/holdfast.backup"
+    rm -f "$work_dir/holdfast.backup"
     quietly "$@"
   done
   wait "$bench"
-  printf '%-42s %s\n' "one writer, $name" "$(cat "$folder/bench.txt")"
+  printf '%-42s %s\n' "one writer, $name" "$(cat "$work_dir/bench.txt")"
 }
 
 [ -d "$data" ] || generate
-mkdir -p "$folder/data"
+mkdir -p "$work_dir/data"
 cp -a "$data" "$server"
 sync
 echo "$(sqlite3 "$server/holdfast.db" 'SELECT count(*) FROM message') messages," \
   "$(du -m "$server/holdfast.db" | cut -f 1) MiB; load average $(cut -d ' ' -f 1 /proc/loadavg) on $(nproc) cores"
 measure ".backup, integrity_check and sha256sum" three_commands
-rm "$folder/sqlite.backup"
+rm "$work_dir/sqlite.backup"
 measure "start" holdfast up --wait "$wait_seconds"
-measure "backup" holdfast backup "$folder/holdfast.backup"
+measure "backup" holdfast backup "$work_dir/holdfast.backup"
 measure "check" holdfast check
 if [ "$writer" = yes ]; then
   write_during alone sleep 1
-  write_during "during backups" holdfast backup "$folder/holdfast.backup"
+  write_during "during backups" holdfast backup "$work_dir/holdfast.backup"
   write_during "during checks" holdfast check
 fi
 quietly holdfast add 2 127.0.0.1:28192:28182

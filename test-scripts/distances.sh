@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures three servers in places far from each other. A minute for each distance or case:
-#   test-scripts/distances.sh 0 40 80 160 300 160/1    round trips in ms; after the slash lost packets in percent
+# Measures three servers at distant sites. Takes a minute per distance or case:
+#   test-scripts/distances.sh 0 40 80 160 300 160/1    round trips in ms; packet loss in percent after the slash
 #   test-scripts/distances.sh narrow outage            cases with real TCP over delayed packets; exit status 1 if one fails
 # The cases run in network namespaces, on links of 10 Mbit/s with a round trip of 160 ms:
 #   narrow    64 outstanding messages of 4,000 characters cause no election
@@ -28,8 +28,8 @@ round_trip_ms=${ROUND_TRIP_MS:-160}
 tag=hf$$
 net=10.77.0
 sites="1 2 3"
-folder=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-sites-XXXXXX")
-config=$folder/servers.properties
+work_dir=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-sites-XXXXXX")
+config=$work_dir/servers.properties
 pids=()
 passed=no
 
@@ -37,7 +37,7 @@ on() { ip netns exec "$tag-$1" "${@:2}"; }
 
 # Starts a process in a namespace. Its output goes to the file $2.
 start() {
-  (exec ip netns exec "$tag-$1" "${@:3}" <&8 >>"$folder/$2" 2>&1) &
+  (exec ip netns exec "$tag-$1" "${@:3}" <&8 >>"$work_dir/$2" 2>&1) &
   pids+=($!)
 }
 
@@ -48,20 +48,20 @@ clean_up() {
   for name in network clients $sites; do
     ip netns delete "$tag-$name" 2>/dev/null || true
   done
-  if [ $passed = yes ]; then rm -rf "$folder"; else echo "The logs are in $folder"; fi
+  if [ $passed = yes ]; then rm -rf "$work_dir"; else echo "The logs are in $work_dir"; fi
 }
 trap clean_up EXIT
 trap 'exit 130' INT TERM
 
-# wirefilter and vde_switch exit at the end of their input. This one never ends.
-mkfifo "$folder/input"
-exec 8<>"$folder/input"
+# wirefilter and vde_switch exit at the end of their input, so give them one that never ends.
+mkfifo "$work_dir/input"
+exec 8<>"$work_dir/input"
 
 # server - portN - siteN - nearN - wirefilter - farN - internet. Each packet passes two sites' filters each way.
 ip netns add "$tag-network"
 ip netns add "$tag-clients"
 on network ip link add internet up type bridge
-printf '%s\n' cluster.name=sites "cluster.secret=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')" "data.dir=$folder/data" \
+printf '%s\n' cluster.name=sites "cluster.secret=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')" "data.dir=$work_dir/data" \
   client.plaintext=yes web.address=off http.address=off >"$config"
 chmod 600 "$config"
 for site in $sites; do
@@ -75,12 +75,12 @@ for site in $sites; do
     on network ip link set "$device" master "site$site" up
     on network tc qdisc add dev "$device" root tbf rate "${MBITS:-10}mbit" burst 16k latency "${QUEUE_MS:-20}ms"
   done
-  start network filters.log vde_switch --hub --tap "near$site" --sock "$folder/switch-$site"
-  until [ -S "$folder/switch-$site/ctl" ]; do
+  start network filters.log vde_switch --hub --tap "near$site" --sock "$work_dir/switch-$site"
+  until [ -S "$work_dir/switch-$site/ctl" ]; do
     kill -0 "${pids[-1]}" || die "vde_switch has exited"
     sleep 0.1
   done
-  start network filters.log wirefilter -v "$folder/switch-$site:tap://far$site" -d $((round_trip_ms / 4))
+  start network filters.log wirefilter -v "$work_dir/switch-$site:tap://far$site" -d $((round_trip_ms / 4))
 
   on "$site" ip link set lo up
   on "$site" ip address add "$net.$site/32" dev eth0

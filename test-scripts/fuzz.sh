@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Searches with Jazzer for input on which a parser throws, or uses far more memory or processor time than the input's size allows:
+# Uses Jazzer to find input on which a parser throws, or uses memory or CPU time out of proportion to the input's size:
 #   test-scripts/fuzz.sh [TARGET|all] [SECONDS] [JAZZER_OPTION]...   SECONDS per target, 600 by default; an unknown TARGET lists them
 # A run continues from the inputs in target/fuzz/TARGET. It prints a failing input as a line for the corpus, which CorpusTest replays.
 #
@@ -8,7 +8,7 @@
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-java=${FUZZ_JAVA:-test-scripts/test-java.sh}   # runs a main class of the tests
+java=${FUZZ_JAVA:-test-scripts/test-java.sh}   # runs a main class from the test sources
 
 if [[ ${1:-} =~ ^[0-9]+$ ]]; then set -- ports "$@"; fi
 if [ "${1:-}" = ports ]; then exec "$java" holdfast.tools.Fuzzer "${@:2}"; fi

@@ -17,37 +17,38 @@ while [ $# -gt 0 ]; do
 done
 
 program=${HOLDFAST:-$root/setup_distributed.sh}
-folder=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-import-XXXXXX")
-config=$folder/servers.properties
+work_dir=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-import-XXXXXX")
+config=$work_dir/servers.properties
 for n in 1 2 3; do echo "server.$n=127.0.0.1:2829$n:2828$n"; done > "$config"
 printf '%s\n' http.address=off web.address=off >> "$config"
 holdfast() { "$program" "$@" --config "$config"; }
-trap 'holdfast down > /dev/null || true; rm -rf "$folder"' EXIT
+trap 'holdfast down > /dev/null || true; rm -rf "$work_dir"' EXIT
 trap 'exit 130' INT TERM
-import=("$program" import "$folder/export.jsonl" --owner user0 --folder "$folder/work" --yes --allow-open-registration --config "$config")
+import=("$program" import "$work_dir/export.jsonl" --owner user0 --folder "$work_dir/work" --yes --allow-open-registration --config "$config")
 
-"${JAVA_HOME:+$JAVA_HOME/bin/}java" "$root/src/test/java/holdfast/tools/GeneratedExport.java" "$folder/export.jsonl" "$messages" 100
+"${JAVA_HOME:+$JAVA_HOME/bin/}java" "$root/src/test/java/holdfast/tools/GeneratedExport.java" "$work_dir/export.jsonl" "$messages" 100
 holdfast up > /dev/null
 
-# Each round kills the primary at the first line of progress. Every other round kills the tool, too; otherwise it must go on.
+# Each round kills the primary at the first progress line. Every other round also kills the importer, which must
+# otherwise continue.
 for round in $(seq "$kills"); do
   primary=$(holdfast status | awk 'tolower($0) ~ /primary/ && $1 ~ /^[123]$/ { print $1; exit }')
-  : > "$folder/progress.txt"
-  "${import[@]}" >> "$folder/progress.txt" 2>&1 &
+  : > "$work_dir/progress.txt"
+  "${import[@]}" >> "$work_dir/progress.txt" 2>&1 &
   tool=$!
-  await_lines() { while kill -0 "$tool" 2> /dev/null && [ "$(grep -c ' left ' "$folder/progress.txt")" -lt "$1" ]; do sleep 0.05; done; }
+  await_lines() { while kill -0 "$tool" 2> /dev/null && [ "$(grep -c ' left ' "$work_dir/progress.txt")" -lt "$1" ]; do sleep 0.05; done; }
   await_lines 1
-  kill -9 "$(cat "$folder/data/server-$primary/pid")"
+  kill -9 "$(cat "$work_dir/data/server-$primary/pid")"
   if [ $((round % 2)) -eq 0 ]; then await_lines 2; fi
   kill -9 "$tool" 2> /dev/null || true
   wait "$tool" 2> /dev/null || true
-  echo "round $round: killed server $primary and the tool at $(tail -n 1 "$folder/progress.txt")"
+  echo "round $round: killed server $primary and the tool at $(tail -n 1 "$work_dir/progress.txt")"
   holdfast up > /dev/null
 done
 
 begun=$SECONDS
-"${import[@]}" | tee "$folder/result.txt"
-grep -Eq "^messages +$messages +$messages\$" "$folder/result.txt"
+"${import[@]}" | tee "$work_dir/result.txt"
+grep -Eq "^messages +$messages +$messages\$" "$work_dir/result.txt"
 if [ "$kills" -gt 0 ]; then
   holdfast check
 else

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Installs Holdfast as its users do, on a Debian without Java that it boots in a container of its own: the archive, then the
-# Debian package, which is killed, rebooted, upgraded and removed. No message may be lost:
+# Tests the installation in a Debian container without Java: first the archive, then the Debian package, which must keep
+# its messages through kill -9, a reboot, an upgrade and removal.
 #   test-scripts/install.sh [--keep]
-# --keep leaves the container's files and its log. Needs root, a mirror of Debian, and
-# apt-get install mmdebstrap systemd-container. Takes 3.5 minutes of processor time, build included. Exit status: 0 only if all is well.
+# --keep keeps the container's files and log. Needs root, a Debian mirror, and apt-get install mmdebstrap systemd-container.
+# Takes 3.5 minutes of CPU time, including the build. Exits with status 0 only if all checks pass.
 set -euo pipefail
 unset CDPATH
 
@@ -19,7 +19,7 @@ case ${1-} in
 esac
 [ "$(id -u)" = 0 ] || die "only root can boot a container: sudo $0"
 for tool in mmdebstrap systemd-nspawn dpkg-deb; do
-  command -v $tool >/dev/null || die "there is no $tool: apt-get install mmdebstrap systemd-container dpkg"
+  command -v $tool >/dev/null || die "$tool is missing: apt-get install mmdebstrap systemd-container dpkg"
 done
 
 suite=bookworm
@@ -27,15 +27,15 @@ chat_seconds_max=60
 wait_seconds_max=60
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-folder=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-install-XXXXXX")
-guest=$folder/guest
-tag=$(basename "$folder")
+work_dir=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-install-XXXXXX")
+guest=$work_dir/guest
+tag=$(basename "$work_dir")
 container=""
 passed=no
 
 # ---- the container
 
-# Where systemd runs, it gives the container a control group. Elsewhere the container gets one of its own here.
+# Prints the control groups to create for the container. If the host runs systemd, it creates them instead.
 control_groups() {
   local hierarchy
   for hierarchy in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
@@ -53,12 +53,12 @@ boot() {
       echo "$BASHPID" >"$group/cgroup.procs"
     done
     [ -d /run/systemd/system ] || options+=(--keep-unit)
-    exec systemd-nspawn "${options[@]}" --machine="$tag" --directory="$guest" </dev/null >>"$folder/console.log" 2>&1
+    exec systemd-nspawn "${options[@]}" --machine="$tag" --directory="$guest" </dev/null >>"$work_dir/console.log" 2>&1
   ) &
   container=$!
   local deadline=$((SECONDS + wait_seconds_max))
   until inside systemctl is-system-running --wait >/dev/null 2>&1; do
-    kill -0 $container 2>/dev/null || { cat "$folder/console.log"; die "the container does not start"; }
+    kill -0 $container 2>/dev/null || { cat "$work_dir/console.log"; die "the container does not start"; }
     [ $SECONDS -lt $deadline ] || { inside systemctl --failed; die "the container did not boot within $wait_seconds_max s"; }
     sleep 0.5
   done
@@ -71,7 +71,7 @@ inside() {
   nsenter --target "${init%% *}" --all --root --wd -- env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root "$@"
 }
 
-# Runs a shell command as the ordinary user of the container, in her home folder.
+# Runs a shell command as the container's unprivileged user, in her home directory.
 anna() { inside runuser --login anna --command "$1"; }
 
 shut_down() {
@@ -91,9 +91,9 @@ clean_up() {
   done
   rm -rf "/run/systemd/nspawn/propagate/$tag"
   if [ $keep = yes ]; then
-    say "The container's files and its log are in $folder"
+    say "The container's files and its log are in $work_dir"
   else
-    rm -rf "$folder"
+    rm -rf "$work_dir"
   fi
   [ $passed = yes ] || say "FAILED"
 }
@@ -112,7 +112,7 @@ await() {
   done
 }
 
-# Sends lines to the client port, as `nc` would, and prints the answers.
+# Sends lines to the client port, as `nc` would, and prints the responses.
 send() {
   anna "exec 3<>/dev/tcp/127.0.0.1/8091; cat >&3; cat <&3" <<<"$1"
 }
@@ -138,12 +138,12 @@ must_read() {
 
 "$root/setup_distributed.sh" package
 say "Making a bare Debian ($suite) ..."
-mmdebstrap --quiet --variant=minbase --include=systemd,adduser "$suite" "$guest" 2>"$folder/mmdebstrap.log" ||
-  { cat "$folder/mmdebstrap.log"; die "no Debian"; }
+mmdebstrap --quiet --variant=minbase --include=systemd,adduser "$suite" "$guest" 2>"$work_dir/mmdebstrap.log" ||
+  { cat "$work_dir/mmdebstrap.log"; die "mmdebstrap failed"; }
 cp "$root"/target/package/holdfast-*-linux-*.tar.gz "$root"/target/package/holdfast_*.deb "$guest/srv"
 boot
 inside useradd --create-home --shell /bin/bash anna
-! inside sh -c 'command -v java' || die "the container has a Java"
+! inside sh -c 'command -v java' || die "the container already has Java"
 
 began=$SECONDS
 anna 'tar xzf /srv/holdfast-*.tar.gz && mv holdfast-* holdfast && holdfast/holdfast up'
@@ -185,17 +185,17 @@ must_read holdfast "from the package"
 say "Reboot: the service came back."
 
 inside sh -c 'echo "log.keep=512MiB" >>/etc/holdfast/servers.properties'
-dpkg-deb --raw-extract "$guest"/srv/holdfast_*.deb "$folder/next"
-echo "# Changed by the next version." >>"$folder/next/usr/share/holdfast/servers.properties"
-sed -i 's/^Version: .*/&+next/' "$folder/next/DEBIAN/control"
-dpkg-deb -Zgzip -z1 --root-owner-group --build "$folder/next" "$guest/srv/next.deb" >/dev/null
+dpkg-deb --raw-extract "$guest"/srv/holdfast_*.deb "$work_dir/next"
+echo "# Changed by the next version." >>"$work_dir/next/usr/share/holdfast/servers.properties"
+sed -i 's/^Version: .*/&+next/' "$work_dir/next/DEBIAN/control"
+dpkg-deb -Zgzip -z1 --root-owner-group --build "$work_dir/next" "$guest/srv/next.deb" >/dev/null
 before=$(main_pid)
 inside dpkg --install /srv/next.deb >/dev/null
 has_new_pid "$before" || { say "the upgrade did not restart the service"; exit 1; }
 inside grep -q log.keep /etc/holdfast/servers.properties || { say "the upgrade replaced the configuration"; exit 1; }
 await "a primary after the upgrade" anna 'holdfast status'
 must_read holdfast "from the package"
-say "Upgrade: the service was restarted, the configuration is the administrator's."
+say "Upgrade: the service was restarted and the configuration was kept."
 
 inside dpkg --remove holdfast >/dev/null
 ! inside sh -c 'cat /proc/[0-9]*/cmdline' | grep -aq /usr/lib/holdfast || { say "a server runs after the removal"; exit 1; }

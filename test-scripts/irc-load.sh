@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# What a JSON client's writes cost while a thousand IRC clients sign in and talk in one room, and strangers attack the IRC
-# port, in turn with quiet. Three servers with the launcher's heap; takes ten minutes:
+# Measures a JSON client's writes while a thousand IRC clients sign in and chat in one room and unauthenticated clients attack
+# the IRC port, alternating with idle periods. Uses three servers with the launcher's heap, and takes ten minutes:
 #   test-scripts/irc-load.sh [CLIENTS]
 set -euo pipefail
 unset CDPATH

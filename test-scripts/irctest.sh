@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Runs irctest, the test suite for IRC servers, against this Holdfast. FOLDER is a clone of github.com/progval/irctest:
-#   test-scripts/irctest.sh FOLDER [irctest/server_tests/kick.py] [-k NAME]     all tests in scope, or some
+# Runs irctest, the test suite for IRC servers, against this Holdfast. DIR is a clone of github.com/progval/irctest:
+#   test-scripts/irctest.sh DIR [irctest/server_tests/kick.py] [-k NAME]     all tests in scope, or some
 set -euo pipefail
 unset CDPATH
 if [ ! -e "${1:-}/conftest.py" ]; then
-  echo "usage: $0 FOLDER, a clone of github.com/progval/irctest" >&2
+  echo "usage: $0 DIR, a clone of github.com/progval/irctest" >&2
   exit 2
 fi
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)

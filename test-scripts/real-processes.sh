@@ -1,5 +1,5 @@
 #!/bin/sh
-# The tests with real processes, longer: ROUNDS deaths in each, the whole repeated TIMES.
+# Runs the tests with real processes for longer: ROUNDS kills per test, repeated TIMES times.
 # Usage: test-scripts/real-processes.sh [ROUNDS [TIMES [TEST]]], as in: real-processes.sh 20 5 KillPrimaryIT
 set -eu
 unset CDPATH

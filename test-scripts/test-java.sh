@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs a main class of the tests on the build's own JDK: test-scripts/test-java.sh CLASS [ARGUMENT]...
-# Compiles first if a source is newer than what was compiled last.
+# Runs a main class from the test sources on the build's JDK: test-scripts/test-java.sh CLASS [ARGUMENT]...
+# Compiles first if a source is newer than the last compilation.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

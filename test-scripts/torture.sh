@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Does to real servers, under load and for SECONDS, what can happen to some, and ends and starts all of them after each thing:
+# Injects random faults into real servers under load for SECONDS, and restarts all servers after each fault:
 #   test-scripts/torture.sh SECONDS [--seed N] [--only KIND,KIND]
 set -euo pipefail
 unset CDPATH

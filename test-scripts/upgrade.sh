@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Replaces three servers of an older version by this one, server by server and under load, and takes one back.
+# Performs a rolling upgrade of three servers from an older version under load, and rolls one back.
 # Then migrates the schema with a member down, a snapshot in progress, and kill -9:
 #   test-scripts/upgrade.sh               the older version is the last release, which is built first
 #   test-scripts/upgrade.sh COMMIT        the older version is built from COMMIT

@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     container:
-      # .ci/run installs Debian's packages. Tests create network namespaces, and count on an init that reaps killed servers.
+      # .ci/run installs Debian's packages. Tests create network namespaces, and rely on an init that reaps killed servers.
       image: node:20-bookworm
       options: --privileged --init --shm-size 2g
     steps:

@@ -18,7 +18,7 @@ jobs:
     with:
       tier: all
 
-  # Each architecture builds on a machine of its own: the build runs servers, to record their start-up cache.
+  # Each architecture builds on a native machine, because the build runs servers to create the start-up cache.
   build:
     needs: ci
     strategy:

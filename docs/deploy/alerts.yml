@@ -3,7 +3,7 @@ groups:
   - name: holdfast
     rules:
       - alert: HoldfastNoPrimary
-        # A server that does not answer counts as one without a primary.
+        # An unreachable server counts as having no primary.
         expr: max by (job) (holdfast_has_primary or 0 * up{job="holdfast"}) == 0
         for: 1m
         labels:
@@ -21,7 +21,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The next server that fails stops all writes, or loses files. Run `status`, and start the servers that are down.
+          summary: One more server failure would stop all writes or lose files. Run `status`, and start the servers that are down.
           runbook: docs/OPERATING.md#when-something-is-wrong
 
       - alert: HoldfastMemberDown
@@ -30,11 +30,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Server {{ $labels.server }} does not answer the primary. Start it; if its disk or machine is lost, replace it with `holdfast replace`.
+          summary: Server {{ $labels.server }} is not responding to the primary. Start it; if its disk or machine is lost, replace it with `holdfast replace`.
           runbook: docs/OPERATING.md#a-disk-is-lost
 
       - alert: HoldfastPrimaryChangesOften
-        # A rolling restart of three servers makes three.
+        # A rolling restart of three servers causes up to three changes.
         expr: max by (job) (increase(holdfast_primary_changes_total[15m])) >= 4
         labels:
           severity: warning
@@ -48,11 +48,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: One in a hundred disk syncs of {{ $labels.instance }} takes {{ $value | humanizeDuration }} or more. Find out what else uses the disk, or replace it.
+          summary: The 99th percentile of fsync time on {{ $labels.instance }} is {{ $value | humanizeDuration }}. Find out what else uses the disk, or replace it.
           runbook: docs/OPERATING.md#disks
 
       - alert: HoldfastDiskFillsUp
-        # At the pace of the last hour and of the last ten minutes, so that it ends when space is freed.
+        # Extrapolates from both the last hour and the last ten minutes, so that the alert resolves soon after space is
+        # freed.
         expr: >-
           holdfast_disk_free_bytes / holdfast_disk_size_bytes < 0.1
           or (
@@ -63,7 +64,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The disk of {{ $labels.instance }} is nearly full, or will be within 4 hours. Free space or enlarge it; the server goes on by itself.
+          summary: The disk of {{ $labels.instance }} is nearly full, or will be within 4 hours. Free space or enlarge it; the server resumes automatically.
           runbook: docs/OPERATING.md#disks
 
       - alert: HoldfastCertificateEnds
@@ -72,7 +73,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}. `status` says why it was not renewed. If `tls.certificate` names it, renew that file and `tls.key`; the server reads them again by itself.
+          summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. `status` says why it was not renewed. If `tls.certificate` names it, renew that file and `tls.key`; the server reloads them automatically.
           runbook: docs/OPERATING.md#settings
 
       - alert: HoldfastDatabasesDiffer
@@ -80,25 +81,26 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The database of {{ $value }} server(s) differs from the primary's, by a damaged disk or a bug. Run `status`; it says which one, and whether it is being repaired.
+          summary: The database of {{ $value }} server(s) differs from the primary's, because of disk corruption or a bug. Run `status`; it says which one, and whether it is being repaired.
           runbook: docs/OPERATING.md#databases-differ
 
       - alert: HoldfastBackupOld
-        # Only where `backup.dir` is set. One server makes the backup for all.
+        # Applies only if `backup.dir` is set. One server makes the backup for the whole cluster.
         expr: time() - max by (job) (holdfast_backup_timestamp_seconds) > 26 * 3600
         for: 1h
         labels:
           severity: warning
         annotations:
-          summary: There is no complete backup of the last 26 hours. The servers' logs say why; `status` names the reason, too.
+          summary: No backup has completed in the last 26 hours. Run `status` or check the server logs for the reason.
           runbook: docs/OPERATING.md#backups
 
       - alert: HoldfastWarning
-        # What has no alert of its own: a certificate that cannot be read, a server without its web page, a wrong clock.
+        # Covers conditions without their own alert, such as an unreadable certificate, a web port that failed to open,
+        # or clock skew.
         expr: max by (job) (holdfast_warning) == 1
         for: 1h
         labels:
           severity: warning
         annotations:
-          summary: For an hour the servers have had a warning. Run `status`; it says what is wrong and what to do.
+          summary: The cluster has reported a warning for an hour. Run `status`; it says what is wrong and what to do.
           runbook: docs/OPERATING.md#when-something-is-wrong

@@ -14,12 +14,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Writes what a package contains: `sbom.cdx.json` and `THIRD-PARTY.txt`. Maven's SBOM lists only
+/// Writes the package's inventory: `sbom.cdx.json` and `THIRD-PARTY.txt`. Maven's SBOM lists only
 /// the libraries, so this adds the Java runtime. It must run on the JDK that the runtime is linked
 /// from.
 ///
-/// Arguments: the folder with Maven's `bom.json` and the libraries' jars; the folder with the
-/// licences that jars lack, as `GROUP_ID.txt`; the package's folder.
+/// Arguments: the directory with Maven's `bom.json` and the library jars; the directory with
+/// licences missing from the jars, as `GROUP_ID.txt`; and the output directory.
 final class Inventory {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String RULE = "\n" + "=".repeat(80) + "\n";
@@ -56,7 +56,8 @@ final class Inventory {
     JSON.writerWithDefaultPrettyPrinter().writeValue(output.resolve("sbom.cdx.json"), bom);
   }
 
-  /// The plugin takes the name "The BSD License" for BSD-4-Clause. JLine's POM links BSD-3-Clause.
+  /// Corrects JLine's licence. The plugin maps "The BSD License" to BSD-4-Clause, but JLine's POM
+  /// links to BSD-3-Clause.
   private static void correctJline(JsonNode bom) {
     for (JsonNode library : bom.get("components")) {
       if (library.get("group").asString().equals("org.jline")) {
@@ -91,7 +92,7 @@ final class Inventory {
     }
   }
 
-  /// Lists the libraries, then each distinct text with the libraries that it belongs to.
+  /// Lists the libraries, then each distinct licence text with the libraries that it applies to.
   private static String notices(JsonNode bom, Path libraries, Path supplied) throws IOException {
     StringBuilder notices =
         new StringBuilder(
@@ -111,7 +112,8 @@ final class Inventory {
       }
       if (texts.isEmpty() && !licences.contains(APACHE)) {
         throw new IOException(
-            "%s has no text of its licence %s: add it as %s".formatted(name, licences, file));
+            "%s does not include the text of its licence %s: add it as %s"
+                .formatted(name, licences, file));
       }
       notices.append("  %s (%s)\n".formatted(name, String.join(", ", licences)));
       texts.forEach(text -> owners.computeIfAbsent(text.strip(), _ -> new ArrayList<>()).add(name));

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Makes a release of target/holdfast.jar in target/package: an archive with a Java runtime of its own and, on Linux, a Debian
-# package; their SBOM, licences and checksums. `./setup_distributed.sh package` builds first, lists the libraries in
-# target/libraries, and names the JDK: src/package/package.sh JDK
+# Packages target/holdfast.jar into target/package: an archive with a bundled Java runtime and, on Linux, a Debian package,
+# plus their SBOM, licences and checksums. Usage: src/package/package.sh JDK
+# Run it through `./setup_distributed.sh package`, which first builds the jar and lists the libraries in target/libraries.
 set -euo pipefail
 unset CDPATH
 
@@ -10,14 +10,14 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 here=$root/src/package
 out=$root/target/package
 
-# What jdeps does not see: webhooks may name any charset; process metrics use jdk.management by reflection; jcmd and JFR are
-# for an operator with a problem.
+# Modules that jdeps misses: webhooks may use any charset, process metrics load jdk.management by reflection, and
+# operators need jcmd and JFR for troubleshooting.
 MODULES_ADDED=jdk.charsets,jdk.management,jdk.unsupported,jdk.jcmd,jdk.jfr
 
 # The import converts avatars with java.desktop, but needs no windows, fonts or sound.
 FILES_UNUSED='**/libawt_xawt.*,**/libjawt.*,**/libsplashscreen.*,**/libfontmanager.*,**/libfreetype.*,**/libjsound.*'
 
-# The pages for people who run it.
+# The documents to include.
 PAGES="GUIDE OPERATING PROTOCOL DESIGN DECISIONS CHANGELOG"
 
 say() { printf '%s\n' "$*" >&2; }
@@ -27,7 +27,7 @@ case $(uname -s) in
   Darwin) system=macos ;;
   *) system=$(uname -s) ;;
 esac
-# Debian's and Docker's names.
+# Use the architecture names of Debian and Docker.
 case $(uname -m) in
   x86_64 | amd64) machine=amd64 ;;
   aarch64 | arm64) machine=arm64 ;;
@@ -46,18 +46,18 @@ modules=$("$jdk/bin/jdeps" --ignore-missing-deps --multi-release 25 --list-deps 
   --output "$program/runtime"
 cp -p "$root/target/holdfast.jar" "$root/src/main/launcher/holdfast" "$root/LICENSE" "$program"
 "$jdk/bin/java" -cp "$program/holdfast.jar" "$here/Inventory.java" "$root/target/libraries" "$here/licenses" "$program"
-# The start-up cache fits only the runtime that made it. It must not contain adapters: they are machine code for this
-# processor, and Java 25 crashes with them on one that has fewer instructions.
+# The start-up cache works only with the runtime that created it. It must not contain adapters: they are machine code
+# for this CPU, and crash Java 25 on a CPU with fewer instructions.
 JAVA_TOOL_OPTIONS="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching" "$program/holdfast" rehearse
 if [ ! -s "$program/holdfast.aot" ]; then
   tail -n 30 "$program/holdfast.aot.log" >&2
-  say "No package is made: the rehearsal is also the test that servers work on the linked runtime."
+  say "Packaging aborted: the rehearsal failed, so servers may not work on the linked runtime."
   exit 1
 fi
 rm -f "$program/holdfast.aot.log"
 version=$("$program/holdfast" --version | cut -d ' ' -f 2)
 
-# Copies documents to folder $1; commands in them begin with $2.
+# Copies the documents to directory $1, replacing the script name in their commands with $2.
 copy_documents() {
   local page
   mkdir -p "$1"
@@ -75,7 +75,7 @@ sed "s,\./setup_distributed\.sh,./holdfast,g; s,^#backup\.dir=,backup.dir=," "$r
 cp "$out/$name/sbom.cdx.json" "$out/$name-$system-$machine.cdx.json"
 cp "$out/$name/THIRD-PARTY.txt" "$out/$name-$system-$machine.licenses.txt"
 archive=$out/$name-$system-$machine.tar.gz
-# A file gets its name when it is complete.
+# Write to a temporary name, so that an incomplete archive never has the final name.
 tar -C "$out" --owner=0 --group=0 --numeric-owner -czf "$archive.part" "$name"
 mv "$archive.part" "$archive"
 say "$archive"
@@ -96,7 +96,7 @@ if [ "$system" = linux ] && command -v dpkg-deb >/dev/null; then
   cp "$here"/debian/* "$tree/DEBIAN"
   sed -i "s/@VERSION@/$version/; s/@ARCH@/$machine/; s/@KIB@/$(du -sk "$tree" | cut -f 1)/" "$tree/DEBIAN/control"
   chmod -R u=rwX,go=rX "$tree"
-  # xz makes it a fifth smaller and takes a minute.
+  # Use gzip: xz would save a fifth of the size, but take a minute.
   package=$out/holdfast_${version}_$machine.deb
   dpkg-deb -Zgzip --root-owner-group --build "$tree" "$package.part" >/dev/null
   mv "$package.part" "$package"

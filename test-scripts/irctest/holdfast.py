@@ -1,7 +1,7 @@
 """Runs Holdfast for irctest.
 
-Starting a server costs more than a test, so one serves many. Each test has names of its own: `foo` is `foo-t0007` on the
-wire, and comes back as `foo`. Tests that ask for everybody get a server for themselves.
+Starting a server takes longer than a test, so tests share one. Each test has its own names: `foo` is `foo-t0007` on the
+wire, and comes back as `foo`. Tests that list all users get their own server.
 """
 
 import atexit
@@ -29,22 +29,22 @@ START_SECONDS_MAX = 60
 """How long a server may take to listen."""
 
 PORTS = range(20_000, 30_000)
-"""Below those that systems give to connections."""
+"""Below the range of ephemeral ports."""
 
 PASSWORD = "guest-guest"
-"""Of clients that become accounts only here."""
+"""The password of clients that only this adapter registers as accounts."""
 
 PASSWORD_LENGTH_MIN = 8
-"""Holdfast refuses shorter passwords; some of the suite's have fewer characters."""
+"""Holdfast rejects shorter passwords; some of the suite's have fewer characters."""
 
 ALONE = ("who.py", "whowas.py", "list.py", "lusers.py", "names.py", "sasl.py", "buffering.py")
-"""Files whose tests ask for everybody, or need names as they are."""
+"""Files whose tests list all users, or need unmodified names."""
 
 AS_ACCOUNTS = ("invite.py",)
-"""Files whose tests make private rooms, which guests cannot."""
+"""Files whose tests create private rooms, which guests cannot."""
 
 PRESENCE_SECONDS = 0.3
-"""How long others may take to hear that somebody came."""
+"""How long other clients may take to see a new user."""
 
 SETTINGS = """
 server.1=127.0.0.1:{client}:{peer}
@@ -55,10 +55,10 @@ web.address=off
 """
 
 CLIENTS_MAX = 200
-"""Clients of one server: it lets in some hundred guests at once, and then one a second."""
+"""Clients per server. A server admits a burst of a few hundred guests, and then one per second."""
 
 ACCOUNTS_MAX = 8
-"""Registrations at one server, which it limits, too."""
+"""Registrations per server, which are also rate-limited."""
 
 COMMAND = shlex.split(os.environ["HOLDFAST_COMMAND"])
 
@@ -98,7 +98,7 @@ class Server:
         subprocess.run([*COMMAND, *guests], check=True, stdout=subprocess.DEVNULL)
 
     def answers(self):
-        """Whether IRC clients reach it: somebody else may have taken its port meanwhile."""
+        """Returns whether IRC clients can reach it. Another process may have taken its port."""
         try:
             socket.create_connection(("127.0.0.1", self.irc), timeout=10).close()
             return True
@@ -112,7 +112,7 @@ class Server:
 
 
 class Names:
-    """The names in a test's file, and how they are on the wire."""
+    """The names in a test's file, and their form on the wire."""
 
     USES = re.compile(
         r"""connectClient\(\s*"(\w+)"|NICK (\w+)|registerUser\(\s*self,\s*"(\w+)"|nick\w* = "(\w+)"|(\#[A-Za-z]\w*)"""
@@ -163,10 +163,10 @@ class HoldfastController(BaseServerController):
     isupport = {"CASEMAPPING": "ascii", "PREFIX": "(oh)@%", "UTF8ONLY": None, "WHOX": None}
 
     server = None
-    """Of all tests."""
+    """Shared by all tests."""
 
     names = None
-    """Of the present test."""
+    """Belongs to the current test."""
 
     def get_hostname_and_port(self):
         file = Path(os.environ["PYTEST_CURRENT_TEST"].split("::")[0])
@@ -207,7 +207,7 @@ def end_server():
 
 
 def register(port, name, password):
-    """Makes an account."""
+    """Creates an account."""
     Client.connected += CLIENTS_MAX // ACCOUNTS_MAX
     with socket.create_connection(("127.0.0.1", port), timeout=10) as connection:
         connection.sendall(f"CAP LS 302\r\nNICK {name}\r\nREGISTER * * {password}\r\n".encode())

@@ -1,4 +1,4 @@
-"""Runs irctest against Holdfast and compares the outcome with the list of tests that are not passed.
+"""Runs irctest against Holdfast and compares the outcome with the list of known failures.
 
 run.py SUITE [ARGUMENT OF PYTEST]...
 """
@@ -16,11 +16,11 @@ LIST = HERE / "not-passed.txt"
 FOLDER = "irctest/server_tests/"
 
 TEST_SECONDS_MAX = 60
-"""The suite itself waits for ever."""
+"""The suite has no timeout of its own."""
 
 
 def allow_old_pytest():
-    """The suite's conftest.py has a hook of a form that pytest 7 does not know. It concerns no test of ours."""
+    """The suite's conftest.py uses a hook form that pytest 7 lacks. None of our tests needs the hook."""
     if tuple(map(int, pluggy.__version__.split("+")[0].split(".")[:2])) < (1, 2):
         known = pytest.hookimpl
         pytest.hookimpl = lambda *args, **options: (
@@ -29,25 +29,25 @@ def allow_old_pytest():
 
 
 def listed():
-    """Each test that is not passed, with the reason. A name may be a class, or a file, which is not run then."""
+    """Returns the known failures with their reasons. An entry may name a class, or a file to skip."""
     lines = [line.strip() for line in LIST.read_text().splitlines()]
     return dict(line.split(None, 1) for line in lines if line and not line.startswith("#"))
 
 
 def is_of(test, name):
-    """Whether a name of the list means this test: itself, all its parameters, or its class."""
+    """Returns whether a list entry matches this test by its id, its unparameterized name, or its class."""
     return test == name or test.startswith((name + "[", name + "::"))
 
 
 def cause(report):
-    """The first line that says what was wrong."""
+    """Returns the first line of the failure message."""
     text = str(report.longrepr[2]) if isinstance(report.longrepr, tuple) else report.longreprtext
     lines = [line[1:].strip() for line in text.splitlines() if line.startswith("E ")]
     return (lines or text.splitlines() or [""])[0]
 
 
 class Outcomes:
-    """Collects what became of each test, and ends those that wait for ever."""
+    """Collects the outcome of each test, and aborts tests that hang."""
 
     def __init__(self):
         self.passed = set()
@@ -59,7 +59,7 @@ class Outcomes:
 
     @staticmethod
     def on_timeout(*_):
-        raise TimeoutError(f"no answer within {TEST_SECONDS_MAX} s")
+        raise TimeoutError(f"no response within {TEST_SECONDS_MAX} s")
 
     def pytest_runtest_logreport(self, report):
         name = report.nodeid.removeprefix(FOLDER)
@@ -76,7 +76,7 @@ def main():
     sys.dont_write_bytecode = True
     os.chdir(suite)
     sys.path[:0] = [str(Path.cwd()), str(HERE)]
-    # Ends the servers, too.
+    # Exit through pytest, so that the servers are stopped too.
     signal.signal(signal.SIGTERM, lambda *_: pytest.exit("ended", 1))
     allow_old_pytest()
     outcomes = Outcomes()

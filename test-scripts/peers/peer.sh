@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Puts the work on one system, once; a line of JSON tells how it went. compare-peers.sh calls this for each run.
+# Benchmarks one system once, and prints the result as a line of JSON. compare-peers.sh calls this for each run.
 #   peer.sh NAME load [SECONDS]      closed loops of 64, 256 and 1 outstanding writes
-#   peer.sh NAME rate [PER_SECOND]   an open loop of so many writes a second
-#   peer.sh NAME failover [KILLS]    one writer, the leader killed again and again
-#   peer.sh NAME check               prints the version; exit status 3, and how to install it, if it is not there
-#   peer.sh NAME table FILE          the tables of a file of such lines
+#   peer.sh NAME rate [PER_SECOND]   an open loop at this rate
+#   peer.sh NAME failover [KILLS]    one writer, while the leader is killed repeatedly
+#   peer.sh NAME check               prints the version; if not installed, prints instructions and exits with 3
+#   peer.sh NAME table FILE          formats a file of result lines as tables
 # NAME: holdfast redis etcd jraft nats nats-always
 set -euo pipefail
 unset CDPATH
@@ -29,7 +29,7 @@ find_jdk() {
   die "no JDK 25 or newer found; set JAVA_HOME"
 }
 
-# Compiles the driver if it is missing or older than its sources. Output only if that fails.
+# Compiles the driver if it is missing or older than its sources. Prints output only on failure.
 build() {
   local stamp=$here/$module/target/built
   if [ "$module" = holdfast ]; then
@@ -47,7 +47,7 @@ build() {
   touch "$stamp"
 }
 
-# Prints what is there, or says how to get it.
+# Prints the installed version, or installation instructions.
 check() {
   local missing="" version=""
   case $module in
@@ -62,7 +62,7 @@ check() {
     return 3
   fi
   if ! build; then
-    say "$name: its driver could not be built. With Maven Central in reach: mvn -f test-scripts/peers/pom.xml -pl common,$module package"
+    say "$name: its driver could not be built. With access to Maven Central, run: mvn -f test-scripts/peers/pom.xml -pl common,$module package"
     return 3
   fi
   printf '%s\n' "$version"
@@ -71,7 +71,7 @@ check() {
 run() {
   local data status=0
   data=$(mktemp -d "${PEER_ROOT:-${TMPDIR:-/tmp}}/holdfast-peers-XXXXXX")
-  # The servers' settings are the defaults, whatever the caller has set for his own.
+  # Use the default settings, ignoring the caller's environment.
   local variable
   for variable in ${!HOLDFAST_@}; do
     [ "$variable" = HOLDFAST_JAVA_OPTS ] || unset "$variable"
@@ -80,7 +80,7 @@ run() {
   PEER_DATA=$data/servers PEER_VERSION=$version \
     "$jdk/bin/java" ${PEER_JVM_ARGS:-} -Xmx1g -cp "$here/$module/target/classes:$here/$module/target/lib/*" "$main" "$@" &
   local driver=$!
-  # Told to end, the driver kills its servers.
+  # The driver kills its servers when it receives the signal.
   trap 'kill "$driver" 2>/dev/null || true' INT TERM
   wait "$driver" || status=$?
   while kill -0 "$driver" 2>/dev/null; do

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Drivers that put the same work on Holdfast and on other replicated systems. No part of the product's build:
-     one module for each system, so that their libraries do not meet. peer.sh builds what it needs. -->
+<!-- Drivers that run the same workload on Holdfast and on other replicated systems. Not part of the product's build:
+     one module for each system, so that their libraries do not conflict. peer.sh builds what it needs. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">

@@ -20,7 +20,7 @@ for peer in "$@"; do
 done
 
 if [ "${#installed[@]}" -gt 0 ]; then
-  # While this file is there, Debian starts no service by itself.
+  # While this file exists, Debian does not start newly installed services.
   policy=/usr/sbin/policy-rc.d
   if [ ! -e "$policy" ]; then
     printf '#!/bin/sh\nexit 101\n' >"$policy"

@@ -1,20 +1,20 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- One line an event on stderr: time (UTC), level, thread, class, text; or JSON (log.format). HOLDFAST_LOG sets the level (TRACE, DEBUG, INFO,
-     WARN, ERROR, OFF). Commands that talk to a person set the property holdfast.log instead, so that nothing is
-     written across their screen. -->
+<!-- One line per event on stderr: time (UTC), level, thread, class, text; or JSON (log.format). HOLDFAST_LOG sets the level (TRACE, DEBUG, INFO,
+     WARN, ERROR, OFF). Interactive commands set the property holdfast.log instead, so that log lines
+     do not garble their screen. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder class="holdfast.util.LogEncoder">
-      <!-- A line break inside a text could pass for an event of its own. -->
+      <!-- A line break inside a message could forge a log event. -->
       <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", UTC} %-5level [%thread] %logger{0}: %replace(%msg){'[\r\n]+', ' | '}%n</pattern>
     </encoder>
   </appender>
   <appender name="queue" class="holdfast.util.LogQueue">
     <appender-ref ref="stderr"/>
   </appender>
-  <!-- Jetty's warnings quote what strangers send. -->
+  <!-- Jetty's warnings quote untrusted input. -->
   <logger name="org.eclipse.jetty" level="${holdfast.log.jetty:-ERROR}"/>
   <logger name="org.jline" level="OFF"/>
   <!-- It may quote tokens. -->

@@ -2,8 +2,8 @@ package peers;
 
 import java.io.PrintStream;
 
-/// The main of every driver: starts the servers, puts the work on them, prints one line of JSON,
-/// kills the servers.
+/// The entry point of every driver: starts the servers, runs the workload, prints one line of JSON,
+/// and kills the servers.
 ///
 /// Arguments: `load [SECONDS]`, `rate [WRITES_PER_SECOND]` or `failover [KILLS]`.
 public final class Bench {
@@ -11,15 +11,16 @@ public final class Bench {
   private static final int RATE = 12_000;
   private static final int KILLS = 3;
 
-  /// What a caller wants to find in the line again, as `name=value` separated by commas.
+  /// The environment variable with tags to copy into the result, as comma-separated `name=value`
+  /// pairs.
   private static final String TAGS = "PEER_TAGS";
 
   private Bench() {}
 
-  /// Runs, then ends the JVM: with status 0, or 1 if the run failed.
+  /// Runs the benchmark, then exits with status 0, or 1 if the run failed.
   public static void main(String name, String settings, Peer peer, String[] arguments) {
     PrintStream stdout = System.out;
-    System.setOut(System.err); // Libraries that print must not spoil the one line.
+    System.setOut(System.err); // Keep library output out of the result line.
     Report report = new Report();
     report.put("peer", name);
     report.put("version", System.getenv().getOrDefault("PEER_VERSION", ""));
@@ -47,7 +48,7 @@ public final class Bench {
     }
     stdout.println(report);
     stdout.flush();
-    Runtime.getRuntime().halt(status); // Clients' threads need not end by themselves.
+    Runtime.getRuntime().halt(status); // Do not wait for client threads.
   }
 
   private static void putTags(Report report) {

@@ -17,30 +17,30 @@ public final class Cluster {
   private static final long KILL_SECONDS_MAX = 10;
   private static final long WRAPPER_SECONDS_MAX = 2;
 
-  /// Processor time is counted in these by /proc.
+  /// The unit of CPU time in /proc.
   private static final double TICKS_PER_SECOND = 100;
 
-  /// `kernelName`: what /proc calls the server itself, when `command` is a wrapper around it; else
-  /// empty.
+  /// `kernelName` is the server's process name in /proc if `command` is a wrapper, and empty
+  /// otherwise.
   private record Spec(List<String> command, Map<String, String> environment, String kernelName) {}
 
-  private final Path folder;
+  private final Path directory;
   private final List<Spec> specs = new ArrayList<>();
   private final List<Process> processes = new ArrayList<>();
   private final List<Process> helpers = new ArrayList<>();
 
-  /// In the folder that PEER_DATA names, which must not be there yet.
+  /// Creates a cluster in the directory PEER_DATA, which must not exist yet.
   public static Cluster fromEnvironment() throws IOException {
     return new Cluster(Files.createDirectory(Path.of(System.getenv("PEER_DATA"))));
   }
 
-  private Cluster(Path folder) {
-    this.folder = folder;
+  private Cluster(Path directory) {
+    this.directory = directory;
   }
 
   /// Where servers keep their data, configuration and logs.
-  public Path folder() {
-    return folder;
+  public Path directory() {
+    return directory;
   }
 
   public void add(List<String> command) {
@@ -52,8 +52,7 @@ public final class Cluster {
     processes.add(null);
   }
 
-  /// The command line of a server written in Java, in the JVM and with the class path of the
-  /// driver.
+  /// Returns the command line of a Java server, using the driver's JVM and class path.
   public static List<String> java(String main, String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -86,7 +85,7 @@ public final class Cluster {
     }
   }
 
-  /// Starts a process that serves the system but is none of its servers (Sentinel).
+  /// Starts an auxiliary process, such as a Redis Sentinel.
   public synchronized void helper(String name, List<String> command) throws IOException {
     helpers.add(launch(command, Map.of(), name + ".log"));
   }
@@ -95,10 +94,10 @@ public final class Cluster {
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().putAll(environment);
-    builder.directory(folder.toFile());
+    builder.directory(directory.toFile());
     builder.redirectInput(new File("/dev/null"));
     builder.redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve(log).toFile()));
+    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve(log).toFile()));
     return builder.start();
   }
 
@@ -119,7 +118,7 @@ public final class Cluster {
         .orElse(process);
   }
 
-  /// Kills the server itself as a power cut would (SIGKILL); returns when it is dead.
+  /// Kills the server process with SIGKILL, and waits until it has exited.
   public void kill9(int i) throws InterruptedException {
     Process process = processes.get(i);
     server(i).destroyForcibly();
@@ -128,7 +127,7 @@ public final class Cluster {
     }
   }
 
-  /// The memory that server `i` occupies, in MiB.
+  /// Returns the resident memory of server `i`, in MiB.
   public long rssMiB(int i) {
     try (Stream<String> lines = Files.lines(Path.of("/proc/" + server(i).pid() + "/status"))) {
       return lines
@@ -184,7 +183,7 @@ public final class Cluster {
       }
     }
     try {
-      // A wrapper ends with its server, whose end it takes note of: else zombies may remain.
+      // Let each wrapper reap its server and exit, so that no zombies remain.
       for (Process wrapper : wrappers) {
         if (!wrapper.waitFor(WRAPPER_SECONDS_MAX, TimeUnit.SECONDS)) {
           wrapper.destroyForcibly();
@@ -202,7 +201,7 @@ public final class Cluster {
     try {
       return Files.readString(Path.of("/proc/" + pid + "/comm")).strip();
     } catch (IOException e) {
-      return ""; // It has ended meanwhile.
+      return ""; // The process has exited.
     }
   }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Kills the leader under one writer, again and again: how long writing stands still, and whether
-/// every acknowledged write is there at the end.
+/// Repeatedly kills the leader while one client writes. Measures how long writes pause, and checks
+/// that no acknowledged write is lost.
 final class Failover {
   static final long ATTEMPT_MS = Long.getLong("peers.attemptMs", 200);
   private static final long PAUSE_MS = 20;
@@ -40,12 +40,12 @@ final class Failover {
     report.put("acked_lost", acknowledged.stream().filter(one -> !stored.contains(one)).count());
   }
 
-  /// One death of the leader, as one writer sees it.
+  /// One leader failure, as seen by the writer.
   private final class Outage {
     private final int leader;
     private final Peer.Writer[] writers = new Peer.Writer[peer.cluster.size()];
 
-    /// Where the writer is.
+    /// The server that the writer is connected to.
     private int node;
 
     private final long begun = System.nanoTime();
@@ -60,7 +60,7 @@ final class Failover {
       this.node = node;
     }
 
-    /// The longest time between two acknowledgements around the kill, in ms.
+    /// Returns the longest time between two acknowledgements around the kill, in ms.
     long run() throws Exception {
       for (int i = 0; i < writers.length; i++) {
         writers[i] = peer.connect(i);
@@ -74,7 +74,7 @@ final class Failover {
           killer = Thread.ofPlatform().start(this::kill);
         }
         if (killer != null && recovered == 0 && now - killed > GIVE_UP_NANOS) {
-          throw new IllegalStateException("no write was acknowledged any more");
+          throw new IllegalStateException("writes did not resume");
         }
         attempt();
       }
@@ -95,7 +95,7 @@ final class Failover {
       }
     }
 
-    /// Tries the present write once; a failure moves the writer on to the next server.
+    /// Attempts the current write once. After a failure, the writer moves to the next server.
     private void attempt() throws InterruptedException {
       boolean leaderDead = killer != null && !killer.isAlive();
       try {

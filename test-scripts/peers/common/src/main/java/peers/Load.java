@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// Closed loops of 64, 256 and 1 outstanding writes; or so many writes a second, however long they
-/// take.
+/// Generates load: closed loops of 64, 256 and 1 outstanding writes, or an open loop at a fixed
+/// rate.
 final class Load {
   private static final int WARM_UP_SECONDS_MAX = 10;
   private static final int SETTLE_SECONDS = 2;
@@ -23,10 +23,10 @@ final class Load {
 
   private static final long AFTER_FAILURE_MS = 10;
 
-  /// Before writes come at a rate, servers are kept busy for so long: most of them still compile.
+  /// Warm-up time before a fixed-rate run, which lets the JIT compilers finish.
   private static final int BUSY_SECONDS = 20;
 
-  /// At a rate, writes begin in groups, those that are due.
+  /// In a fixed-rate run, the writes that are due are sent in batches at this interval.
   private static final long GROUP_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
   private static final int BUSY = 256;
@@ -57,9 +57,9 @@ final class Load {
     end(writers);
   }
 
-  /// An open loop of `rate` writes a second. A write's time counts from the instant at which it was
-  /// due, whatever held it up; also where it had to wait because `BUSY` others were outstanding.
-  /// More at once would be no faster, and Redis needs a connection for each.
+  /// Runs an open loop of `rate` writes per second. Response time is measured from when a write was
+  /// due, so it includes any wait for one of the `BUSY` slots. More slots would be no faster, and
+  /// Redis needs a connection for each.
   void runAt(int rate, int seconds) throws Exception {
     List<Peer.Writer> writers = connect();
     new Phase(writers, BUSY, BUSY_SECONDS).run();
@@ -71,8 +71,8 @@ final class Load {
     end(writers);
   }
 
-  /// One to each server that takes load. The leader's comes first: it is the one that a single
-  /// writer uses.
+  /// Connects to each server that takes load. The leader comes first, because a single writer uses
+  /// the first connection.
   private List<Peer.Writer> connect() throws Exception {
     int leader = peer.leader();
     List<Integer> nodes = new ArrayList<>(peer.loadNodes());
@@ -128,8 +128,8 @@ final class Load {
     return samples;
   }
 
-  /// One number of outstanding writes for one time. Each slot sends its next write once its last
-  /// was acknowledged.
+  /// A closed loop with a fixed number of outstanding writes. Each slot sends its next write when
+  /// the previous one is acknowledged.
   private final class Phase {
     private final List<Peer.Writer> writers;
     private final int outstanding;
@@ -193,7 +193,7 @@ final class Load {
       TIMER.schedule(() -> next(writer), AFTER_FAILURE_MS, TimeUnit.MILLISECONDS);
     }
 
-    /// Whether it was a success.
+    /// Records the outcome of a write, and returns true if it succeeded.
     private boolean recorded(long begun, Throwable failure) {
       if (failure != null) {
         samples.failed(failure);

@@ -7,12 +7,12 @@ import java.util.concurrent.TimeUnit;
 
 /// One system under measurement: three server processes, and clients for it.
 public abstract class Peer {
-  /// How long servers may take until they serve.
+  /// Maximum time for the servers to become ready.
   protected static final long START_SECONDS_MAX = 60;
 
   private static final long SETTLE_MS = 1_500;
 
-  /// A client attached to one server, or to whichever leads where the system's clients do that.
+  /// A client connected to one server, or to the leader if the system's clients follow it.
   public interface Writer extends AutoCloseable {
     /// Stores `value` under `id`; completes when the system has acknowledged the write.
     CompletableFuture<?> write(long id, String value) throws Exception;
@@ -30,16 +30,16 @@ public abstract class Peer {
   /// Starts every server and returns once writes are possible.
   public abstract void start() throws Exception;
 
-  /// The index of the server that now leads (the stream, the queue, the group).
+  /// Returns the index of the current leader.
   public abstract int leader() throws Exception;
 
-  /// A client attached to the server with index `node`.
+  /// Returns a client connected to the server with index `node`.
   public abstract Writer connect(int node) throws Exception;
 
-  /// The ids, from `from` on, of all writes that are stored.
+  /// Returns the ids of all stored writes, starting at `from`.
   public abstract Set<Long> readBack(long from) throws Exception;
 
-  /// The servers that load goes to, one connection each: all of them, where all take writes.
+  /// Returns the servers that receive load, one connection each. The default is all servers.
   public List<Integer> loadNodes() throws Exception {
     return cluster.all();
   }
@@ -49,13 +49,13 @@ public abstract class Peer {
     return false;
   }
 
-  /// Starts a killed server again and waits until the cluster is whole.
+  /// Restarts a killed server and waits until all servers take part again.
   public void restart(int node) throws Exception {
     cluster.start(node);
     awaitWhole();
   }
 
-  /// Waits until all servers take part: until a write through each is acknowledged.
+  /// Waits until a write through each server is acknowledged.
   protected void awaitWhole() throws Exception {
     for (int node : cluster.all()) {
       awaitWritable(node);
@@ -74,12 +74,12 @@ public abstract class Peer {
         });
   }
 
-  /// Something that holds or does not, or cannot be asked yet.
+  /// A condition to wait for. It may throw while it cannot be evaluated yet.
   protected interface Condition {
     boolean holds() throws Exception;
   }
 
-  /// Asks again and again until it holds, for at most `START_SECONDS_MAX`.
+  /// Polls the condition until it holds, for at most `START_SECONDS_MAX`.
   protected static void await(String what, Condition condition) throws Exception {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS_MAX);
     Exception last = null;
@@ -93,7 +93,7 @@ public abstract class Peer {
       }
       Thread.sleep(100);
     }
-    throw new IllegalStateException("waited in vain until " + what, last);
+    throw new IllegalStateException("timed out waiting until " + what, last);
   }
 
   /// Kills all processes.

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What one run found out: a flat JSON object of numbers, texts and lists of numbers, on one line.
+/// The result of one run: a flat JSON object of numbers, strings and lists of numbers, on one line.
 final class Report {
   private final StringBuilder json = new StringBuilder();
 
@@ -27,19 +27,19 @@ final class Report {
     return "{" + json + "}";
   }
 
-  /// The number under `name` in a line written by this class, or NaN.
+  /// Returns the number under `name` in a line written by this class, or NaN.
   static double number(String line, String name) {
     Matcher found = Pattern.compile(Pattern.quote(quoted(name)) + ":(-?[0-9.E]+)").matcher(line);
     return found.find() ? Double.parseDouble(found.group(1)) : Double.NaN;
   }
 
-  /// The text under `name` in a line written by this class, or the empty one.
+  /// Returns the string under `name` in a line written by this class, or an empty string.
   static String text(String line, String name) {
     Matcher found = Pattern.compile(Pattern.quote(quoted(name)) + ":\"([^\"]*)").matcher(line);
     return found.find() ? found.group(1) : "";
   }
 
-  /// The list under `name` in a line written by this class.
+  /// Returns the list under `name` in a line written by this class.
   static List<Long> longs(String line, String name) {
     Matcher found = Pattern.compile(Pattern.quote(quoted(name)) + ":\\[([0-9, ]*)]").matcher(line);
     if (!found.find() || found.group(1).isBlank()) {

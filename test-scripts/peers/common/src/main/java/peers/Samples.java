@@ -3,7 +3,7 @@ package peers;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// How long the writes of one phase took, and how many failed. For any number of threads.
+/// The response times and the failure count of one phase. Thread-safe.
 final class Samples {
   private static final int MAX = 4_000_000;
 
@@ -25,9 +25,9 @@ final class Samples {
     }
   }
 
-  /// Puts the figures into `report`, under names that begin with `prefix`.
+  /// Adds the statistics to `report`, under names that start with `prefix`.
   ///
-  /// @param used what was used from the phase's begin to its end
+  /// @param used the time and CPU used during the phase
   void report(Report report, String prefix, int seconds, Usage used) {
     int count = acknowledged.get();
     if (count == 0) {

@@ -12,12 +12,11 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/// The main that turns the lines of a comparison into Markdown tables: one row for each peer and
-/// number of outstanding writes, Holdfast's figures of the same pairs beside it. Figures are
-/// medians over the rounds; the ratio is the median of the rounds' ratios, with the smallest and
-/// largest.
+/// Formats the results of a comparison as Markdown tables. There is one row per peer and number of
+/// outstanding writes, with the paired Holdfast results beside it. Values are medians over the
+/// rounds; ratios also show their range.
 ///
-/// Argument: the file with the lines.
+/// Argument: the file of result lines.
 public final class Table {
   /// The two runs of one round: the peer's and Holdfast's.
   private record Pair(String peer, String holdfast) {}
@@ -56,7 +55,7 @@ public final class Table {
     }
   }
 
-  /// The rounds of which both runs succeeded, by the peer's name.
+  /// Returns the rounds in which both runs succeeded, by peer name.
   private static Map<String, List<Pair>> pairs(List<String> lines, String mode) {
     Map<String, Map<Double, String>> holdfasts = new LinkedHashMap<>();
     Map<String, Map<Double, String>> peers = new LinkedHashMap<>();
@@ -93,8 +92,8 @@ public final class Table {
     }
   }
 
-  /// The peer's 99th percentile comes first in the ratio: more than 1 is in Holdfast's favour, as
-  /// everywhere.
+  /// Prints a fixed-rate row. The ratio is the peer's p99 over Holdfast's, so that more than 1
+  /// favours Holdfast as in the other tables.
   private static void rateRow(String name, List<Pair> pairs) {
     System.out.printf(
         Locale.ROOT,

@@ -1,7 +1,7 @@
 package peers;
 
-/// What was used up to an instant: seconds by the clock, and of processor time: by all servers, by
-/// the driver, by the whole machine.
+/// A sample of the elapsed time, and of the CPU time used by the servers, the driver and the whole
+/// machine. All values are in seconds.
 record Usage(double seconds, double servers, double driver, double machine) {
   Usage minus(Usage earlier) {
     return new Usage(
@@ -11,7 +11,7 @@ record Usage(double seconds, double servers, double driver, double machine) {
         machine - earlier.machine);
   }
 
-  /// By neither servers nor driver: kernel threads, and whatever else ran and so disturbed.
+  /// Returns the CPU time used by kernel threads and unrelated processes.
   double others() {
     return machine - servers - driver;
   }

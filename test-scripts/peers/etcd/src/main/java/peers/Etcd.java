@@ -43,7 +43,7 @@ public final class Etcd extends Peer {
               "--name",
               "n" + i,
               "--data-dir",
-              c.folder().resolve("n" + i).toString(),
+              c.directory().resolve("n" + i).toString(),
               "--listen-client-urls",
               url(i),
               "--advertise-client-urls",

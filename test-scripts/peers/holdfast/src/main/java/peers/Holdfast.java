@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// Holdfast, three servers, started as users start them: one SEND for each message, to an account
-/// that is not connected. OK comes when the message is on a majority's disks (the default).
+/// Three Holdfast servers, started as users start them. Each message is one SEND to an offline
+/// account, acknowledged once it is on disk on a majority (the default).
 ///
-/// Under load each connection has an account of its own, one connection to each server (or, with
-/// PEER_HOLDFAST_NODES=primary, all writes to the primary). In failover all connections have the
-/// same account: one user who moves from server to server and repeats with the same request_id.
+/// Under load there is one connection per server, each with its own account;
+/// PEER_HOLDFAST_NODES=primary sends all writes to the primary. In failover runs, one account moves
+/// between servers and retries with the same request_id.
 public final class Holdfast extends Peer {
   private static final int CLIENT_PORT = 30240;
   private static final int PEER_PORT = 30250;
@@ -45,7 +45,7 @@ public final class Holdfast extends Peer {
       servers.append(
           "server.%d=127.0.0.1:%d:%d\n".formatted(i + 1, CLIENT_PORT + i, PEER_PORT + i));
     }
-    Path file = Files.writeString(cluster.folder().resolve("servers.properties"), servers);
+    Path file = Files.writeString(cluster.directory().resolve("servers.properties"), servers);
     for (int i = 0; i < SERVERS; i++) {
       // The script ends in exec java, so its process is the server.
       cluster.add(
@@ -143,8 +143,8 @@ public final class Holdfast extends Peer {
     }
   }
 
-  /// Pages through the writers' conversations. A message that is there twice fails the run: the
-  /// request_id is there to prevent that.
+  /// Reads back the writers' conversations. A duplicate fails the run, because the request_id
+  /// should prevent it.
   @Override
   public Set<Long> readBack(long from) throws Exception {
     Set<Long> ids = new HashSet<>();
@@ -168,7 +168,7 @@ public final class Holdfast extends Peer {
     return ids;
   }
 
-  /// The ids within the texts of a page; quotes within a text are escaped.
+  /// Returns the ids in the message texts of a page. Quotes within a text are escaped.
   private static Stream<Long> ids(String page) {
     Stream.Builder<Long> ids = Stream.builder();
     String field = "\\\"id\\\":";

@@ -14,10 +14,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/// A connection, signed in, that pipelines: one socket write for all that waits, one thread that
-/// reads, replies matched by id without reading them as JSON. As light as the clients made by hand
-/// for other systems here. What a server refuses for now is sent again with the same request_id, in
-/// its order, as every client must: until then the server takes nothing that came after it.
+/// A signed-in, pipelining connection, as lightweight as the hand-written clients for the other
+/// systems. It batches socket writes, and one reader thread matches responses by id without parsing
+/// JSON. Writes with a retryable error are resent in order with the same request_id, because the
+/// server accepts no later write until then.
 final class HoldfastWriter implements Peer.Writer {
   /// More than a connection may have in flight (1,024).
   private static final int IN_FLIGHT_MAX = 2_048;
@@ -35,7 +35,7 @@ final class HoldfastWriter implements Peer.Writer {
       Executors.newSingleThreadScheduledExecutor(
           task -> Thread.ofPlatform().daemon().name("holdfast-again").unstarted(task));
 
-  /// A message on its way.
+  /// A message in flight.
   private record Message(long id, String value, CompletableFuture<Void> reply) {}
 
   private final LineClient line;
@@ -44,11 +44,11 @@ final class HoldfastWriter implements Peer.Writer {
   private final byte[] to;
   private final Thread reader;
 
-  /// What waits for its reply, by frame id modulo the length.
+  /// The messages in flight, indexed by frame id modulo the array length.
   private final AtomicReferenceArray<Message> waiting =
       new AtomicReferenceArray<>(IN_FLIGHT_MAX);
 
-  // The reader's own: the bytes of frames that are not complete yet, or not looked at.
+  // Received bytes that are incomplete or not yet processed. Used only by the reader thread.
   private byte[] buffer = new byte[BUFFER_BYTES];
   private int kept;
 
@@ -58,7 +58,7 @@ final class HoldfastWriter implements Peer.Writer {
   private long lastId;
   private boolean closed;
 
-  /// What was refused for now.
+  /// The messages to retry.
   private List<Message> again = new ArrayList<>();
 
   HoldfastWriter(LineClient line, String recipient) throws IOException {
@@ -81,7 +81,7 @@ final class HoldfastWriter implements Peer.Writer {
     Message message = new Message(id, value, new CompletableFuture<>());
     synchronized (this) {
       append(message);
-      // What the reader's own callbacks write goes out together, once all that has arrived is read.
+      // Writes from the reader's callbacks are flushed together, after it has processed all input.
       if (Thread.currentThread() != reader) {
         flush();
       }
@@ -137,7 +137,8 @@ final class HoldfastWriter implements Peer.Writer {
     append(ascii(Long.toString(number)));
   }
 
-  /// As the text of a JSON string; the payload has nothing but quotes to escape.
+  /// Appends the content of a JSON string. Quotes are the only characters in the payload that need
+  /// escaping.
   private void appendEscaped(String value) {
     ensure(2 * value.length());
     for (int i = 0; i < value.length(); i++) {
@@ -192,7 +193,7 @@ final class HoldfastWriter implements Peer.Writer {
     }
   }
 
-  /// Events are left unread.
+  /// Handles a response. Events are ignored.
   private void onFrame(int start, int end) {
     if (startsWith(start, end, OK)) {
       Message message = answered(start + OK.length);

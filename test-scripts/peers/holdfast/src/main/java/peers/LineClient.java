@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// A connection to a Holdfast server that asks one thing at a time, for all that is not measured.
+/// A blocking connection to a Holdfast server, for requests that are not measured.
 final class LineClient implements AutoCloseable {
   private static final int CONNECT_MS_MAX = 1_000;
   private static final int REPLY_MS_MAX = 5_000;
@@ -59,7 +59,7 @@ final class LineClient implements AutoCloseable {
         .formatted(account, after, PAGE_MESSAGES);
   }
 
-  /// The OK to a request; an ERROR is an IOException.
+  /// Sends a request and returns its OK frame. Throws an IOException for an ERROR.
   String ask(String request) throws IOException {
     socket.getOutputStream().write((request + "\n").getBytes(StandardCharsets.UTF_8));
     while (true) {
@@ -92,7 +92,7 @@ final class LineClient implements AutoCloseable {
     }
   }
 
-  /// The text under `name` in a frame, or the empty one.
+  /// Returns the string under `name` in a frame, or an empty string.
   static String text(String frame, String name) {
     String field = "\"" + name + "\":\"";
     int at = frame.indexOf(field);
@@ -101,13 +101,13 @@ final class LineClient implements AutoCloseable {
         : frame.substring(at + field.length(), frame.indexOf('"', at + field.length()));
   }
 
-  /// The socket, for one who reads and writes it from now on. Nothing may be outstanding.
+  /// Hands the socket over to the caller. No request may be in flight.
   Socket socket() throws IOException {
     socket.setSoTimeout(0);
     return socket;
   }
 
-  /// What has arrived already and belongs to the one who takes the socket.
+  /// Returns the buffered input, which the socket's new owner must process first.
   byte[] unread() {
     return Arrays.copyOfRange(buffer, start, end);
   }
@@ -117,7 +117,7 @@ final class LineClient implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      // It is given up in any case.
+      // The connection is being discarded anyway.
     }
   }
 }

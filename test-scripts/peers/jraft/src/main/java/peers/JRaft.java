@@ -23,7 +23,7 @@ public final class JRaft extends Peer {
     for (int i = 0; i < 3; i++) {
       c.add(
           Cluster.java(
-              "peers.JRaftServer", String.valueOf(i), c.folder().resolve("n" + i).toString()));
+              "peers.JRaftServer", String.valueOf(i), c.directory().resolve("n" + i).toString()));
     }
     Bench.main(
         "sofa-jraft",

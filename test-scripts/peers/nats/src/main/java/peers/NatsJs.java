@@ -36,7 +36,7 @@ public final class NatsJs extends Peer {
     String sync = System.getenv().getOrDefault("NATS_SYNC", "default");
     Cluster c = Cluster.fromEnvironment();
     for (int i = 0; i < 3; i++) {
-      Path conf = c.folder().resolve("n" + i + ".conf");
+      Path conf = c.directory().resolve("n" + i + ".conf");
       Files.writeString(
           conf,
           "server_name: n"
@@ -46,7 +46,7 @@ public final class NatsJs extends Peer {
               + (CLIENT + i)
               + "\"\n"
               + "jetstream {\n  store_dir: \""
-              + c.folder().resolve("n" + i)
+              + c.directory().resolve("n" + i)
               + "\"\n"
               + (sync.equals("default") ? "" : "  sync_interval: " + sync + "\n")
               + "}\n"

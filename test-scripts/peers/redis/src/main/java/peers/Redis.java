@@ -44,7 +44,7 @@ public final class Redis extends Peer {
     int wait = Integer.parseInt(System.getenv().getOrDefault("REDIS_WAIT", failover ? "1" : "2"));
     Cluster c = Cluster.fromEnvironment();
     for (int i = 0; i < 3; i++) {
-      Path dir = Files.createDirectories(c.folder().resolve("n" + i));
+      Path dir = Files.createDirectories(c.directory().resolve("n" + i));
       Path conf = dir.resolve("redis.conf");
       Files.writeString(
           conf,
@@ -73,7 +73,7 @@ public final class Redis extends Peer {
     if (sentinels) {
       Thread.sleep(1000);
       for (int i = 0; i < 3; i++) {
-        Path conf = cluster.folder().resolve("sentinel" + i + ".conf");
+        Path conf = cluster.directory().resolve("sentinel" + i + ".conf");
         Files.writeString(
             conf,
             "bind 127.0.0.1\nport "
