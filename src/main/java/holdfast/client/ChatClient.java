@@ -18,26 +18,25 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/// A client of a chat cluster that survives failures of its servers.
+/// A chat client that survives server failures.
 ///
 /// The client uses one server at a time and learns the other addresses from it. When that server
-/// dies, stops answering or asks it to leave, the client connects to another one, logs in again,
-/// resumes the events after the last one received, and repeats unanswered requests in order with
-/// the same request_ids, so that none takes effect twice. Requests are repeated for up to 60 s.
+/// crashes, stops responding or asks the client to leave, the client connects to another one and
+/// signs in again. It resumes after the last event received, and retries pending requests in order
+/// with the same request_ids, so that none takes effect twice. Requests are retried for up to 60 s.
 /// Then they fail with ChatException.Timeout, and their outcome is unknown.
 ///
-/// All methods are safe for any thread. Futures complete on their own virtual threads,
-/// exceptionally with ChatException.Refused (a server refused the request) or
-/// ChatException.Timeout. A method blocks its caller while 1,024 writes, or 256 reads, are
-/// unanswered.
+/// All methods are thread-safe. Futures complete on their own virtual threads, and fail with
+/// ChatException.Rejected or ChatException.Timeout. A method blocks its caller while 1,024 writes
+/// or 256 reads are pending.
 public final class ChatClient implements AutoCloseable {
-  /// Maximum number of unanswered writes.
+  /// Maximum number of pending writes.
   public static final int WRITES_MAX = 1_024;
 
-  /// Maximum number of unanswered reads, logins and logouts.
+  /// Maximum number of pending reads, logins and logouts.
   public static final int READS_MAX = 256;
 
-  /// Random bits in the prefix of this client's request_ids, which makes them unique.
+  /// The number of random bits in the prefix that makes this client's request_ids unique.
   private static final int CLIENT_BITS = 96;
 
   private final Semaphore writes = new Semaphore(WRITES_MAX, true);
@@ -56,7 +55,7 @@ public final class ChatClient implements AutoCloseable {
   }
 
   /// Opens a client, which starts to look for a server. Requests may be made immediately; the
-  /// listener is told when a server is found.
+  /// listener is notified when a server is found.
   public static ChatClient open(ClientSettings settings, Listener listener) {
     ChatClient client = new ChatClient(settings, listener);
     client.loop.start();
@@ -68,24 +67,25 @@ public final class ChatClient implements AutoCloseable {
     return open(settings, new Listener() {});
   }
 
-  /// The server in use; empty while there is none.
+  /// Returns the server in use, or empty while there is none.
   public Optional<ServerAddress> server() {
     return loop.connectedServer();
   }
 
-  /// The newest token of the login, for a later one; empty without a login. Servers sign it anew
-  /// while the cluster replaces its secret.
+  /// Returns the newest token for signing in again later, or empty if the client is not signed in.
+  /// Servers reissue the token while the cluster rotates its secret.
   public Optional<String> token() {
     return loop.token();
   }
 
-  /// The beginning of this client's request_ids, which no other client has. The client appends
-  /// numbers; its user may append anything else.
+  /// Returns the unique prefix of this client's request_ids. The client appends numbers to it;
+  /// callers may append any other suffix.
   public String requestPrefix() {
     return requestPrefix;
   }
 
-  /// An `index` that a server has applied, for a write's `since`; empty while no server is in use.
+  /// Returns an `index` that a server has applied, for use as a write's `since`, or empty while no
+  /// server is in use.
   public Optional<String> applied() {
     return loop.applied();
   }
@@ -96,16 +96,16 @@ public final class ChatClient implements AutoCloseable {
     return requestId.startsWith(requestPrefix);
   }
 
-  /// Makes a request, such as `new ClientRequest.Ban(RequestHeader.PLAIN, "#room", "eve")`.
+  /// Sends a request, such as `new ClientRequest.Ban(RequestHeader.PLAIN, "#room", "eve")`.
   ///
-  /// A write gets a new request_id unless its header has one. With the same request_id and `since`
-  /// it takes effect once, also when another client repeats it days later. Cancelling the future
-  /// withdraws a request: it is not repeated any more, but an attempt under way may still succeed.
+  /// A write gets a new request_id unless its header has one. With the same request_id and `since`,
+  /// a write takes effect only once, even if another client retries it days later. Cancelling the
+  /// future stops the retries, but an attempt in flight may still succeed.
   ///
-  /// A LOGIN also holds on every server used later. Its password stays in memory until LOGOUT, in
-  /// case the token is refused. Requests after a LOGIN or LOGOUT wait for its reply.
+  /// A LOGIN also applies to every server used later. Its password stays in memory until LOGOUT, in
+  /// case the token is rejected. Requests after a LOGIN or LOGOUT wait for its response.
   ///
-  /// @param answer the request's OK payload, see docs/PROTOCOL.md
+  /// @param responseType the type of the request's OK payload; see docs/PROTOCOL.md
   public <T extends OkPayload> CompletableFuture<T> ask(ClientRequest request, Class<T> answer) {
     long number = numbers.incrementAndGet();
     Semaphore permits =
@@ -126,7 +126,7 @@ public final class ChatClient implements AutoCloseable {
     return pending.future;
   }
 
-  /// Builds a request from unchecked input and makes it. Invalid input fails the future with
+  /// Builds a request from unchecked input and sends it. Invalid input fails the future with
   /// BAD_REQUEST, as a server would.
   public <T extends OkPayload> CompletableFuture<T> ask(
       Function<RequestHeader, ClientRequest> request, Class<T> answer) {
@@ -165,7 +165,7 @@ public final class ChatClient implements AutoCloseable {
         OkPayload.History.class);
   }
 
-  /// Waits for a reply.
+  /// Waits for a response.
   ///
   /// @throws ChatException if the request fails
   public static <T> T await(CompletableFuture<T> reply) {
@@ -179,17 +179,17 @@ public final class ChatClient implements AutoCloseable {
     }
   }
 
-  /// Closes the client. Unanswered requests fail with ChatException.Timeout, and the listener is no
+  /// Closes the client. Pending requests fail with ChatException.Timeout, and the listener is no
   /// longer called.
   @Override
   public void close() {
     loop.close();
   }
 
-  /// Receives a client's events and notices, in order, on one thread. The listener may block. Then
-  /// a bounded number of events is queued, after which the client stops reading, and the server may
-  /// close the connection with SLOW_CONSUMER. The listener may make requests, but must not wait
-  /// long for their replies: a reply may come after events that wait for this listener.
+  /// Receives a client's events and notices, in order, on one thread. If the listener blocks, a
+  /// bounded number of events is queued. After that the client stops reading, and the server may
+  /// close the connection with SLOW_CONSUMER. The listener may send requests, but must not wait
+  /// long for their responses, which may be stuck behind events that wait for this listener.
   public interface Listener {
     /// Receives an event. Each event is delivered exactly once and in order, across failovers.
     default void onEvent(ServerEvent event) {}

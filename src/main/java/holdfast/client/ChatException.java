@@ -15,13 +15,13 @@ public abstract sealed class ChatException extends RuntimeException {
     this.outcomeUnknown = outcomeUnknown;
   }
 
-  /// Returns true if the request may have taken effect, or may still do so: it was sent and not
-  /// answered.
+  /// Returns true if the request may have taken effect, or still may: it was sent, but no response
+  /// arrived.
   public boolean outcomeUnknown() {
     return outcomeUnknown;
   }
 
-  /// A request refused by a server, or by the client because every server would refuse it.
+  /// A request that a server rejected, or that the client rejected because every server would.
   public static final class Refused extends ChatException {
     private static final long serialVersionUID = 1L;
 
@@ -43,18 +43,18 @@ public abstract sealed class ChatException extends RuntimeException {
           error.retryDelay(Duration.ZERO));
     }
 
-    /// How long the server will go on refusing, if it said so; else zero.
+    /// Returns how long to wait before retrying, or zero if the server did not say.
     public Duration retryAfter() {
       return retryAfter;
     }
 
-    /// The protocol's error code; INTERNAL for codes unknown to this version.
+    /// Returns the protocol's error code, or INTERNAL if this version does not know the code.
     public ErrorCode code() {
       return code;
     }
   }
 
-  /// No server answered while the request was repeated, or the client was closed.
+  /// No server responded before the request timed out, or the client was closed.
   public static final class Timeout extends ChatException {
     private static final long serialVersionUID = 1L;
 

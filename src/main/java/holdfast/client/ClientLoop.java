@@ -22,18 +22,18 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// State machine of a client: chooses the server, sends and repeats requests, and passes on events.
-/// It runs on a virtual thread that is fed by a queue and blocks nowhere else. Times are
-/// System.nanoTime.
+/// The client's state machine: chooses the server, sends and retries requests, and delivers events.
+/// It runs on a virtual thread that blocks only on its input queue. All times are `System.nanoTime`
+/// values.
 final class ClientLoop {
-  /// Maximum number of unanswered requests on a connection. A server stops reading at 1,024, and
+  /// Maximum number of requests in flight on a connection. A server stops reading at 1,024, and
   /// PING must still get through.
   private static final int IN_FLIGHT_MAX = 1_000;
 
-  /// A login that the server refuses for longer is not repeated.
+  /// A login is not retried if the server asks for a longer delay than this.
   private static final Duration LOGIN_PAUSE_MAX = Duration.ofSeconds(3);
 
-  /// Errors that another server may not have.
+  /// Errors that may not occur on another server, and so cause a failover.
   private static final Set<ErrorCode> ELSEWHERE =
       Set.of(ErrorCode.NO_PRIMARY, ErrorCode.BEHIND, ErrorCode.DISK_FULL, ErrorCode.SHUTTING_DOWN);
 
@@ -43,10 +43,11 @@ final class ClientLoop {
   /// Maximum number of events handled before timers are checked.
   private static final int BATCH_MAX = 256;
 
-  /// If the thread wakes up later than this, the process was paused, ns.
+  /// If the thread oversleeps by more than this many nanoseconds, the process must have been
+  /// suspended.
   private static final long PAUSE_MIN = Duration.ofMillis(250).toNanos();
 
-  /// Maximum sleep, ns.
+  /// Maximum sleep in nanoseconds.
   private static final long SLEEP_MAX = Duration.ofSeconds(60).toNanos();
 
   /// How often a thread that waits for room in the queue checks whether the loop has ended.
@@ -63,8 +64,8 @@ final class ClientLoop {
   private final Session session = new Session();
   private final ServerFinder finder;
 
-  /// Events of the current connection received while a login on another one is in progress. If the
-  /// login succeeds, the new connection sends them again; if it fails, they are delivered.
+  /// Events that arrived on the current connection during a login on another server. If the login
+  /// succeeds, the new server sends them again; if it fails, they are delivered from here.
   private final Deque<ServerEvent> held = new ArrayDeque<>();
 
   private Optional<ServerConnection> current = Optional.empty();
@@ -73,7 +74,7 @@ final class ClientLoop {
   private volatile Optional<String> applied = Optional.empty();
   private volatile boolean ended;
 
-  /// When `applied` was last asked for.
+  /// When `applied` was last requested.
   private long appliedAskedAt;
 
   ClientLoop(ClientSettings settings, ChatClient.Listener listener) {
@@ -85,19 +86,19 @@ final class ClientLoop {
     this.finder = new ServerFinder(settings, knownServers, session, dispatcher, this::post);
   }
 
-  /// See `ChatClient.token`. Safe for any thread.
+  /// See `ChatClient.token`. Thread-safe.
   Optional<String> token() {
     return session.login().map(Session.Login::token);
   }
 
-  /// The server in use. Safe for any thread.
+  /// Returns the server in use. Thread-safe.
   Optional<ServerAddress> connectedServer() {
     return connectedServer;
   }
 
-  /// The `index` of a command that the server in use has applied, not long ago. New writes carry
-  /// it, so that a server can tell whether it would remember an earlier attempt. Safe for any
-  /// thread.
+  /// Returns the `index` of a command that the current server has recently applied. New writes
+  /// carry it, so that a server can tell whether it would still remember an earlier attempt.
+  /// Thread-safe.
   Optional<String> applied() {
     return applied;
   }
@@ -157,7 +158,7 @@ final class ClientLoop {
     }
   }
 
-  /// Handles timers and events once. Returns false if the client is to close.
+  /// Handles timers and events once. Returns false if the client should close.
   private boolean runOnce() throws InterruptedException {
     long before = System.nanoTime();
     onTime(before);
@@ -246,7 +247,7 @@ final class ClientLoop {
     }
   }
 
-  /// Makes `link` the current connection and schedules all unanswered requests for it.
+  /// Makes `link` the current connection and schedules all pending requests for it.
   private void adopt(ServerConnection link, long now) {
     current.ifPresent(ServerConnection::close);
     current = Optional.of(link);
@@ -295,7 +296,7 @@ final class ClientLoop {
     try {
       applied = ClientCodec.payload(OkPayload.Pong.class, payload).index();
     } catch (FrameException e) {
-      lost(link, "invalid reply of the server: " + e.getMessage(), now);
+      lost(link, "invalid response from the server: " + e.getMessage(), now);
     }
   }
 
@@ -356,7 +357,7 @@ final class ClientLoop {
       boolean unknown =
           (isCode(error, ErrorCode.FORGOTTEN) || notLoggedIn) && request.wasRepeated();
       complete(request, request.refuse(error, unknown), now);
-    } else if (id == request.id()) { // otherwise the error answers an earlier attempt
+    } else if (id == request.id()) { // otherwise the error belongs to an earlier attempt
       onTemporaryRefusal(link, request, error, now);
     }
   }
@@ -364,7 +365,7 @@ final class ClientLoop {
   private void onTemporaryRefusal(
       ServerConnection link, PendingRequest<?> request, ServerFrame.Error error, long now) {
     long wait = error.retryDelay(Duration.ZERO).toNanos();
-    // A user who is told to wait knows why; one whose login hangs does not.
+    // Report a long wait to the user instead of letting the login appear to hang.
     boolean tooLong = request.kind == PendingRequest.Kind.LOGIN && wait > LOGIN_PAUSE_MAX.toNanos();
     if (tooLong || now + wait - request.deadline >= 0) {
       boolean unknown = request.wasRepeated() || isCode(error, ErrorCode.TIMEOUT);
@@ -376,7 +377,7 @@ final class ClientLoop {
     if (error.code().isPresent() && ELSEWHERE.contains(error.code().get())) {
       move(link, error.message(), now);
     } else if (requests.failsRepeatedly() && !isCode(error, ErrorCode.RATE_LIMITED)) {
-      move(link, "it refuses repeatedly: " + error.message(), now);
+      move(link, "it keeps rejecting requests: " + error.message(), now);
     }
   }
 
@@ -384,7 +385,7 @@ final class ClientLoop {
     return error.code().isPresent() && error.code().get() == code;
   }
 
-  /// Handles an error that answers no request: it concerns the connection or the login.
+  /// Handles an error without a request id, which concerns the connection or the login.
   private void onConnectionError(ServerConnection link, ServerFrame.Error error, long now) {
     if (isCode(error, ErrorCode.NOT_LOGGED_IN)) {
       logOut(error.message());
@@ -416,8 +417,8 @@ final class ClientLoop {
     endOutage(now);
   }
 
-  /// Leaves the server after a write has expired or was withdrawn. The server may refuse later
-  /// writes on this connection until that one is repeated, which will not happen.
+  /// Leaves the server after a write has expired or was cancelled. The server may reject later
+  /// writes on this connection until that write is retried, which will never happen.
   private void onExpired(PendingRequest<?> request, long now) {
     if (request.kind == PendingRequest.Kind.WRITE && request.wasSent() && current.isPresent()) {
       move(current.get(), "a write expired on this connection", now);
@@ -467,8 +468,8 @@ final class ClientLoop {
     }
   }
 
-  /// Searches for another server that can serve better. Until it is found, this one may still
-  /// answer open requests.
+  /// Starts searching for a better server. Until one is found, the current server may still respond
+  /// to requests in flight.
   private void move(ServerConnection link, String why, long now) {
     if (!finder.searching()) {
       leave(link, why, ServerFinder.Reason.MOVE, now, now);
@@ -478,9 +479,9 @@ final class ClientLoop {
     }
   }
 
-  /// Returns true while requests are still sent to the current server. A server that is shutting
-  /// down is used until another one is available; then no new requests are sent, and the client
-  /// moves when the open ones are answered.
+  /// Returns true if requests should still be sent to the current server. A server that is shutting
+  /// down is used until another one is available. Then the client stops sending, and moves once the
+  /// requests in flight have completed.
   private boolean keepsSending(long now) {
     if (!finder.searchingBecause(ServerFinder.Reason.LEAVE)) {
       return !finder.searching();
@@ -534,7 +535,7 @@ final class ClientLoop {
     for (PendingRequest<?> request : requests.expired(now)) {
       complete(
           request,
-          request.expire("no server answered within " + timing.repeatFor().toSeconds() + " s"),
+          request.expire("no server responded within " + timing.repeatFor().toSeconds() + " s"),
           now);
       onExpired(request, now);
     }
@@ -568,16 +569,16 @@ final class ClientLoop {
       case SILENT ->
           leave(
               link,
-              "it does not answer PING",
+              "it does not respond to PING",
               ServerFinder.Reason.SILENT,
               link.waitingSince(),
               now);
-      case STUCK -> move(link, "it does not answer a request, only PING", now);
+      case STUCK -> move(link, "it responds to PING, but not to a request", now);
     }
   }
 
   /// Sends waiting requests in order. Nothing is sent during a search, unless the current server is
-  /// only shutting down: the search ends with all requests being sent again in order.
+  /// merely shutting down, because all requests are sent again in order when the search ends.
   private void send(long now) {
     while ((!finder.searching() || finder.searchingBecause(ServerFinder.Reason.LEAVE))
         && current.isPresent()
@@ -599,8 +600,8 @@ final class ClientLoop {
     }
   }
 
-  /// Restarts the silence timeouts after a pause of this process, which says nothing about the
-  /// servers.
+  /// Restarts the silence timeouts after this process was suspended, because that silence says
+  /// nothing about the servers.
   private void resetTimeouts(long now) {
     current.ifPresent(link -> link.markAlive(now));
     finder.resetTimeouts(now);
@@ -617,7 +618,7 @@ final class ClientLoop {
     return next;
   }
 
-  /// Closes the connections and fails all unanswered requests.
+  /// Closes the connections and fails all pending requests.
   private void shutDown() {
     finder.end();
     current.ifPresent(ServerConnection::close);
@@ -629,8 +630,8 @@ final class ClientLoop {
     }
   }
 
-  /// The time from the loss of a server until another one is connected and all requests that were
-  /// open are answered.
+  /// The period from the loss of a server until another one is connected and all retried requests
+  /// have completed.
   private static final class Outage {
     private final ServerAddress from;
     private final long since;
@@ -644,7 +645,7 @@ final class ClientLoop {
       this.since = since;
     }
 
-    /// Records the new connection, on which `newlyRepeated` requests are sent again.
+    /// Records the new connection, on which `newlyRetried` requests are sent again.
     void recovered(ServerAddress server, int newlyRepeated) {
       to = Optional.of(server);
       unanswered += newlyRepeated;
@@ -656,7 +657,7 @@ final class ClientLoop {
       to = Optional.empty();
     }
 
-    /// Records that a repeated request was answered or has expired.
+    /// Records that a retried request has completed or expired.
     void answered(boolean gaveUp) {
       unanswered--;
       if (gaveUp) {
@@ -683,9 +684,9 @@ final class ClientLoop {
 
     record Connected(ServerConnection link) implements Event {}
 
-    /// The server cannot be reached, or was refused.
+    /// The server cannot be reached, or is not trusted.
     ///
-    /// @param untrusted why the server was refused, if it answered with an unexpected key
+    /// @param untrusted why the server is not trusted, if it presented an unexpected key
     record ConnectFailed(KnownServer target, Optional<String> untrusted) implements Event {}
 
     record FrameReceived(ServerConnection link, ServerFrame frame) implements Event {}

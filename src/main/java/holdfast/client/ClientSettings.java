@@ -6,9 +6,9 @@ import java.util.List;
 
 /// Settings of a client.
 ///
-/// @param servers addresses to try first, at least one; the others are learned from the servers
+/// @param servers the addresses to try first, at least one; the others are learned from the servers
 /// @param trust authenticates servers on other machines
-/// @param name the program as its user knows it, reported to the servers, like `Console on Linux`
+/// @param name the client name that is reported to the servers, such as `Console on Linux`
 public record ClientSettings(
     List<HostPort> servers, ServerTrust trust, String name, ClientTimeouts timing) {
   public ClientSettings {
@@ -16,7 +16,7 @@ public record ClientSettings(
     Check.that(!servers.isEmpty(), "a client needs at least one server address");
   }
 
-  /// Creates settings that trust the keys which the servers showed on the first connection.
+  /// Creates settings that trust the cluster's key on first use.
   public ClientSettings(List<HostPort> servers, String name, ClientTimeouts timing) {
     this(
         servers,
@@ -25,7 +25,7 @@ public record ClientSettings(
         timing);
   }
 
-  /// Returns these settings with other keys to trust.
+  /// Returns a copy of these settings with a different `ServerTrust`.
   public ClientSettings trusting(ServerTrust other) {
     return new ClientSettings(servers, other, name, timing);
   }

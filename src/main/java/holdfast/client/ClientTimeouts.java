@@ -4,26 +4,25 @@ import holdfast.api.ClientRequest;
 import holdfast.util.Check;
 import java.time.Duration;
 
-/// Timeouts of a client, on the monotonic clock. Where a round trip to the server takes long, the
-/// client waits longer than `replyPatience` and `pingPatience` by itself.
+/// Timeouts of a client, measured on the monotonic clock. On a connection with a long round-trip
+/// time, the client extends `pingAfter` and `pingTimeout` automatically.
 ///
-/// @param replyPatience time without a reply after which PING is sent
-/// @param pingPatience time without any frame after PING before another server is searched for
-/// @param helloPatience the same on a new connection, whose round trip is not known yet
-/// @param idlePing time without any frame on an idle connection after which PING is sent
-/// @param replyMax time without a reply, on a server that does send frames, before another one is
-///   searched for
-/// @param connectTimeout timeout of one connection attempt
-/// @param stagger time between the first attempts at two servers, plus a random part of up to the
-///   same length, so that many clients of a dead server do not all connect to the same one
-/// @param grace how long a server without a known primary waits for a better candidate
-/// @param backoffMin pause before a second attempt at a server, or before a refused request is
-///   repeated; doubles each time
-/// @param backoffMax upper limit of that pause
-/// @param provenAfter age of a connection after which earlier failures of its server no longer
-///   count
-/// @param searchNotice time without a server after which the user is told
-/// @param repeatFor time after which an unanswered request fails
+/// @param pingAfter how long to wait for a response before sending PING
+/// @param pingTimeout how long to wait for any frame after PING before searching for another server
+/// @param helloTimeout replaces `pingTimeout` on a new connection, whose round-trip time is unknown
+/// @param idlePing the interval between PINGs on an idle connection
+/// @param responseTimeout how long to wait for a response from a server that does send other
+///   frames, before searching for another server
+/// @param connectTimeout the timeout of one connection attempt
+/// @param stagger the delay between the first attempts at two servers. Random jitter of up to the
+///   same length keeps the clients of a dead server from all choosing the same replacement.
+/// @param grace how long to wait for a better candidate before using a server that knows no primary
+/// @param backoffMin the initial back-off before reconnecting to a server or retrying a rejected
+///   request; doubles each time
+/// @param backoffMax the maximum back-off
+/// @param stableAfter the connection age at which the earlier failures of its server are forgotten
+/// @param searchNotice how long to search for a server before notifying the user
+/// @param requestTimeout how long a request is retried before it fails
 public record ClientTimeouts(
     Duration replyPatience,
     Duration pingPatience,
@@ -45,20 +44,20 @@ public record ClientTimeouts(
   /// Timeouts for servers with default settings.
   public static final ClientTimeouts STANDARD =
       new ClientTimeouts(
-          Duration.ofMillis(400),
-          Duration.ofMillis(300),
-          Duration.ofSeconds(5),
-          Duration.ofSeconds(10),
-          Duration.ofSeconds(10),
-          // TCP sends its first packet again after one second, so a longer timeout delays nothing.
-          Duration.ofMillis(2_900),
-          Duration.ofMillis(15),
-          Duration.ofMillis(50),
-          Duration.ofMillis(25),
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(5),
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(60));
+          /* pingAfter= */ Duration.ofMillis(400),
+          /* pingTimeout= */ Duration.ofMillis(300),
+          /* helloTimeout= */ Duration.ofSeconds(5),
+          /* idlePing= */ Duration.ofSeconds(10),
+          /* responseTimeout= */ Duration.ofSeconds(10),
+          // TCP retransmits its SYN after one second, so a longer timeout delays nothing.
+          /* connectTimeout= */ Duration.ofMillis(2_900),
+          /* stagger= */ Duration.ofMillis(15),
+          /* grace= */ Duration.ofMillis(50),
+          /* backoffMin= */ Duration.ofMillis(25),
+          /* backoffMax= */ Duration.ofSeconds(1),
+          /* stableAfter= */ Duration.ofSeconds(5),
+          /* searchNotice= */ Duration.ofSeconds(1),
+          /* requestTimeout= */ Duration.ofSeconds(60));
 
   public ClientTimeouts {
     Check.that(backoffMin.isPositive(), "the minimum back-off must be positive");
@@ -68,20 +67,20 @@ public record ClientTimeouts(
         "stagger and connect timeout must be positive");
   }
 
-  /// Returns the longest silence that a server should expect, ms: an idle client sends PING more
-  /// often.
+  /// Returns the idle timeout to request from a server, in milliseconds. It spans several PING
+  /// intervals.
   long silenceMaxMs() {
     return Math.max(ClientRequest.SILENCE_MS_MIN, idlePing.multipliedBy(PINGS_LOST_MAX).toMillis());
   }
 
-  /// Returns the pause after `failures` consecutive failures (at least 1), without jitter.
+  /// Returns the back-off after `failures` consecutive failures (at least 1), without jitter.
   Duration backoff(int failures) {
     int doublings = Math.min(failures - 1, 16);
     Duration wait = backoffMin.multipliedBy(1L << Math.max(0, doublings));
     return wait.compareTo(backoffMax) < 0 ? wait : backoffMax;
   }
 
-  /// Returns these timeouts with another time after which an unanswered request fails.
+  /// Returns a copy of these timeouts with a different `requestTimeout`.
   public ClientTimeouts repeatingFor(Duration time) {
     return new ClientTimeouts(
         replyPatience,

@@ -20,15 +20,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// A blocking client of one given server, without failover: for requests that concern that server,
-/// such as STATUS, and for raw lines. For one thread.
+/// A blocking client for one specific server, without failover. It is meant for requests that
+/// concern that server, such as STATUS, and for raw lines. Not thread-safe.
 public final class DirectClient implements Closeable {
-  /// Maximum length of a received line, bytes.
+  /// Maximum length of a received line in bytes.
   public static final int LINE_BYTES_MAX = 1 << 20;
 
   private static final int BUFFER_BYTES = 16 << 10;
 
-  /// How often PING is sent while a reply is outstanding: more often than any server's idle
+  /// The interval between PINGs while a response is pending. It is shorter than any server's idle
   /// timeout.
   private static final Duration PING_EVERY = Duration.ofMillis(500);
 
@@ -36,16 +36,17 @@ public final class DirectClient implements Closeable {
   private final ServerTrust trust;
   private final Duration timeout;
 
-  /// Replaced at most once, if the server refuses plain text.
+  /// Replaced at most once, if the server rejects plain text.
   private volatile SecuredSocket connection;
 
-  /// Sent before the first line came; goes to the next connection, too.
+  /// The bytes sent before the first line arrived. They are sent again if the connection is
+  /// replaced.
   private final ByteArrayOutputStream unanswered = new ByteArrayOutputStream();
 
   private boolean isAnswered;
   private long lastId;
 
-  /// Received bytes that have not been returned: `buffer[from]` to `buffer[to - 1]`.
+  /// Holds the received bytes that have not been returned yet, in the range [from, to).
   private final byte[] buffer = new byte[BUFFER_BYTES];
 
   private int from;
@@ -62,8 +63,7 @@ public final class DirectClient implements Closeable {
     connection = connect(address, trust, timeout);
   }
 
-  /// Connects within `timeout`. Trusts the key that a server on another machine showed on this
-  /// user's first connection.
+  /// Connects within `timeout`. The key of a server on another machine is trusted on first use.
   public static DirectClient open(String host, int port, Duration timeout) throws IOException {
     return open(
         host, port, ServerTrust.ofUser(List.of(new HostPort(host, port).toString())), timeout);
@@ -91,10 +91,10 @@ public final class DirectClient implements Closeable {
     }
   }
 
-  /// Sends a request and waits for its reply. Events are ignored.
+  /// Sends a request and waits for its response. Events are ignored.
   ///
-  /// @throws ChatException.Refused if the server refuses the request
-  /// @throws IOException if the connection fails, or no reply arrives within `patience`
+  /// @throws ChatException.Rejected if the server rejects the request
+  /// @throws IOException if the connection fails, or no response arrives within `responseTimeout`
   public <T extends OkPayload> T ask(ClientRequest request, Class<T> answer, Duration patience)
       throws IOException {
     try {
@@ -104,7 +104,8 @@ public final class DirectClient implements Closeable {
     }
   }
 
-  /// Asks, and repeats the request for up to `patience` while the server refuses it temporarily.
+  /// Sends a request, and retries it for up to `responseTimeout` while the server rejects it
+  /// temporarily.
   public <T extends OkPayload> T askRepeatedly(
       ClientRequest request, Class<T> answer, Duration patience)
       throws IOException, InterruptedException {
@@ -121,7 +122,7 @@ public final class DirectClient implements Closeable {
     }
   }
 
-  /// Asks, and returns the reply's payload as received.
+  /// Sends a request, and returns the raw JSON payload of its response.
   public byte[] askJson(ClientRequest request, Duration patience) throws IOException {
     Optional<String> id = Optional.of(Long.toString(++lastId));
     send(ClientCodec.request(id, request));
@@ -139,7 +140,7 @@ public final class DirectClient implements Closeable {
         }
       } catch (SocketTimeoutException e) {
         if (left <= PING_EVERY.toNanos()) {
-          throw new SocketTimeoutException("no reply within " + patience.toSeconds() + " s");
+          throw new SocketTimeoutException("no response within " + patience.toSeconds() + " s");
         }
         send(ClientCodec.request(Optional.empty(), new ClientRequest.Ping(RequestHeader.PLAIN)));
       }
@@ -202,7 +203,7 @@ public final class DirectClient implements Closeable {
     return line;
   }
 
-  /// Whether more was received than has been returned: a line, or its beginning.
+  /// Returns whether received bytes are buffered: a line, or the start of one.
   public boolean hasMore() {
     return from < to;
   }
@@ -216,7 +217,8 @@ public final class DirectClient implements Closeable {
     }
   }
 
-  /// An address of this machine leads elsewhere, as a container's published port does.
+  /// Reconnects with TLS. This is needed if a local address is forwarded to a remote server, as a
+  /// container's published port is.
   private void encrypt() throws IOException {
     connection.close();
     connection = connect(address, trust, timeout);

@@ -37,12 +37,12 @@ final class Dispatcher {
     Thread.ofVirtual().name("client-listener").start(this::run);
   }
 
-  /// Permits for events; a reader takes one for each.
+  /// Returns the event permits. A reader acquires one for each event.
   Semaphore eventPermits() {
     return eventPermits;
   }
 
-  /// Returns the permit of an event that is not delivered.
+  /// Releases the permit of an event that will not be delivered.
   void drop() {
     eventPermits.release();
   }
@@ -58,7 +58,7 @@ final class Dispatcher {
     }
   }
 
-  /// Ends the deliveries. Must be called once.
+  /// Stops delivering. Must be called exactly once.
   void close() {
     closed = true;
     items.add(new Item.Stop());

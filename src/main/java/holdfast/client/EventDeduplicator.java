@@ -5,12 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Lets each event through once, and keeps the cursor to resume after. Servers promise that the
-/// events after a LOGIN with a cursor start right behind it; this class drops any repeated ones.
-/// Owned by the client's loop.
+/// Lets each event through once, and tracks the cursor to resume from. Servers promise that a LOGIN
+/// with a cursor resumes right after that cursor; this class drops any duplicates. Owned by the
+/// client's loop.
 final class EventDeduplicator {
-  /// Maximum number of conversations whose last message is known. Beyond it, the least recently
-  /// used one is dropped.
+  /// Maximum number of conversations whose last message is tracked. Beyond that, the least recently
+  /// used one is evicted.
   static final int CONVERSATIONS_MAX = 4_096;
 
   private record Last(long seq, long time) {
@@ -28,7 +28,7 @@ final class EventDeduplicator {
       };
   private Optional<String> cursor = Optional.empty();
 
-  /// Cursor of the last event let through.
+  /// Returns the cursor of the last admitted event.
   Optional<String> cursor() {
     return cursor;
   }
@@ -49,7 +49,8 @@ final class EventDeduplicator {
     return switch (event) {
       case ServerEvent.Message message -> {
         Last last = lastMessages.getOrDefault(message.conversation(), Last.NONE);
-        // The name of a closed room, or of a guest who has left, may begin a new conversation.
+        // A new conversation may reuse the name of a closed room or a departed guest, and restart
+        // `seq`.
         boolean isNew = message.seq() > last.seq() || message.time() > last.time();
         boolean fresh = isNew && advance(message.cursor());
         if (fresh) {

@@ -1,6 +1,7 @@
 package holdfast.client;
 
-/// Address of a server with its connection attempts. Owned by the client's loop.
+/// The address of a server and the state of the attempts to connect to it. Owned by the client's
+/// loop.
 final class KnownServer {
   private final HostPort address;
   private int failures;
@@ -16,12 +17,12 @@ final class KnownServer {
     return address;
   }
 
-  /// Earliest time of the next attempt, ns.
+  /// Returns the earliest `System.nanoTime` of the next attempt.
   long nextAttemptAt() {
     return nextAttemptAt;
   }
 
-  /// True from the start of an attempt until its connection is adopted or dropped.
+  /// Returns true from the start of an attempt until its connection is adopted or dropped.
   boolean attempting() {
     return attempting;
   }
@@ -40,8 +41,7 @@ final class KnownServer {
     attempting = false;
   }
 
-  /// Records a failure. The pause before the next attempt doubles up to a maximum; attempts never
-  /// end.
+  /// Records a failure. The back-off doubles up to a maximum, and the client never stops trying.
   void failed(long now, ClientTimeouts timing, double jitter) {
     failures++;
     long wait = timing.backoff(failures).toNanos();

@@ -11,7 +11,7 @@ import java.util.Random;
 /// The addresses that a client may try: the configured ones and the cluster's members as last
 /// reported. Owned by the client's loop.
 final class KnownServers {
-  /// Maximum number of addresses. Of a larger cluster, the first ones are kept.
+  /// Maximum number of addresses. If the cluster has more, only the first ones are kept.
   static final int TARGETS_MAX = 256;
 
   /// Maximum number of simultaneous attempts.
@@ -69,8 +69,7 @@ final class KnownServers {
         .toList();
   }
 
-  /// Returns the nanoseconds until the next attempt is due, at least 0; `otherwise` if none is
-  /// scheduled.
+  /// Returns the nanoseconds until the next attempt is due, from 0 to `limit`.
   long untilDue(long now, long otherwise) {
     long soonest = otherwise;
     int attempting = 0;

@@ -10,15 +10,15 @@ import holdfast.wire.ServerFrame;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// A request that has not been answered. Created by the caller's thread, then owned by the client's
-/// loop.
+/// A request that has no final response yet. Created by the caller's thread, then owned by the
+/// client's loop.
 final class PendingRequest<T extends OkPayload> {
   /// How a request affects the ones after it.
   enum Kind {
     READ,
     /// Has a request_id. Writes take effect in the order they were made.
     WRITE,
-    /// Later requests wait for its reply.
+    /// Later requests wait for the response to a LOGIN or LOGOUT.
     LOGIN,
     LOGOUT;
 
@@ -34,10 +34,10 @@ final class PendingRequest<T extends OkPayload> {
   }
 
   enum State {
-    /// To be sent, for the first time or again.
+    /// Waiting to be sent or resent.
     WAITING,
     SENT,
-    /// Answered with an error after which it may be repeated.
+    /// Rejected with an error that allows a retry.
     FAILED
   }
 
@@ -52,13 +52,13 @@ final class PendingRequest<T extends OkPayload> {
   final Class<T> type;
   final CompletableFuture<T> future = new CompletableFuture<>();
 
-  /// When the request expires, ns.
+  /// The `System.nanoTime` at which the request expires.
   final long deadline;
 
   State state = State.WAITING;
 
-  /// The request was sent again after the loss of a server. The outage ends when all of these are
-  /// answered.
+  /// Whether the request was retried after the loss of a server. The outage ends when all such
+  /// requests have completed.
   boolean repeated;
 
   private final Optional<String> requestId;
@@ -68,8 +68,8 @@ final class PendingRequest<T extends OkPayload> {
   /// An `index` that the client knew before the first attempt, if any.
   private Optional<String> since;
 
-  /// @param number unique within the client, from 1
-  /// @param newId the request_id if the request needs one and has none
+  /// @param number unique within the client, starting at 1
+  /// @param newId the request_id to use if the request needs one and has none
   /// @param applied an `index` that a server has applied, if one is known
   PendingRequest(
       long number,
@@ -83,7 +83,7 @@ final class PendingRequest<T extends OkPayload> {
     this.request = request;
     this.type = type;
     this.deadline = deadline;
-    // The request_id makes a repeated LOGOUT of all tokens take effect once.
+    // The request_id makes a LOGOUT that revokes all tokens idempotent.
     boolean needsId = kind == Kind.WRITE || kind == Kind.LOGOUT;
     this.requestId = request.header().requestId().or(() -> Optional.of(newId)).filter(_ -> needsId);
     this.since = request.header().since().or(() -> applied);
@@ -95,8 +95,8 @@ final class PendingRequest<T extends OkPayload> {
     return id >> ATTEMPT_BITS;
   }
 
-  /// The `id` of the latest attempt. Each attempt has its own, so that a late answer to an earlier
-  /// one is recognised.
+  /// Returns the `id` of the latest attempt. Each attempt has its own, so that a late response to
+  /// an earlier attempt is recognized.
   long id() {
     return (number << ATTEMPT_BITS) | (attempts & ATTEMPT_MASK);
   }
@@ -105,8 +105,8 @@ final class PendingRequest<T extends OkPayload> {
     return attempts > 0;
   }
 
-  /// Returns true if the request was sent more than once. Then an error that answers the last
-  /// attempt says nothing about the earlier ones.
+  /// Returns true if the request was sent more than once. An error for the last attempt then says
+  /// nothing about the earlier ones.
   boolean wasRepeated() {
     return attempts > 1;
   }
@@ -135,9 +135,9 @@ final class PendingRequest<T extends OkPayload> {
         Optional.of(Long.toString(id())), RequestTypes.with(request, header));
   }
 
-  /// Result of a request; `complete` completes its future.
+  /// The result of a request.
   ///
-  /// @param isUnknown the request may or may not have taken effect
+  /// @param isUnknown whether it is unknown if the request took effect
   record Outcome(Optional<OkPayload> payload, boolean isUnknown, Runnable completion) {
     /// Completes the future on a thread of its own, because the caller's code may block.
     void complete() {
@@ -149,7 +149,7 @@ final class PendingRequest<T extends OkPayload> {
     try {
       return done(ClientCodec.payload(type, payload));
     } catch (FrameException e) {
-      return expire("invalid reply of the server: " + e.getMessage());
+      return expire("invalid response from the server: " + e.getMessage());
     }
   }
 

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The unanswered requests in the order they were made, and which of them may be sent. Owned by the
+/// The pending requests in submission order. Decides which of them may be sent. Owned by the
 /// client's loop.
 ///
-/// Invariant (PROTOCOL, Order): after a failed write, the server refuses later writes until the
-/// failed one is repeated. So a failure stops all sending for a short back-off. Then all unanswered
+/// Invariant (PROTOCOL, Order): after a failed write, the server rejects later writes until the
+/// failed one is retried. So a failure stops all sending for a short back-off. Then all pending
 /// writes are sent again, oldest first, followed by newer requests.
 final class PendingRequests {
   /// Number of consecutive failures after which another server is tried.
@@ -22,12 +22,12 @@ final class PendingRequests {
   private final Deque<PendingRequest<?>> waiting = new ArrayDeque<>();
   private final ClientTimeouts timing;
 
-  /// The login or logout that is waiting for its reply. Later requests are held back.
+  /// The login or logout that is waiting for its response. Later requests are held back.
   private Optional<PendingRequest<?>> barrier = Optional.empty();
 
   private boolean repairing;
 
-  /// End of the current or last back-off, ns.
+  /// The `System.nanoTime` at which the current or last back-off ends.
   private long repairAt = System.nanoTime();
 
   private int repairsInARow;
@@ -83,8 +83,8 @@ final class PendingRequests {
     }
   }
 
-  /// Records a failure after which the request may be repeated. Sending stops for `wait` ns or the
-  /// back-off, whichever is longer.
+  /// Records a failure that allows a retry. Sending stops for `wait` nanoseconds or the back-off,
+  /// whichever is longer.
   void failed(PendingRequest<?> request, long wait, long now) {
     request.state = PendingRequest.State.FAILED;
     clearBarrier(request);
@@ -101,19 +101,20 @@ final class PendingRequests {
     }
   }
 
-  /// Returns true if this server has refused requests too often in a row.
+  /// Returns true if the server has rejected too many requests in a row.
   boolean failsRepeatedly() {
     return repairsInARow >= REPAIRS_MAX;
   }
 
-  /// Returns the nanoseconds until the end of the back-off, at least 0; `otherwise` if there is
-  /// none.
+  /// Returns the nanoseconds until the back-off ends, from 0 to `limit`, or `limit` if there is no
+  /// back-off.
   long untilRepair(long now, long otherwise) {
     return repairing ? Math.min(otherwise, Math.max(0, repairAt - now)) : otherwise;
   }
 
-  /// Schedules the failed requests again after the back-off, and with a failed write all unanswered
-  /// writes. Returns the ids of the withdrawn attempts, whose answers no longer count.
+  /// Reschedules the failed requests once the back-off has ended. If a write has failed,
+  /// reschedules all writes in flight too. Returns the ids of the superseded attempts, whose
+  /// responses no longer count.
   List<Long> repair(long now) {
     if (!repairing || repairAt - now > 0) {
       return List.of();
@@ -138,8 +139,8 @@ final class PendingRequests {
     return withdrawn;
   }
 
-  /// Schedules all unanswered requests for a new connection. Returns how many of them are repeated
-  /// for the first time.
+  /// Schedules all pending requests for a new connection. Returns how many of them are retried for
+  /// the first time.
   int repeatAll() {
     int marked = 0;
     for (PendingRequest<?> request : pending.values()) {
@@ -177,8 +178,8 @@ final class PendingRequests {
     return over;
   }
 
-  /// Returns the nanoseconds until the oldest request expires, at least 0; `otherwise` if there is
-  /// none.
+  /// Returns the nanoseconds until the oldest request expires, from 0 to `limit`, or `limit` if
+  /// there is no request.
   long untilExpiry(long now, long otherwise) {
     if (pending.isEmpty()) {
       return otherwise;

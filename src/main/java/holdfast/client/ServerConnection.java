@@ -31,7 +31,8 @@ final class ServerConnection {
   static final long LOGIN_ID = 2;
   static final long PING_ID = 3;
 
-  /// A lost packet is sent again after one or two round trips.
+  /// The number of round-trip times to wait for a response. TCP retransmits a lost packet after one
+  /// or two.
   private static final int ROUND_TRIPS_MAX = 4;
 
   /// Maximum number of queued bytes: room for every request that may be in flight.
@@ -42,9 +43,9 @@ final class ServerConnection {
     FINE,
     /// No frame for some time: send PING.
     PING,
-    /// PING was not answered.
+    /// The server has not responded to PING.
     SILENT,
-    /// The server sends frames, but has not answered a request for too long.
+    /// The server sends frames, but a response is overdue.
     STUCK
   }
 
@@ -55,9 +56,9 @@ final class ServerConnection {
   private final long openedAt;
   private final Map<Long, Long> outstanding = new LinkedHashMap<>();
 
-  /// When each PING without an answer was sent, oldest first. On a distant server there are
-  /// several: taking the first one's answer for the last one's would measure a round trip of
-  /// nothing.
+  /// The send times of the PINGs in flight, oldest first. With a distant server there may be
+  /// several, and matching the first response to the last PING would underestimate the round-trip
+  /// time.
   private final Deque<Long> openPings = new ArrayDeque<>();
 
   private Optional<ServerAddress> server = Optional.empty();
@@ -68,14 +69,14 @@ final class ServerConnection {
   private long pingedAt;
   private long lastHeard;
 
-  /// The shortest round trip that was measured, ns: longer ones were due to load. 0 before the
-  /// first answer.
+  /// The shortest measured round-trip time in nanoseconds, or 0 before the first response. Longer
+  /// samples are caused by load.
   private long roundTrip;
 
   /// Time of the last line read. The loop may not have handled it yet.
   private volatile long readAt;
 
-  /// The reader is waiting for the listener, so silence says nothing about the server.
+  /// Whether the reader is waiting for the listener. If so, silence says nothing about the server.
   private volatile boolean stalled;
 
   ServerConnection(KnownServer target, SecuredSocket socket, Semaphore eventPermits)
@@ -149,7 +150,8 @@ final class ServerConnection {
     return target;
   }
 
-  /// The server's address for messages. Its id is `?` until it has answered HELLO.
+  /// Returns the server's address for use in messages. Its id is `?` until it has responded to
+  /// HELLO.
   ServerAddress server() {
     return server.orElseGet(
         () -> new ServerAddress("?", target.address().host(), target.address().port()));
@@ -161,7 +163,7 @@ final class ServerConnection {
     applied = hello.index();
   }
 
-  /// The last command that the server had applied when it answered HELLO.
+  /// Returns the index of the last command that the server had applied when it responded to HELLO.
   Optional<String> applied() {
     return applied;
   }
@@ -174,7 +176,7 @@ final class ServerConnection {
     return now - openedAt >= age;
   }
 
-  /// Number of requests without a reply.
+  /// Returns the number of requests in flight.
   int outstanding() {
     return outstanding.size();
   }
@@ -196,8 +198,8 @@ final class ServerConnection {
         now);
   }
 
-  /// Sends PING. On an idle connection, PING itself becomes the open request, and only silence
-  /// after a second PING counts.
+  /// Sends PING. On an idle connection, this PING becomes the request in flight, and the server
+  /// counts as silent only if it ignores a second PING too.
   boolean ping(long now) {
     pinged = !outstanding.isEmpty();
     pingedAt = now;
@@ -205,8 +207,8 @@ final class ServerConnection {
     return send(PING_ID, ClientRequest.Ping::new, now);
   }
 
-  /// Returns the `id` of the request that the frame answers, and removes it from the open ones; 0
-  /// if it answers none.
+  /// Marks the request that `frame` responds to as no longer in flight. Returns the request's `id`,
+  /// or 0 if the frame is not a response.
   long answered(ServerFrame frame) {
     Optional<String> id =
         switch (frame) {
@@ -223,10 +225,11 @@ final class ServerConnection {
     }
   }
 
-  /// Removes a request from the open ones.
+  /// Marks a request as no longer in flight.
   void forget(long id) {
     Long sentAt = outstanding.remove(id);
-    // These two are answered at once, and in order.
+    // Servers respond to PING and HELLO immediately and in order, so these measure the round-trip
+    // time.
     Long answeredAtOnce = id == PING_ID ? openPings.poll() : id == HELLO_ID ? sentAt : null;
     if (answeredAtOnce != null) {
       long took = System.nanoTime() - answeredAtOnce;
@@ -234,7 +237,8 @@ final class ServerConnection {
     }
   }
 
-  /// Returns how long the answer to a request may take that the server answers at once, ns.
+  /// Returns the timeout in nanoseconds for a request that needs no processing time: `minimum`, or
+  /// longer if the round-trip time requires it.
   long patience(Duration least) {
     return Math.max(least.toNanos(), ROUND_TRIPS_MAX * roundTrip);
   }
@@ -244,12 +248,13 @@ final class ServerConnection {
     pinged = false;
   }
 
-  /// When the oldest open request was sent, or the last frame received if there is none.
+  /// Returns when the oldest request in flight was sent or, if there is none, when the last frame
+  /// arrived.
   long waitingSince() {
     return outstanding.isEmpty() ? lastHeard : outstanding.values().iterator().next();
   }
 
-  /// Judges the connection by its silence.
+  /// Assesses the connection by how long it has been silent.
   Verdict verdict(ClientTimeouts timing, long now) {
     if (stalled) {
       markAlive(now);

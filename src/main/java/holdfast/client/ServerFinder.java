@@ -24,26 +24,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Searches for a server. Connects to several in parallel and sends HELLO to each. The first that
-/// answers and knows a primary gets a LOGIN; the others are kept in case it fails. Failed addresses
-/// are tried again after a back-off. Owned by the client's loop.
+/// responds and knows a primary gets a LOGIN; the others are kept in case that fails. Failed
+/// addresses are retried after a back-off. Owned by the client's loop.
 final class ServerFinder {
   private static final String NOT_VALID =
       "this sign-in is no longer valid; the servers may have been restored from a backup";
 
-  /// Reason of a search.
+  /// The reason for a search.
   enum Reason {
     /// There is no connection.
     UNCONNECTED,
-    /// The server has not answered PING. Any frame from it ends the search.
+    /// The server has not responded to PING. Any frame from it ends the search.
     SILENT,
-    /// The server reported or showed that another one can serve better.
+    /// The server's errors or behaviour suggest that another server would do better.
     MOVE,
-    /// The server is shutting down and still answers. The client logs in elsewhere only when no
-    /// request is open here.
+    /// The server is shutting down but still responds. The client signs in elsewhere only once no
+    /// request is in flight.
     LEAVE
   }
 
-  /// Multiplies the time after which the user is told that the first search is still running.
+  /// The factor by which the first search extends `searchNotice`.
   private static final int FIRST_NOTICES = 5;
 
   private static final Logger log = LoggerFactory.getLogger(ServerFinder.class);
@@ -59,7 +59,7 @@ final class ServerFinder {
   private final List<ServerConnection> candidates = new ArrayList<>();
   private Optional<Reason> reason = Optional.empty();
 
-  /// Refusals of servers that have been reported to the user, one per address.
+  /// The trust errors that have been reported to the user, one per address.
   private final Set<String> reportedRefusals = new HashSet<>();
 
   /// Name of the first cluster found. Servers of other clusters are ignored.
@@ -75,8 +75,8 @@ final class ServerFinder {
 
   /// A LOGIN in progress.
   ///
-  /// @param as the login it resumes
-  /// @param since when it was sent, ns
+  /// @param login the login that is being resumed
+  /// @param since the `System.nanoTime` at which the LOGIN was sent
   private record Attempt(Session.Login as, int passwordsTried, long since) {
     /// Returns the password of this attempt, or the current one if the token is used.
     String password() {
@@ -102,7 +102,7 @@ final class ServerFinder {
   void begin(Reason why, long now) {
     reason = Optional.of(why);
     startedAt = now;
-    // Nobody knows yet how far the servers are.
+    // The first search gets more time, because the round-trip times are still unknown.
     noticeAfter =
         timing.searchNotice().multipliedBy(cluster.isEmpty() ? FIRST_NOTICES : 1).toNanos();
     knownServers.spread(now);
@@ -112,8 +112,8 @@ final class ServerFinder {
     reason = Optional.of(why);
   }
 
-  /// Returns how long another server has been available, ns; empty while there is none or a login
-  /// is in progress.
+  /// Returns for how many nanoseconds a candidate server has been available, or empty if there is
+  /// none.
   OptionalLong readyFor(long now) {
     return candidates.isEmpty() ? OptionalLong.empty() : OptionalLong.of(now - candidateSince);
   }
@@ -148,7 +148,8 @@ final class ServerFinder {
     return logins.containsKey(link) || helloSent.contains(link) || candidates.contains(link);
   }
 
-  /// Returns the connection found, once, and ends the search.
+  /// If a connection has been found, ends the search and returns that connection. Later calls
+  /// return empty.
   Optional<ServerConnection> takeFound() {
     Optional<ServerConnection> link = found;
     if (link.isPresent()) {
@@ -206,7 +207,7 @@ final class ServerFinder {
     }
   }
 
-  /// Closes a connection of the search that ended or cannot be used.
+  /// Closes a connection that this search opened, because it has ended or cannot be used.
   void drop(ServerConnection link, long now) {
     link.close();
     link.target().attemptEnded();
@@ -218,8 +219,8 @@ final class ServerFinder {
     }
   }
 
-  /// @param mayUsePassword use the password if the token is refused; false while the user is
-  ///   logging out
+  /// @param mayUsePassword whether to use the password if the token is rejected; false while the
+  ///   user is signing out
   void onFrame(ServerConnection link, ServerFrame frame, boolean mayUsePassword, long now) {
     switch (frame) {
       case ServerFrame.Ok(_, var payload) -> {
@@ -283,8 +284,7 @@ final class ServerFinder {
     choose(now);
   }
 
-  /// Starts a LOGIN on the best candidate if one is due: the first time, and again when the
-  /// previous one is slow.
+  /// Starts a LOGIN on the best candidate if none is in progress, or if those in progress are slow.
   private void choose(long now) {
     if (candidates.isEmpty() || searchingBecause(Reason.LEAVE) || untilChoice(now) > 0) {
       return;
@@ -299,7 +299,7 @@ final class ServerFinder {
   }
 
   /// Returns the nanoseconds until another LOGIN may be started. A server that lags behind what
-  /// this client has seen answers LOGIN late or never.
+  /// this client has seen responds to LOGIN late or never.
   private long untilChoice(long now) {
     return logins.entrySet().stream()
         .mapToLong(login ->
@@ -323,7 +323,7 @@ final class ServerFinder {
 
   private void onLoggedIn(ServerConnection link, Attempt attempt, byte[] payload, long now) {
     if (!session.login().equals(Optional.of(attempt.as()))) {
-      drop(link, now); // the user has logged in or out on the current connection since
+      drop(link, now); // the user has signed in or out on the current connection meanwhile
       return;
     }
     try {
@@ -351,7 +351,7 @@ final class ServerFinder {
       }
     } else {
       session.loggedOut();
-      // The user has typed nothing that could be wrong.
+      // If only the token was tried, the server's message would wrongly blame the user's input.
       boolean onlyToken = mayUsePassword && attempt.passwordsTried() == 0;
       dispatcher.deliver(new Notice.LoggedOut(onlyToken ? NOT_VALID : why));
       found = Optional.of(link);
@@ -396,7 +396,7 @@ final class ServerFinder {
     }
   }
 
-  /// Restarts the silence timeouts after a pause of this process.
+  /// Restarts the silence timeouts after this process was suspended.
   void resetTimeouts(long now) {
     links().forEach(link -> link.markAlive(now));
   }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// State that survives a change of the server: the login, the position in the stream of events, and
-/// the index of the last write. Owned by the client's loop.
+/// The state that survives a failover: the login, the position in the event stream, and the index
+/// of the last write. Owned by the client's loop.
 final class Session {
   private final EventDeduplicator deduplicator = new EventDeduplicator();
 
@@ -20,12 +20,12 @@ final class Session {
   private Optional<ServerConnection> lastIndexLink = Optional.empty();
   private long lastWrite;
 
-  /// Credentials for another server. The password stays in memory during the login, in case the
-  /// token is refused.
+  /// The credentials for signing in to another server. The password stays in memory while the user
+  /// is signed in, in case the token is rejected.
   ///
-  /// @param next new password of an unanswered SET_PASSWORD, which may or may not be in effect
+  /// @param next the new password of a pending SET_PASSWORD, which may or may not be in effect
   record Login(String username, String password, String token, Optional<String> next) {
-    /// Passwords to try in this order when the token is refused.
+    /// Returns the passwords to try, in order, if the token is rejected.
     List<String> passwords() {
       List<String> passwords = new ArrayList<>(next.stream().toList());
       if (!password.isEmpty()) {
@@ -59,12 +59,12 @@ final class Session {
     login = login.map(l -> new Login(l.username(), password, token, Optional.empty()));
   }
 
-  /// Records that SET_PASSWORD was refused.
+  /// Records that SET_PASSWORD was rejected.
   void passwordKept() {
     login = login.map(l -> new Login(l.username(), l.password(), l.token(), Optional.empty()));
   }
 
-  /// Records the login on another server. Its reply says whether the events can be resumed.
+  /// Records the login on another server. The response says whether the events can be resumed.
   ///
   /// @param password the password used, or the current one if the token was used
   void resumed(Login known, String password, OkPayload.LoggedIn reply) {
@@ -117,9 +117,9 @@ final class Session {
     }
   }
 
-  /// Returns the `min_index` of a read on `link`. The connection that acknowledged the last write
-  /// shows it anyway. Another server must wait for it, or reads could go back in time after a
-  /// failover.
+  /// Returns the `min_index` for a read on `link`. The server that acknowledged the last write has
+  /// already applied it. Any other server must wait for that write, or reads could go back in time
+  /// after a failover.
   Optional<String> minIndex(PendingRequest<?> request, ServerConnection link) {
     boolean needed =
         request.kind == PendingRequest.Kind.READ

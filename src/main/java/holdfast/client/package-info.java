@@ -1,6 +1,5 @@
-/// The client library: a [ChatClient] that survives failures of its servers. It finds a server,
-/// repeats requests safely and resumes the stream of events. [DirectClient] asks one given server
-/// instead.
+/// The client library. [ChatClient] survives server failures: it finds a server, retries requests
+/// safely and resumes the event stream. [DirectClient] talks to one specific server instead.
 ///
 /// Start with [ChatClient] and [ClientLoop].
 package holdfast.client;

@@ -1,4 +1,4 @@
-/// The protocols that a server speaks with the outside, one sub-package each: `json`, `irc`, `web`
-/// and `metrics`. A gateway turns bytes into requests for [holdfast.api.service.ChatService], and
-/// answers and events into bytes. It decides nothing about the chat.
+/// The protocols that a server speaks with clients, one subpackage each: `json`, `irc`, `web` and
+/// `metrics`. A gateway turns bytes into requests for [holdfast.api.service.ChatService], and turns
+/// responses and events into bytes. It contains no chat logic.
 package holdfast.gateway;

@@ -15,9 +15,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Overlapping attempts to open one TCP connection, as in RFC 8305; the first that succeeds is
-/// kept. TCP repeats a lost SYN only after a second, so a single attempt notices the end of an
-/// outage late. Each attempt has a platform thread, and the timeout bounds their number.
+/// Opens one TCP connection with overlapping attempts, as in RFC 8305, and keeps the first that
+/// succeeds. TCP retransmits a lost SYN only after a second, so a single attempt would be slow to
+/// notice the end of an outage. Each attempt has a platform thread; the timeout bounds their
+/// number.
 final class ConnectRace {
   /// The interval between the starts of two attempts.
   private static final Duration INTERVAL = Duration.ofMillis(100);
@@ -28,8 +29,8 @@ final class ConnectRace {
 
   /// Returns the first socket that connects to `target`.
   ///
-  /// @param timeout of each attempt
-  /// @param isWanted whether to start a further attempt
+  /// @param timeout the timeout of each attempt
+  /// @param isWanted whether to start another attempt
   /// @throws IOException the first failure other than a timeout, or the timeout of the last attempt
   static Socket connect(InetSocketAddress target, Duration timeout, BooleanSupplier isWanted)
       throws IOException, InterruptedException {

@@ -13,15 +13,16 @@ import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 
-/// The writing side of one connection. Frames wait in a queue that is bounded in bytes. `flush`
-/// starts a task that writes them with blocking calls and ends when the queue is empty, so no
-/// sender ever waits for the receiver. A write has no timeout: `close` ends one that is stalled. A
-/// failed write closes the connection, which its reader notices. Thread-safe.
+/// Writes the frames of one connection. Frames wait in a queue that is bounded in bytes. `flush`
+/// starts a task that writes them with blocking calls and ends when the queue is empty, so a sender
+/// never waits for the receiver. Writes have no timeout; `close` aborts a stalled write. A failed
+/// write closes the connection, which the reading thread then notices. Thread-safe.
 public final class FrameWriter implements AutoCloseable {
   /// Small frames are joined into writes of about this size.
   private static final int WRITE_BYTES = 64 << 10;
 
-  /// A client's queue may be this many times its bound while the delay is this server's.
+  /// A client's queue may exceed its limit by this factor if this server, not the client, causes
+  /// the delay.
   private static final int BURST_FACTOR = 8;
 
   private final Sink sink;
@@ -36,45 +37,45 @@ public final class FrameWriter implements AutoCloseable {
   /// The bytes in `queue`, and those being written.
   private long bytes;
 
-  /// The part of `bytes` that is due to the receiver: the bytes queued during a write, less those
-  /// written since. Frames that are queued while the task waits for a processor do not count.
+  /// The part of `bytes` that the receiver is responsible for: the bytes queued during a write,
+  /// minus the bytes written since. Frames that are queued while the task waits for a CPU do not
+  /// count.
   private long unreadBytes;
 
   /// Whether the writing task exists.
   private boolean isWriting;
 
-  /// When the write in progress began; empty between two writes. Written under the lock.
+  /// When the current write began, or empty between writes. Written under the lock.
   private volatile OptionalLong writeBegunNanos = OptionalLong.empty();
 
-  /// Present once the last frame is queued; runs when it is written.
+  /// The callback to run after the last frame is written. Present once that frame is queued.
   private Optional<Runnable> afterLast = Optional.empty();
 
-  /// No further frame is accepted.
+  /// Whether new frames are rejected.
   private volatile boolean isFinishing;
 
-  /// The connection that takes the frames.
+  /// The connection that the frames are written to.
   public interface Sink {
-    /// Writes frames, and blocks until the socket has taken them.
+    /// Writes frames, blocking until the socket has accepted them.
     void write(List<byte[]> frames) throws IOException;
 
-    /// Tells the other side that no frame follows. May block.
+    /// Signals the end of the stream to the receiver. May block.
     void shutdownOutput() throws IOException;
 
     boolean isClosed();
 
-    /// Closes the connection, which ends a stalled write. Never blocks.
+    /// Closes the connection, which aborts a stalled write. Never blocks.
     void close();
 
-    /// Returns a sink that writes the frames to a socket as they are.
+    /// Returns a sink that writes the frames to a socket unchanged.
     static Sink of(SecuredSocket socket) {
       return new SocketSink(socket);
     }
   }
 
-  /// Creates a writer for a socket whose memory is not counted.
+  /// Creates a writer whose memory does not count against any budget.
   ///
-  /// @param queueBytesMax bytes that may wait, including those being written; at least the largest
-  ///   frame
+  /// @param queueBytesMax maximum bytes queued or being written; must fit the largest frame
   /// @param executor runs the writing task
   public FrameWriter(SecuredSocket socket, long queueBytesMax, Executor executor) {
     this(Sink.of(socket), queueBytesMax, queueBytesMax, executor, Optional.empty());
@@ -93,9 +94,9 @@ public final class FrameWriter implements AutoCloseable {
     this.memory = memory;
   }
 
-  /// Creates a writer for a client, whose queue counts in `reservation`.
+  /// Creates a writer for a client connection. Queued bytes are charged to `reservation`.
   ///
-  /// @param unreadBytesMax bytes that may wait because the client reads too slowly; at least the
+  /// @param unreadBytesMax maximum bytes queued because the client reads too slowly; must fit the
   ///   largest frame
   /// @param executor runs the writing task
   public static FrameWriter forClient(
@@ -111,8 +112,8 @@ public final class FrameWriter implements AutoCloseable {
     return writer;
   }
 
-  /// Queues a whole frame for the next `flush`. Returns false if the queue would exceed its bound,
-  /// or after `finish` or `close`: then nothing of the frame is sent.
+  /// Queues a whole frame for the next `flush`. Returns false, and sends no part of the frame, if
+  /// the queue would exceed its limit or `finish` or `close` has been called.
   public boolean send(byte[] frame) {
     synchronized (this) {
       if (isFinishing || !hasRoom(frame.length)) {
@@ -138,12 +139,12 @@ public final class FrameWriter implements AutoCloseable {
         && writeNanos() < ConnectionBudget.STALLED_WRITE_NANOS;
   }
 
-  /// Like `send`, but never exceeds the smaller bound.
+  /// Queues a frame like `send`, but without the burst allowance.
   public boolean offer(byte[] frame) {
     return queuedBytes() + frame.length <= unreadBytesMax && send(frame);
   }
 
-  /// The duration of the write in progress; 0 if there is none.
+  /// Returns the duration of the current write, or 0 if there is none.
   private long writeNanos() {
     OptionalLong begun = writeBegunNanos;
     return begun.isPresent() ? System.nanoTime() - begun.getAsLong() : 0;
@@ -160,13 +161,13 @@ public final class FrameWriter implements AutoCloseable {
     executor.execute(this::writeAll);
   }
 
-  /// The bytes that are queued or being written.
+  /// Returns the number of bytes that are queued or being written.
   public synchronized long queuedBytes() {
     return bytes;
   }
 
-  /// Waits until at most `limit` bytes are queued. Returns false if the time passed or the socket
-  /// was closed first.
+  /// Waits until at most `limit` bytes are queued. Returns false if the timeout expires or the
+  /// socket is closed first.
   public synchronized boolean awaitBelow(long limit, Duration timeout) throws InterruptedException {
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     while (bytes > limit && !sink.isClosed()) {
@@ -179,15 +180,15 @@ public final class FrameWriter implements AutoCloseable {
     return !sink.isClosed();
   }
 
-  /// Whether no further frame is accepted.
+  /// Returns whether new frames are rejected.
   public boolean isFinishing() {
     return isFinishing;
   }
 
-  /// Sends a last frame regardless of the bound, and then half-closes the socket. Returns false if
-  /// the writer was finishing already. Never blocks.
+  /// Sends a last frame regardless of the queue limit, and then half-closes the socket. Returns
+  /// false if the writer was already finishing. Never blocks.
   ///
-  /// @param discards drops the queued frames whose writing has not begun
+  /// @param discards whether to drop the queued frames that are not being written yet
   /// @param then runs on the writing task after the half-close
   public boolean finish(byte[] last, boolean discards, Runnable then) {
     long change;
@@ -250,7 +251,7 @@ public final class FrameWriter implements AutoCloseable {
     }
   }
 
-  /// Removes the frames of one write from the queue. If there are none, the task must end.
+  /// Removes the frames for one write from the queue. If the result is empty, the task must end.
   private synchronized List<byte[]> take() {
     List<byte[]> batch = new ArrayList<>();
     for (int size = 0; size < WRITE_BYTES && !queue.isEmpty(); size += batch.getLast().length) {
@@ -258,7 +259,7 @@ public final class FrameWriter implements AutoCloseable {
     }
     if (batch.isEmpty()) {
       isWriting = false;
-      // A deque keeps the capacity of its busiest moment.
+      // An ArrayDeque never shrinks, so replace it to free its memory.
       queue = new ArrayDeque<>(0);
     } else {
       writeBegunNanos = OptionalLong.of(System.nanoTime());

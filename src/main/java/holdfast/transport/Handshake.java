@@ -24,34 +24,34 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLSocket;
 
-/// The mutual proof of the cluster's secret at the beginning of a link. Each side proves that it
-/// knows the secret over both nonces and both numbers, so that no proof is of use on another link,
-/// in the other direction, or a second time; and over the TLS connection, if there is one, so that
-/// nobody can stand in between and pass the proofs on. All of it within the socket's deadline and
-/// small frames.
+/// The mutual authentication at the start of a link between servers. Each side proves that it knows
+/// the cluster secret with an HMAC over both nonces and both server ids, so a proof cannot be
+/// replayed, reflected or used on another link. With TLS, the HMAC also covers the channel binding,
+/// so a man in the middle cannot relay the proofs. The socket's deadline and a small frame limit
+/// bound the cost of a handshake.
 final class Handshake {
-  /// Decides about a server that has proven the secret; empty: welcome.
+  /// Decides whether to admit an authenticated server. An empty result admits it.
   @FunctionalInterface
   interface Admission {
     Optional<PeerLinks.Refusal> decide(int peer, PeerIdentity identity);
   }
 
-  /// Who dialled.
+  /// The authenticated server that dialed this one.
   ///
-  /// @param join present if it asks to become a member; then `answer` ends the handshake
+  /// @param join present if the server asks to become a member; `respond` then ends the handshake
   record Arrived(int peer, PeerIdentity identity, Optional<HandshakeFrame.Join> join) {}
 
   static final int FRAME_BYTES_MAX = 4_096;
 
-  /// An answer to JOIN lists all members.
+  /// The response to JOIN lists all members, so it needs a larger limit.
   private static final int JOIN_REPLY_BYTES_MAX = 65_536;
 
-  /// The beginning of what each side proves.
+  /// Prefixes of the HMAC input, one for each direction.
   private static final String DIALLER = "dialler";
 
   private static final String DIALLED = "dialled";
 
-  /// Codes for a server that has not proven the secret.
+  /// Rejection codes that are sent to an unauthenticated server.
   private static final String OTHER_NAME = "OTHER_NAME";
 
   private static final String OTHER_PROTOCOL = "OTHER_PROTOCOL";
@@ -72,7 +72,7 @@ final class Handshake {
   private final Supplier<PeerIdentity> identity;
   private final LineReader lines;
 
-  /// Whether the side that dialled has proven itself to this one.
+  /// Whether the dialer has authenticated itself to this side.
   private boolean isProven;
 
   Handshake(PeerSocket socket, PeerLinks.Settings settings, Supplier<PeerIdentity> identity) {
@@ -90,14 +90,14 @@ final class Handshake {
     lines = new LineReader(socket.secured().in(), frameBytesMax);
   }
 
-  /// Creates the handshake for `askToJoin`, whose answer lists all members.
+  /// Creates a handshake for `requestJoin`, with a frame limit that fits the list of members.
   static Handshake ofNewcomer(
       PeerSocket socket, PeerLinks.Settings settings, Supplier<PeerIdentity> identity) {
     return new Handshake(socket, settings, identity, JOIN_REPLY_BYTES_MAX);
   }
 
-  /// The side that dialled whatever member answers, to become one. Returns `Joined` or
-  /// `JoinRefused`.
+  /// Authenticates with any member and asks to join the cluster. Returns the member's response:
+  /// acceptance or rejection.
   HandshakeFrame askToJoin(String host, int clientPort, int peerPort)
       throws IOException, HandshakeException {
     prove(OptionalInt.empty());
@@ -116,13 +116,13 @@ final class Handshake {
     };
   }
 
-  /// Ends the handshake of a server that asks to join.
+  /// Sends the response to a join request, which ends the handshake.
   void answer(HandshakeFrame verdict) throws IOException {
     send(verdict);
   }
 
-  /// Asks `peer` for a proof, and says no more. Returns what separates the two other than the
-  /// secret: its version, for example, or its `cluster.name`.
+  /// Authenticates with `peer` without opening a link. Returns any incompatibility other than the
+  /// secret, such as a different version or `cluster.name`.
   Optional<String> difference(int peer) throws IOException {
     try {
       prove(OptionalInt.of(peer));
@@ -137,14 +137,15 @@ final class Handshake {
     }
   }
 
-  /// The side that dialled `peer`. Returns who answered, proven and having accepted this server.
+  /// Performs the dialing side of the handshake. Returns the identity of `peer` once it has
+  /// authenticated itself and admitted this server.
   PeerIdentity dial(int peer) throws IOException, HandshakeException {
     return dial(peer, () -> true).orElseThrow();
   }
 
-  /// Performs the dialling side of the handshake. Returns empty if the link is no longer wanted
-  /// once the peer has proven itself: at that point the peer has not yet given up an older link for
-  /// this one.
+  /// Performs the dialing side of the handshake. Returns empty if the link is no longer wanted once
+  /// the peer has authenticated itself: at that point the peer has not yet dropped an older link
+  /// for this one.
   Optional<PeerIdentity> dial(int peer, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
     prove(OptionalInt.of(peer));
@@ -171,9 +172,9 @@ final class Handshake {
     };
   }
 
-  /// Proves the secret as the dialler, then checks the other's proof.
+  /// Sends the dialer's proof of the secret, then verifies the peer's proof.
   ///
-  /// @param wanted the server that must answer; empty: any
+  /// @param wanted the id of the server that must respond, or empty for any server
   private void prove(OptionalInt wanted) throws IOException, HandshakeException {
     String nonce = nonce();
     send(new HandshakeFrame.Hello(nonce, settings.cluster(), HandshakeCodec.PROTOCOL));
@@ -181,13 +182,13 @@ final class Handshake {
     int peer = answer.from();
     if (wanted.isPresent() && wanted.getAsInt() != peer) {
       throw new HandshakeException(
-          "server " + peer + " answers there, not server " + wanted.getAsInt());
+          "that address belongs to server " + peer + ", not server " + wanted.getAsInt());
     }
     if (!(answer.frame() instanceof HandshakeFrame.Welcome welcome)) {
       throw notProven(answer.frame());
     }
     checkNonce(welcome.nonce());
-    // Only a server of the cluster has such a certificate: nobody else gets a proof.
+    // Send a proof only to a server whose certificate was issued by the cluster's authority.
     Optional<SSLSocket> tls = socket.secured().tls();
     if (tls.isPresent() && !PeerEncryption.isVouchedFor(tls.get(), settings.keys().authorities())) {
       throw secretMismatch();
@@ -205,8 +206,8 @@ final class Handshake {
     }
   }
 
-  /// The side that was dialled. Returns who dialled, proven and admitted; one that is not admitted
-  /// is told so.
+  /// Performs the accepting side of the handshake. Returns the dialer once it is authenticated and
+  /// admitted. A dialer that is not admitted is sent the reason.
   Arrived accept(Admission admission) throws IOException, HandshakeException {
     HandshakeCodec.Received first = receive();
     int peer = first.from();
@@ -256,26 +257,27 @@ final class Handshake {
   private Arrived admitted(int peer, PeerIdentity other, Admission admission)
       throws IOException, HandshakeException {
     if (peer == settings.self()) {
-      throw new HandshakeException("it has this server's own id, " + peer);
+      throw new HandshakeException("it has the same id as this server: " + peer);
     }
     Optional<PeerLinks.Refusal> refusal = admission.decide(peer, other);
     if (refusal.isPresent()) {
       send(
           new HandshakeFrame.Rejected(
               refusal.get().code(), refusal.get().sentence(), Optional.of(identity.get())));
-      throw new HandshakeException("server " + peer + " is refused: " + refusal.get().sentence());
+      throw new HandshakeException("server " + peer + " was rejected: " + refusal.get().sentence());
     }
     send(new HandshakeFrame.Identity(identity.get()));
     return new Arrived(peer, other, Optional.empty());
   }
 
-  /// Tells a server that has not proven the secret why the connection ends.
+  /// Sends a rejection code to an unauthenticated server, and returns the exception to throw.
   private HandshakeException refused(String code, String reason) throws IOException {
     send(new HandshakeFrame.Rejected(code, "", Optional.empty()));
     return new HandshakeException(reason);
   }
 
-  /// Why a server that has not proven the secret did not go on. Nothing of its text is repeated.
+  /// Returns the exception for a rejection by an unauthenticated server. The message never includes
+  /// that server's text.
   private static HandshakeException notProven(HandshakeFrame answer) {
     if (!(answer instanceof HandshakeFrame.Rejected refused)) {
       return unexpected();
@@ -288,7 +290,8 @@ final class Handshake {
     };
   }
 
-  /// Returns the reader of the frames that follow the handshake. It may have read some already.
+  /// Returns the reader for the frames that follow the handshake. It may have buffered some
+  /// already.
   LineReader frames() {
     lines.enlarge(settings.frameBytesMax());
     return lines;
@@ -303,9 +306,9 @@ final class Handshake {
       return switch (lines.read()) {
         case LineReader.Line(var line) -> HandshakeCodec.decode(line);
         case LineReader.TooLarge() ->
-            throw new HandshakeException("it sent more than a handshake is made of");
+            throw new HandshakeException("it sent an oversized handshake message");
         case LineReader.End() when isProven ->
-            throw new EOFException("it needs no other link after all");
+            throw new EOFException("it abandoned the handshake after authenticating");
         case LineReader.End() ->
             throw new HandshakeException(
                 HandshakeException.Kind.POSSIBLY_STARTING,
@@ -317,7 +320,7 @@ final class Handshake {
       throw e;
     } catch (FrameException e) {
       throw new HandshakeException(
-          "it speaks another protocol; does it run the same version of Holdfast? "
+          "it uses a different protocol; check that it runs the same version of Holdfast: "
               + e.getMessage());
     }
   }
@@ -342,12 +345,13 @@ final class Handshake {
 
   private static KeySalt salt(HandshakeFrame.Welcome welcome) throws HandshakeException {
     if (!SALT.matcher(welcome.salt()).matches()) {
-      throw new HandshakeException("its salt is none");
+      throw new HandshakeException("it sent an invalid salt");
     }
     return KeySalt.ofCluster(welcome.salt());
   }
 
-  /// What a proof covers besides its direction: nonces, server ids and the TLS connection.
+  /// Returns the HMAC input, without the direction prefix: the nonces, the server ids and the TLS
+  /// channel binding.
   private String link(String diallerNonce, String dialledNonce, int dialler, int dialled)
       throws IOException {
     return "\n%s\n%s\n%d\n%d%s"

@@ -3,12 +3,13 @@ package holdfast.transport;
 import holdfast.wire.peer.PeerIdentity;
 import java.util.Optional;
 
-/// Two servers did not come together. The message says why in one sentence, and repeats nothing
-/// that an unproven server sent.
+/// Thrown if the handshake between two servers fails. The message gives the reason in one sentence,
+/// and never includes text from an unauthenticated server.
 final class HandshakeException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /// A refusal by a proven server, and who that is if it belongs to a cluster.
+  /// A rejection by an authenticated server, with that server's identity if it belongs to a
+  /// cluster.
   record Refused(PeerLinks.Refusal refusal, Optional<PeerIdentity> by) {}
 
   /// The kinds of failure that callers treat differently.

@@ -13,12 +13,12 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A link that a peer dialled, and on which this server only receives. The thread that accepted it
-/// reads its frames. A second thread sends signs of life, also while the first one waits for the
-/// replica thread. They stop while no byte arrives although some should: the peer then replaces the
-/// link, as it does when the other direction stalls. Thread-safe.
+/// A link that a peer dialed, and on which this server only receives frames. The accepting thread
+/// reads the frames. A second thread sends liveness signals (empty lines) back, even while the
+/// first one waits for the replica thread. The signals stop while expected bytes fail to arrive, so
+/// the peer replaces the link whichever direction stalls. Thread-safe.
 final class InboundLink {
-  /// Interval between signs of life. A few may be late before the peer doubts the link.
+  /// Interval between liveness signals. Several may be late before the peer suspects the link.
   private static final Duration SIGN_OF_LIFE = Duration.ofMillis(200);
 
   private static final Logger log = LoggerFactory.getLogger(InboundLink.class);
@@ -30,21 +30,22 @@ final class InboundLink {
   private final BooleanSupplier expectsBytes;
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  /// When the last line arrived, and the last one that was a response.
+  /// When the last line arrived. `responseNanos` is when the last response frame arrived.
   private volatile long lineNanos = System.nanoTime();
 
   private volatile long responseNanos = lineNanos;
 
   /// Receives the frames of a link.
   interface Receiver {
-    /// Takes the frames that have arrived together. May block.
+    /// Handles frames that arrived together. May block.
     ///
-    /// @throws FrameException ends the link
+    /// @throws FrameException to close the link
     void onFrames(List<byte[]> lines) throws FrameException;
   }
 
-  /// @param progress the input below `socket`
-  /// @param expectsBytes whether the peer sends something in every keepalive interval now
+  /// @param progress the raw input of `socket`, below TLS
+  /// @param expectsBytes whether the peer is currently expected to send something in every
+  ///   keepalive interval
   InboundLink(
       int peer,
       SecuredSocket socket,
@@ -87,8 +88,9 @@ final class InboundLink {
     }
   }
 
-  /// When the peer last responded, for `ProbeTimer`. A response may be waiting behind a frame that
-  /// is still arriving, or in the socket while this server does not read.
+  /// Returns when the peer last responded, for `ProbeTimer`. Gives the peer the benefit of the
+  /// doubt: a response may be queued behind a frame that is still arriving, or in the socket while
+  /// this server is not reading.
   long respondedNanos() {
     if (progress.waitedNanos() == 0 && !socket.isClosed()) {
       return System.nanoTime();
@@ -110,13 +112,13 @@ final class InboundLink {
         if (silentNanos < stallNanos) {
           socket.out().write('\n');
         } else if (silentNanos >= stallNanos + settings.silenceMax().toNanos()) {
-          // The peer has given the link up by now, or is gone.
+          // By now the peer has abandoned the link or crashed.
           close();
         }
       }
     } catch (IOException | InterruptedException e) {
-      // The reader meets the same end, after the frames that have arrived.
-      log.trace("no more signs of life for server {}", peer, e);
+      // The reading thread sees the same failure once it has read the remaining frames.
+      log.trace("stopped sending liveness signals to server {}", peer, e);
     }
   }
 
@@ -130,7 +132,7 @@ final class InboundLink {
     ended.countDown();
   }
 
-  /// Waits for `onEnded`. Returns false if the time passed first.
+  /// Waits for `onEnded`. Returns false if the timeout expires first.
   boolean awaitEnd(Duration limit) throws InterruptedException {
     return ended.await(limit.toNanos(), TimeUnit.NANOSECONDS);
   }

@@ -16,17 +16,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's connection. Its thread reads a line and passes it to the handler, one after the
-/// other. A second virtual thread exists while there are frames to write. `serve` and `drain` are
-/// for the connection's thread, the other methods for any.
+/// One client's connection. The connection's thread reads lines and passes them to the handler one
+/// at a time. A second virtual thread exists while there are frames to write. Only the connection's
+/// thread may call `serve` and `drain`; the other methods are thread-safe.
 final class LineChannel implements ClientChannel {
-  /// Time for the last frame of an evicted connection.
+  /// Time allowed for delivering the last frame of an evicted connection.
   private static final Duration EVICTED_DRAIN = Duration.ofSeconds(1);
 
-  /// Like `EVICTED_DRAIN`, before a login: there may be thousands of those.
+  /// Replaces `EVICTED_DRAIN` for unauthenticated connections, of which there may be thousands.
   private static final Duration EVICTED_STRANGER_DRAIN = Duration.ofMillis(50);
 
-  /// Bytes of one read whose result is discarded.
+  /// Buffer size for reading input that is discarded.
   private static final int DISCARD_BYTES = 2 << 10;
 
   private static final ThreadFactory WRITERS = Thread.ofVirtual().name("client-writer").factory();
@@ -41,14 +41,14 @@ final class LineChannel implements ClientChannel {
   private final String remote;
   private final String origin;
 
-  /// Of reading and writing. The connection closes when both have ended.
+  /// The number of directions (reading, writing) that are still open. The connection closes at 0.
   private final AtomicInteger openDirections = new AtomicInteger(2);
 
   private final AtomicReference<Optional<String>> closeReason =
       new AtomicReference<>(Optional.empty());
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /// Present while the connection is closing: when it is closed at the latest.
+  /// The deadline for closing the connection. Present once it has started to close.
   private volatile OptionalLong closeAtNanos = OptionalLong.empty();
 
   LineChannel(
@@ -75,7 +75,7 @@ final class LineChannel implements ClientChannel {
 
   /// Passes lines to `handler` until the connection is closed.
   ///
-  /// @param isRefused the client does not encrypt, and must
+  /// @param isPlainRejected whether the client uses plain text although TLS is required
   void serve(LineHandler handler, boolean isRefused) {
     try {
       reservation.onEvict(() -> Thread.startVirtualThread(() -> evict(handler)));
@@ -89,11 +89,11 @@ final class LineChannel implements ClientChannel {
     } catch (IOException e) {
       close(String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
-      close("a bug");
-      log.error("the connection of {} ended by a bug", remote, e);
+      close("internal error");
+      log.error("internal error: closed the connection from {}", remote, e);
     } finally {
       input.release();
-      handler.onClosed(closeReason.get().orElse("it is closed"));
+      handler.onClosed(closeReason.get().orElse("connection closed"));
     }
   }
 
@@ -170,7 +170,7 @@ final class LineChannel implements ClientChannel {
     return writer.awaitBelow(bytes, timeout);
   }
 
-  // ---- the end
+  // ---- closing
 
   @Override
   public boolean isClosed() {
@@ -216,11 +216,11 @@ final class LineChannel implements ClientChannel {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
-      close("the server needed its memory");
+      close("evicted to free memory");
     }
   }
 
-  /// Closes the connection if it is overdue. Called about once a second.
+  /// Closes the connection if one of its deadlines has passed. Called about once a second.
   void sweep(long nowNanos) {
     OptionalLong closeAt = closeAtNanos;
     if (socket.isClosed() || (closeAt.isPresent() && nowNanos - closeAt.getAsLong() >= 0)) {
@@ -232,7 +232,7 @@ final class LineChannel implements ClientChannel {
 
   @Override
   public void close() {
-    close("it is closed");
+    close("connection closed");
   }
 
   private void close(String why) {
@@ -242,7 +242,7 @@ final class LineChannel implements ClientChannel {
     closed.countDown();
   }
 
-  // ---- facts
+  // ---- properties
 
   @Override
   public String remote() {

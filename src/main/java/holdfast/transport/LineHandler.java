@@ -1,41 +1,42 @@
 package holdfast.transport;
 
-/// Receives what arrives on one connection. Called on the connection's own thread, except
-/// `onEvicted`. While a call blocks, nothing more is read.
+/// Handles the input of one connection. All methods except `onEvicted` are called on the
+/// connection's thread. While a call blocks, nothing more is read.
 public interface LineHandler {
-  /// Handles a line. No further one comes once the channel is closing.
+  /// Handles a line. Not called once the channel is closing.
   void onLine(byte[] line);
 
-  /// A line is longer than allowed. Nothing more is read; the handler must close the channel.
+  /// Called if a line exceeds the length limit. Nothing more is read; the handler must close the
+  /// channel.
   void onTooLarge();
 
-  /// The other side has closed its sending side. The handler must close the channel.
+  /// Called when the client has half-closed the connection. The handler must close the channel.
   void onEnd();
 
-  /// The other side is on another machine and does not encrypt. Nothing is read; the handler must
+  /// Called if a client on another machine connects without TLS. Nothing is read; the handler must
   /// close the channel.
   default void onPlainRefused() {
     onTooLarge();
   }
 
-  /// The server needs this connection's memory and closes it. Returns the last frame to send.
+  /// Called when the connection is evicted to free memory. Returns the last frame to send.
   default byte[] onEvicted() {
     return new byte[0];
   }
 
-  /// The connection is closed. The last call.
+  /// Called last, once the connection is closed.
   ///
-  /// @param why for the log, as the end of a sentence about the other side
+  /// @param why the reason, for the log
   void onClosed(String why);
 
-  /// Whether a last line without a newline counts. Not where half a line could be taken for a whole
-  /// one.
+  /// Returns whether a final line without a newline is handled. Must be false if a truncated line
+  /// could be mistaken for a complete one.
   default boolean takesOpenLine() {
     return false;
   }
 
-  /// Memory that the handler holds for as long as the connection exists, beyond what every
-  /// connection needs. It counts in the budget of the port.
+  /// Returns the extra bytes that this handler holds for the lifetime of the connection. They are
+  /// charged to the port's budget.
   default int ownBytes() {
     return 0;
   }

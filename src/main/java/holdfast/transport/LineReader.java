@@ -4,19 +4,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/// Cuts a stream of bytes into lines. Idle, it holds a small buffer; under load, one that a socket
-/// read fills; for a long line, one of that line's length. For one thread.
+/// Splits a byte stream into lines. The buffer is small while the stream is idle, and grows under
+/// load or to fit a long line. Not thread-safe.
 public final class LineReader {
-  /// What a read came to.
+  /// The result of a read.
   public sealed interface Result {}
 
-  /// A line without its `\n`, and without one `\r` before that.
+  /// A line without its terminator, `\n` or `\r\n`.
   public record Line(byte[] bytes) implements Result {}
 
-  /// The line is longer than allowed. What follows cannot be told apart: close.
+  /// The line exceeds the length limit. The reader cannot resynchronize, so the caller must close
+  /// the connection.
   public record TooLarge() implements Result {}
 
-  /// The sender has closed its side. An unfinished last line is no line.
+  /// The end of the stream. An unterminated last line is not returned.
   public record End() implements Result {}
 
   private static final int IDLE_BYTES = 512;
@@ -24,7 +25,7 @@ public final class LineReader {
   /// The buffer grows to this under load, whatever the length of the lines.
   private static final int READ_AHEAD_BYTES = 16 << 10;
 
-  /// The buffer of a reader that is never idle for long.
+  /// The minimum buffer size after `enlarge`, for streams that are rarely idle.
   private static final int BUSY_BYTES = 64 << 10;
 
   private final InputStream in;
@@ -32,28 +33,26 @@ public final class LineReader {
   private int idleBytes = IDLE_BYTES;
   private byte[] buffer = new byte[IDLE_BYTES];
 
-  /// The unread bytes stand in [start, end); those before `scanned` hold no newline.
+  /// The unread bytes are in [start, end). There is no newline in [start, scanned).
   private int start;
 
   private int scanned;
   private int end;
   private int lastRead;
 
-  /// `maxBytes`: of a line, the newline not counted.
+  /// @param maxBytes the maximum length of a line, excluding the newline
   public LineReader(InputStream in, int maxBytes) {
     this.in = in;
     this.maxBytes = maxBytes;
   }
 
-  /// Waits for a line.
-  ///
-  /// @throws IOException as the stream does
+  /// Reads the next line, blocking until it is complete.
   public Result read() throws IOException {
     while (true) {
       if (hasLine()) {
         return line(scanned);
       }
-      // One byte more may be the `\r`.
+      // Allow one extra byte for the `\r`.
       if (end - start > maxBytes + 1) {
         return new TooLarge();
       }
@@ -67,14 +66,14 @@ public final class LineReader {
     }
   }
 
-  /// From now on allows lines of `newMaxBytes`, and keeps a large buffer, so that a burst of lines
-  /// arrives in one read.
+  /// Raises the line limit to `newMaxBytes`, and keeps a large buffer from now on, so that a burst
+  /// of lines arrives in one read.
   void enlarge(int newMaxBytes) {
     maxBytes = newMaxBytes;
     idleBytes = Math.min(BUSY_BYTES, newMaxBytes + 2);
   }
 
-  /// Whether `read` would return a line without waiting.
+  /// Returns whether `read` would return a line without blocking.
   boolean hasLine() {
     for (int i = scanned; i < end; i++) {
       if (buffer[i] == '\n') {
@@ -86,12 +85,12 @@ public final class LineReader {
     return false;
   }
 
-  /// The memory that this reader holds, in bytes.
+  /// Returns the size of the buffer in bytes.
   int bufferBytes() {
     return buffer.length;
   }
 
-  /// Forgets what was read ahead, and frees the buffer. Nothing more may be read.
+  /// Discards the buffered input and frees the buffer. The reader must not be used afterwards.
   void clear() {
     buffer = new byte[0];
     start = 0;
@@ -99,12 +98,13 @@ public final class LineReader {
     end = 0;
   }
 
-  /// The number of bytes in `rest`.
+  /// Returns the length of `remaining()`.
   int restBytes() {
     return end - start;
   }
 
-  /// The bytes behind the last line. After `End` they are an unfinished last line.
+  /// Returns the buffered bytes after the last complete line. After `End`, they are the
+  /// unterminated last line.
   byte[] rest() {
     return Arrays.copyOfRange(buffer, start, end);
   }

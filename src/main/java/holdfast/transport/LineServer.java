@@ -21,22 +21,21 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves client connections that carry lines, each on the thread that calls `serve`. Reads and
-/// writes have no timeout: a sweeper thread closes the sockets of connections that are overdue.
-/// Thread-safe.
+/// Serves line-based client connections, each on the thread that calls `serve`. Reads and writes
+/// have no timeout: a sweeper thread closes connections whose deadline has passed. Thread-safe.
 public final class LineServer implements AutoCloseable {
-  /// The memory of a connection's waiting thread, and of its objects here.
+  /// Estimated memory of a connection's blocked thread and its transport objects.
   private static final int THREAD_BYTES = 4 << 10;
 
-  /// Interval of the sweeper; an eighth of `idleMax` if that is shorter.
+  /// Interval between sweeps. An eighth of `idleMax` is used instead if that is shorter.
   private static final Duration SWEEP = Duration.ofSeconds(1);
 
   private static final int SWEEPS_PER_IDLE = 8;
 
-  /// How long a rejection waits for the client's first byte, which says whether it encrypts.
+  /// How long `reject` waits for the client's first byte, which shows whether the client uses TLS.
   private static final Duration FIRST_BYTE_MAX = Duration.ofMillis(300);
 
-  /// Time for a rejection to arrive.
+  /// Time allowed for delivering a rejection.
   private static final Duration REJECTION_MAX = Duration.ofSeconds(1);
 
   /// How long `close` waits for the handlers.
@@ -50,11 +49,12 @@ public final class LineServer implements AutoCloseable {
   private final Set<LineChannel> channels = ConcurrentHashMap.newKeySet();
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /// The bounds of all connections.
+  /// The limits that apply to all connections.
   ///
-  /// @param tls empty: connections are not encrypted
-  /// @param queueBytesMax bytes that one client may leave unread; at least the largest frame
-  /// @param idleMax a connection on which nothing comes for this long is closed
+  /// @param tls the TLS configuration, or empty if connections are not encrypted
+  /// @param queueBytesMax maximum bytes that one client may leave unread; must fit the largest
+  ///   frame
+  /// @param idleMax a connection that sends nothing for this long is closed
   public record Settings(
       Optional<TlsPort> tls, ConnectionBudget budget, long queueBytesMax, Duration idleMax) {}
 
@@ -65,8 +65,8 @@ public final class LineServer implements AutoCloseable {
 
   /// Serves a connection until it ends, and closes its socket.
   ///
-  /// @param lineBytesMax the longest line, the newline not counted
-  /// @param open creates the handler, once encryption is agreed
+  /// @param lineBytesMax the maximum length of a line, excluding the newline
+  /// @param open creates the handler, after the TLS handshake if there is one
   public void serve(Socket socket, int lineBytesMax, Function<ClientChannel, LineHandler> open) {
     run(
         socket,
@@ -85,7 +85,7 @@ public final class LineServer implements AutoCloseable {
         });
   }
 
-  /// Sends one frame to a connection that is not served, and closes it.
+  /// Rejects a connection: sends one frame and closes the socket.
   public void reject(Socket socket, byte[] frame) {
     run(
         socket,
@@ -102,7 +102,7 @@ public final class LineServer implements AutoCloseable {
         });
   }
 
-  /// The work on a connection that has its reservation.
+  /// A task that runs while its connection holds a reservation.
   private interface Work {
     void run(ConnectionBudget.Reservation reservation) throws IOException;
   }
@@ -155,12 +155,12 @@ public final class LineServer implements AutoCloseable {
     }
   }
 
-  /// Closes the connections that are overdue at this time.
+  /// Closes the connections whose deadline has passed at `nowNanos`.
   void sweep(long nowNanos) {
     channels.forEach(channel -> channel.sweep(nowNanos));
   }
 
-  /// Closes all connections, and waits a bounded time until their handlers know it.
+  /// Closes all connections, and waits up to `CLOSE_TIMEOUT` for their handlers to be notified.
   @Override
   public void close() {
     closed.countDown();

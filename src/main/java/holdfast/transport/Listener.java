@@ -12,12 +12,12 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An open port, with the thread that accepts its connections.
+/// A listening port and the thread that accepts its connections.
 public final class Listener implements AutoCloseable {
-  /// Pause after a failed accept (too many open files).
+  /// Back-off after a failed accept, which usually means that there are too many open files.
   private static final Duration ACCEPT_PAUSE = Duration.ofMillis(50);
 
-  /// At most one line about failed accepts in this time.
+  /// Minimum interval between log lines about failed accepts.
   private static final Duration FAILURE_LOG_PAUSE = Duration.ofMinutes(1);
 
   private static final Logger log = LoggerFactory.getLogger(Listener.class);
@@ -28,11 +28,12 @@ public final class Listener implements AutoCloseable {
   private final Thread acceptor;
   private volatile Optional<String> failure = Optional.empty();
 
-  /// Starts to accept connections.
+  /// Starts accepting connections.
   ///
-  /// @param name begins the name of its thread
-  /// @param server bound; see [ServerSockets]
-  /// @param handler takes over each socket, on the accepting thread; see [ThreadPerConnection]
+  /// @param name the prefix of the thread's name
+  /// @param server a bound socket; see [ServerSockets]
+  /// @param handler takes ownership of each socket, on the accepting thread; see
+  ///   [ThreadPerConnection]
   public Listener(String name, ServerSocket server, Consumer<Socket> handler) {
     this.server = server;
     this.handler = handler;
@@ -70,14 +71,15 @@ public final class Listener implements AutoCloseable {
         .next(System.nanoTime())
         .ifPresent(more ->
             log.warn(
-                "port {} cannot accept connections: {} (the limit of open files is `ulimit -n`){}",
+                "port {} cannot accept connections: {} (check the open file limit with `ulimit -n`){}",
                 port(),
                 cause.getMessage(),
                 more));
     LockSupport.parkNanos(ACCEPT_PAUSE.toNanos());
   }
 
-  /// Stops accepting; connections continue. When it returns, the port refuses.
+  /// Stops accepting connections. Existing connections stay open. The port is closed when this
+  /// method returns.
   @Override
   public void close() {
     try {

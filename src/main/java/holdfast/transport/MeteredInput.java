@@ -8,14 +8,14 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The lines of one client. Counts their buffer in the connection's reservation, stops reading
-/// while memory is short, and knows when the client is overdue. Owned by the connection's thread,
-/// except for `overdue` and `setSilenceMax`.
+/// Reads the lines of one client. Charges the read buffer to the connection's reservation, stops
+/// reading while memory is low, and tracks the client's read deadlines. Owned by the connection's
+/// thread, except for `timeoutReason` and `setSilenceMax`.
 final class MeteredInput {
-  /// Time for the first line, and for every line before a login.
+  /// Time allowed for the first line, and for each line of an unauthenticated client.
   static final Duration LINE_MAX = Duration.ofSeconds(60);
 
-  /// Interval between two checks for memory while there is none.
+  /// How often a blocked reader checks whether memory has become available.
   private static final Duration MEMORY_PAUSE = Duration.ofMillis(200);
 
   private final SecuredSocket socket;
@@ -23,23 +23,23 @@ final class MeteredInput {
   private final LineReader lines;
   private final long idleMaxNanos;
 
-  /// The part of the reader's buffer that the reservation holds.
+  /// The bytes of the read buffer that are charged to the reservation.
   private int countedBytes;
 
   private boolean hasLine;
 
-  /// Whether the thread waits for the client, and since when. While this server does not read, it
-  /// cannot know whether the client is silent.
+  /// Whether the thread is blocked in a read. Only that time counts as idle time: while this server
+  /// is not reading, it cannot know whether the client is silent.
   private volatile boolean isListening;
 
   private volatile long listeningSinceNanos;
 
-  /// Whether the client must finish a line within `LINE_MAX`, and from when.
+  /// Whether the client must complete a line within `LINE_TIMEOUT` of `lineStartNanos`.
   private volatile boolean owesLine;
 
   private volatile long owesSinceNanos;
 
-  /// The longest silence that the client has announced.
+  /// The idle timeout that the client has requested.
   private volatile long silenceMaxNanos = Long.MAX_VALUE;
 
   MeteredInput(
@@ -69,7 +69,7 @@ final class MeteredInput {
     return result;
   }
 
-  /// The unfinished last line, after the end of the input.
+  /// Returns the unterminated last line, after the end of the input.
   byte[] rest() {
     return lines.rest();
   }
@@ -84,13 +84,13 @@ final class MeteredInput {
     silenceMaxNanos = most.toNanos();
   }
 
-  /// Why the connection must be closed, if it must.
+  /// Returns the reason to close the connection if a deadline has passed.
   Optional<String> overdue(long nowNanos) {
     if (isListening && nowNanos - listeningSinceNanos > Math.min(idleMaxNanos, silenceMaxNanos)) {
-      return Optional.of("nothing is heard");
+      return Optional.of("idle timeout");
     }
     return owesLine && nowNanos - owesSinceNanos > LINE_MAX.toNanos()
-        ? Optional.of("a line takes too long")
+        ? Optional.of("timed out waiting for a complete line")
         : Optional.empty();
   }
 

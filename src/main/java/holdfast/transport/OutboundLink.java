@@ -13,16 +13,16 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// A link that this server dialled, and on which it only sends. Nothing comes back but an empty
-/// line now and then, so that a link that leads nowhere is noticed long before TCP gives up. One
-/// thread reads those and queues keepalives, and one writes. Thread-safe.
+/// A link that this server dialed, and on which it only sends frames. The peer sends back only
+/// liveness signals (empty lines), so a dead link is detected long before TCP gives up. One thread
+/// reads those signals and queues keepalives; another one writes. Thread-safe.
 final class OutboundLink {
   private static final byte[] KEEPALIVE = {'\n'};
 
   private final SecuredSocket socket;
   private final byte[] keepalive;
 
-  /// Present if the peer knows no keepalives, and gets probes instead.
+  /// Present if the peer does not support keepalives and is sent probes instead.
   private final Optional<ProbeTimer> probes;
 
   private final ThreadPoolExecutor writerThread;
@@ -36,7 +36,7 @@ final class OutboundLink {
   /// When the last silence of at least `backOffNanos` ended.
   private volatile long resumedNanos;
 
-  /// @param socket its other end has proven to be `peer`
+  /// @param socket a connection whose other end is authenticated as `peer`
   OutboundLink(int peer, PeerIdentity other, SecuredSocket socket, PeerLinks.Settings settings) {
     this.socket = socket;
     this.backOffNanos = settings.silenceBackedOff().toNanos();
@@ -62,13 +62,13 @@ final class OutboundLink {
         .start(() -> close(readSignsOfLife(settings)));
   }
 
-  /// Queues a frame for the next `flush`. Closes the link and returns false if its queue is full:
-  /// leaving one frame out would break the order of the others.
+  /// Queues a frame for the next `flush`. If the queue is full, closes the link and returns false,
+  /// because dropping a single frame would leave a gap in the stream.
   boolean send(byte[] frame) {
     probes.ifPresent(timer -> timer.onSent(frame.length, System.nanoTime()));
     boolean isQueued = writer.send(frame);
     if (!isQueued) {
-      close("it does not read what is sent");
+      close("the send queue is full");
     }
     return isQueued;
   }
@@ -78,18 +78,19 @@ final class OutboundLink {
     writer.flush();
   }
 
-  /// When the last sign of life came, as `System.nanoTime`.
+  /// Returns the `System.nanoTime` of the last liveness signal.
   long heardNanos() {
     return heardNanos;
   }
 
-  /// Whether a long silence has just ended. That does not show that the link works: each direction
-  /// resumes at its own next retransmission, and the other one may wait for seconds more.
+  /// Returns whether a long silence has just ended. The link may still be unusable: each direction
+  /// resumes at its own next TCP retransmission, which can be seconds later for the sending
+  /// direction.
   boolean mayBeBackedOff() {
     return System.nanoTime() - resumedNanos < backOffNanos;
   }
 
-  /// Whether the peer gets probes and has not responded in time.
+  /// Returns whether the peer is sent probes and has not responded in time.
   ///
   /// @param respondedNanos see `InboundLink.respondedNanos`
   boolean isUnanswered(long respondedNanos) {
@@ -97,17 +98,17 @@ final class OutboundLink {
     return probes.isPresent() && probes.get().isExpired(System.nanoTime());
   }
 
-  /// Waits for the end of the link. Returns false if it has not ended within the time.
+  /// Waits for the link to end. Returns false if the timeout expires first.
   boolean awaitEnd(long nanos) throws InterruptedException {
     return ended.await(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /// Why the link has ended, if it has.
+  /// Returns why the link ended, or empty if it is still open.
   Optional<String> endReason() {
     return endReason.get();
   }
 
-  /// Ends the link. The first reason counts.
+  /// Closes the link. Only the first reason is kept.
   void close(String reason) {
     endReason.updateAndGet(first -> first.or(() -> Optional.of(reason)));
     writer.close();
@@ -115,14 +116,14 @@ final class OutboundLink {
     ended.countDown();
   }
 
-  /// Returns the reason when the link ends.
+  /// Reads liveness signals and queues keepalives until the link ends. Returns why it ended.
   private String readSignsOfLife(PeerLinks.Settings settings) {
     long keepaliveNanos = System.nanoTime();
     try {
       socket.socket().setSoTimeout(Math.toIntExact(settings.silenceMax().toMillis()));
       for (int next = socket.in().read(); next >= 0; next = socket.in().read()) {
         if (next != '\n') {
-          return "it sent something back on a link for sending";
+          return "it sent unexpected data on a one-way link";
         }
         long now = System.nanoTime();
         if (now - heardNanos >= backOffNanos) {
@@ -137,7 +138,7 @@ final class OutboundLink {
       }
       return "it closed the link";
     } catch (SocketTimeoutException e) {
-      return "nothing is heard";
+      return "it stopped responding";
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
     }

@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Makes connections to one peer: connects, encrypts what leaves the machine, and performs the
-/// handshake. Owned by the dialler's thread.
+/// Opens connections to one peer: connects, starts TLS if the peer is on another machine, and
+/// performs the handshake. Owned by the dialer's thread.
 final class PeerConnector {
-  /// A connection whose other end has proven who it is.
+  /// A connection to an authenticated peer.
   record Proven(SecuredSocket socket, PeerIdentity other) {}
 
   private final PeerLinks.Settings settings;
@@ -39,7 +39,7 @@ final class PeerConnector {
     this.handler = handler;
   }
 
-  /// The address of the next attempt.
+  /// Returns the address that the next attempt will use.
   PeerLinks.PeerAddress address() {
     return address;
   }
@@ -48,31 +48,32 @@ final class PeerConnector {
     address = next;
   }
 
-  /// How long the last connection of `connect` took to be accepted.
+  /// Returns how long the last TCP connect of `connect` took.
   Duration roundTrip() {
     return roundTrip;
   }
 
-  /// Ends an attempt. For any thread.
+  /// Aborts the current attempt and prevents further ones. Thread-safe.
   void stop() {
     stopped = true;
     socket.ifPresent(SecuredSocket::close);
   }
 
-  /// Makes a connection.
+  /// Opens an authenticated connection.
   ///
-  /// @param within the time for the TCP connection
-  /// @param isWanted asked when the peer has proven itself; if not, the result is empty, and the
-  ///   peer keeps the link that it has
-  /// @throws HandshakeException if one side does not want the other
+  /// @param timeout the timeout of the TCP connect
+  /// @param isWanted checked once the peer is authenticated; if false, the result is empty and the
+  ///   peer keeps its existing link
+  /// @throws HandshakeException if either side rejects the other
   Optional<Proven> connect(Duration within, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
     return establish(new Socket(Proxy.NO_PROXY), within, isWanted);
   }
 
-  /// Like `connect`, but starts further attempts while `isWanted` and none has succeeded.
+  /// Opens a connection like `connect`, but starts overlapping attempts until one succeeds or
+  /// `isWanted` returns false.
   ///
-  /// @param mayRetry whether there is time for a further attempt
+  /// @param mayRetry whether another attempt may be started
   Optional<Proven> connectEagerly(
       Duration within, BooleanSupplier mayRetry, BooleanSupplier isWanted)
       throws IOException, HandshakeException, InterruptedException {
@@ -125,7 +126,7 @@ final class PeerConnector {
     }
     Optional<PeerLinks.Refusal> refusal = handler.admit(address.id(), other.get());
     if (refusal.isPresent()) {
-      throw new HandshakeException("it is refused here: " + refusal.get().sentence());
+      throw new HandshakeException("this server rejected it: " + refusal.get().sentence());
     }
     proving.deadline().cancel();
     return Optional.of(new Proven(proving.secured(), other.get()));

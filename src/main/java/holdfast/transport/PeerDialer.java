@@ -16,26 +16,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Keeps one link to one peer: dials, proves, waits for the end, dials again. The link is for
-/// sending only. Has a platform thread, since looking up a host's address would hold a carrier of
-/// the virtual ones.
+/// Maintains the outbound link to one peer: dials, authenticates, waits for the link to end, and
+/// dials again. Runs on a platform thread, because a DNS lookup would block the carrier of a
+/// virtual thread.
 ///
-/// A lost link alone is no evidence of the process's death. A connection refused since then is, and
-/// so is another boot id; a time-out is not (DESIGN, rule 9).
+/// A lost link alone does not prove that the peer's process has died. A refused connection after
+/// the loss does, and so does a different boot id; a timeout does not (DESIGN, rule 9).
 final class PeerDialer {
   private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
 
-  /// The pause between two attempts to replace a silent link, and the shortest time for each to
-  /// connect.
+  /// The interval between attempts to replace a silent link, and the minimum connect timeout of
+  /// each.
   private static final Duration REDIAL = Duration.ofMillis(200);
 
-  /// A server that starts has opened its peer port properly within this time.
+  /// The longest time that a starting server is expected to drop handshakes.
   private static final Duration START_MAX = Duration.ofSeconds(30);
 
-  /// The time for such an attempt to connect, in round trips: soon there may be a link again.
+  /// Round-trip times added to the connect timeout when replacing a silent link. The timeout is
+  /// short, because the network may recover at any moment.
   private static final int CONNECT_ROUND_TRIPS = 3;
 
-  /// A dead process's link ends at once; one that does not is no proof that it lives.
+  /// How long to wait for a dead peer's inbound link to end. It normally ends at once, and a link
+  /// that stays open does not prove that the peer is alive.
   private static final Duration INBOUND_END_MAX = Duration.ofMillis(200);
 
   private final PeerLinks.Settings settings;
@@ -52,34 +54,34 @@ final class PeerDialer {
 
   private volatile Optional<OutboundLink> link = Optional.empty();
 
-  /// Who answered on `link`.
+  /// The identity of the peer on `link`.
   private volatile Optional<PeerIdentity> linked = Optional.empty();
 
   private final PeerLinkLog linkLog;
 
-  // Of the dialler's thread only.
+  // Owned by the dialer's thread.
   private Duration delay = Duration.ZERO;
 
-  /// Waited after a link that did not last, so that a link that ends as it begins is no busy loop.
+  /// The back-off after a short-lived link, so that a flapping link does not cause a busy loop.
   private Duration flapDelay = Duration.ZERO;
 
-  /// When the peer began to close connections before the handshake's end.
+  /// When the peer started to close connections in the middle of the handshake.
   private OptionalLong startingSinceNanos = OptionalLong.empty();
 
-  /// The last address tried beside the one that is dialled.
+  /// The alternate address that was tried last.
   private Optional<PeerLinks.PeerAddress> tried = Optional.empty();
 
-  /// Boot id of the process whose link was lost and that is not known to be alive or dead since.
+  /// The boot id of the peer whose link was lost, until that process is known to be alive or dead.
   private Optional<String> missing = Optional.empty();
 
-  /// The link that the peer dialled.
+  /// Looks up the link that a peer has dialed.
   interface Inbound {
-    /// Returns the link, if there is one now.
+    /// Returns the link from `peer`, if there is one.
     Optional<InboundLink> from(int peer);
   }
 
-  /// @param before dialled the same server at another address, and has been stopped: its link's end
-  ///   is to be heard first
+  /// @param predecessor the stopped dialer for the peer's previous address. This dialer waits for
+  ///   it, so that the end of the old link is reported first.
   PeerDialer(
       PeerLinks.Settings settings,
       PeerLinks.PeerAddress address,
@@ -110,25 +112,25 @@ final class PeerDialer {
     return address;
   }
 
-  /// Who answers at the peer's address, while there is a link on which something is heard. A
-  /// process that ended with its machine does not close its link.
+  /// Returns the identity of the peer while its link is open and not silent. An open link is not
+  /// enough: a machine that crashes does not close its connections.
   Optional<PeerIdentity> answering() {
     return link.filter(open -> !isDoubted(open)).flatMap(_ -> linked);
   }
 
-  /// Queues the frame on the link, for the next `flush`; false if there is none, or if it was full:
-  /// then it is closed.
+  /// Queues a frame for the next `flush`. Returns false if there is no link, or if its queue is
+  /// full, which closes the link.
   boolean send(byte[] frame) {
     Optional<OutboundLink> to = link;
     return to.isPresent() && to.get().send(frame);
   }
 
-  /// Sends what waits on the link. Never blocks.
+  /// Starts writing the queued frames. Never blocks.
   void flush() {
     link.ifPresent(OutboundLink::flush);
   }
 
-  /// Dials at once if it is waiting to: there is news of the peer.
+  /// Skips the current back-off, because the peer's state may have changed.
   void hurry() {
     hurry.release();
   }
@@ -136,7 +138,7 @@ final class PeerDialer {
   void stop() {
     stopped = true;
     hurry.release();
-    link.ifPresent(open -> open.close("it is not dialled any more"));
+    link.ifPresent(open -> open.close("the dialer was stopped"));
     connector.stop();
   }
 
@@ -159,7 +161,7 @@ final class PeerDialer {
         dialOnce();
       } catch (RuntimeException | Error e) {
         delay = doubled(delay);
-        log.error("the link to server {} ended by a bug", address.id(), e);
+        log.error("internal error: closed the link to server {}", address.id(), e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return;
@@ -181,14 +183,16 @@ final class PeerDialer {
       return;
     } catch (ConnectException e) {
       startingSinceNanos = OptionalLong.empty();
-      // With a time-out of our own far below the system's, this is a refusal.
+      // Our connect timeout is far below the kernel's, so this exception means "connection
+      // refused".
       report(
           Level.INFO,
-          "connection refused: its process does not run",
+          "connection refused: its process is not running",
           new PeerLinks.NoLink(false, ServerStatus.DOWN));
       delay = doubled(delay);
       if (missing.isPresent()) {
-        // What it still said stands in the link that it dialled: heard later, it would look alive.
+        // Deliver the peer's remaining frames first. If they came later, the peer would appear
+        // alive.
         awaitInboundEnd();
         died();
       }
@@ -196,7 +200,7 @@ final class PeerDialer {
       onHandshakeFailed(e);
     } catch (IOException e) {
       boolean isTimeout = e instanceof SocketTimeoutException;
-      String reason = isTimeout ? "timed out: it does not answer" : String.valueOf(e.getMessage());
+      String reason = isTimeout ? "connection timed out" : String.valueOf(e.getMessage());
       report(
           Level.INFO,
           reason,
@@ -204,7 +208,7 @@ final class PeerDialer {
               false,
               "cannot be reached at %s port %d (%s): check its machine, its firewall and the network"
                   .formatted(address.host(), address.port(), reason)));
-      // A time-out was pause enough.
+      // A timeout has already taken long enough, so no further back-off is needed.
       delay = isTimeout ? settings.retryMin() : doubled(delay);
     }
     keepAll(
@@ -228,11 +232,12 @@ final class PeerDialer {
         .ifPresent(refused -> handler.onRefused(address.id(), refused.refusal(), refused.by()));
   }
 
-  /// Waits, a bounded time, until everything that came on the peer's link is handed over.
+  /// Waits briefly until all frames on the peer's inbound link have been delivered.
   private void awaitInboundEnd() throws InterruptedException {
     Optional<InboundLink> last = inbound.from(address.id());
     if (last.isPresent() && !last.get().awaitEnd(INBOUND_END_MAX)) {
-      log.debug("the link from server {} outlives its process", address.id());
+      log.debug(
+          "the link from server {} is still open although its process has exited", address.id());
     }
   }
 
@@ -243,8 +248,8 @@ final class PeerDialer {
     }
   }
 
-  /// Looks for the peer at another address than the last one. If it proves itself there, that one
-  /// is dialled from now on.
+  /// Tries to reach the peer at an alternate address. If the peer authenticates there, that address
+  /// is dialed from now on.
   private Optional<PeerConnector.Proven> elsewhere(Optional<PeerLinks.PeerAddress> place) {
     PeerLinks.PeerAddress before = connector.address();
     if (stopped || place.isEmpty() || place.get().equals(before)) {
@@ -261,21 +266,21 @@ final class PeerDialer {
           .ifPresent(refused -> handler.onRefused(address.id(), refused.refusal(), refused.by()));
       log.debug("no link to server {} at {}: {}", address.id(), place.get(), e.getMessage());
     } catch (IOException e) {
-      log.debug("server {} is not at {}: {}", address.id(), place.get(), e.getMessage());
+      log.debug("cannot reach server {} at {}: {}", address.id(), place.get(), e.getMessage());
     }
     connector.to(before);
     return Optional.empty();
   }
 
-  /// Whether the peer has behaved like a starting server for less than `START_MAX`.
+  /// Returns whether the peer has behaved like a starting server for less than `STARTUP_TIMEOUT`.
   private boolean startsSinceShort() {
     long now = System.nanoTime();
     startingSinceNanos = OptionalLong.of(startingSinceNanos.orElse(now));
     return now - startingSinceNanos.getAsLong() < START_MAX.toNanos();
   }
 
-  /// Announces the link and watches it until it ends. Returns the one that takes its place, if it
-  /// was silent and another connection works.
+  /// Reports the link as up and monitors it until it ends. Returns its replacement if the link went
+  /// silent and a new connection succeeded.
   private Optional<PeerConnector.Proven> keep(PeerConnector.Proven proven)
       throws InterruptedException {
     startingSinceNanos = OptionalLong.empty();
@@ -299,12 +304,12 @@ final class PeerDialer {
       handler.onLinkUp(address.id(), reached(other));
       next = awaitEnd(opened);
       if (!stopped) {
-        String why = opened.endReason().orElse("nothing was heard on it");
+        String why = opened.endReason().orElse("it stopped responding");
         linkLog.onEnded(why, hasLasted(begun), System.nanoTime());
       }
       return next;
     } finally {
-      opened.close("it is replaced");
+      opened.close("replaced by a new connection");
       missing = Optional.of(other.bootId());
       if (next.filter(to -> to.other().bootId().equals(other.bootId())).isEmpty()) {
         link = Optional.empty();
@@ -317,7 +322,8 @@ final class PeerDialer {
     }
   }
 
-  /// The identity with the address that the peer names only if this server has reached it there.
+  /// Returns the peer's identity, without its advertised address unless this server reached it
+  /// there.
   private PeerIdentity reached(PeerIdentity other) {
     PeerLinks.PeerAddress place = connector.address();
     boolean isThere =
@@ -328,8 +334,9 @@ final class PeerDialer {
     return isThere ? other : other.at(Optional.empty());
   }
 
-  /// Waits until the link ends. While nothing is heard on it, dials again: after an outage of the
-  /// line TCP goes on only when as much time has passed again. Whichever works first is kept.
+  /// Waits until the link ends or is replaced. While the link is silent, also dials a new
+  /// connection, because TCP's exponential back-off can double the length of an outage. The
+  /// connection that works first is kept.
   private Optional<PeerConnector.Proven> awaitEnd(OutboundLink opened) throws InterruptedException {
     while (true) {
       long untilDoubt = settings.silenceDoubted().toNanos() - silentNanos(opened);
@@ -356,8 +363,8 @@ final class PeerDialer {
     return silentNanos(open) >= settings.silenceDoubted().toNanos();
   }
 
-  /// Whether the link may deliver nothing although signs of life come back. A peer without a link
-  /// of its own cannot respond to probes.
+  /// Returns whether the link may have stopped delivering frames although liveness signals arrive.
+  /// Probes count only while there is an inbound link on which the peer can respond.
   private boolean mayBeStalled(OutboundLink open) {
     return open.mayBeBackedOff()
         || open.isUnanswered(
@@ -381,10 +388,10 @@ final class PeerDialer {
           () -> silent.endReason().isEmpty() && places.elsewhere(address.id(), true).equals(tried),
           () -> silent.heardNanos() - begun < 0 || mayBeStalled(silent));
     } catch (ConnectException e) {
-      // Its process has ended, and its machine could not say so at the time.
-      silent.close("nothing is heard, and connections are refused");
+      // The peer's process is gone, and the outage kept its machine from closing the link.
+      silent.close("it stopped responding, and new connections are refused");
     } catch (HandshakeException | IOException e) {
-      log.debug("no other link to server {} yet: {}", address.id(), e.getMessage());
+      log.debug("cannot replace the link to server {} yet: {}", address.id(), e.getMessage());
     }
     return Optional.empty();
   }
@@ -403,7 +410,7 @@ final class PeerDialer {
     return next.compareTo(settings.retryMax()) > 0 ? settings.retryMax() : next;
   }
 
-  /// Logs why there is no link.
+  /// Logs why there is no link, and notifies the handler.
   private void report(Level level, String reason, PeerLinks.NoLink why) {
     if (!stopped) {
       linkLog.onFailed(level, reason, System.nanoTime());

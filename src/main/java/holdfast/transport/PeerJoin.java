@@ -10,17 +10,17 @@ import java.net.StandardSocketOptions;
 import java.time.Duration;
 import java.util.Optional;
 
-/// How a server that is to become a member asks for it: once, of any member, on a connection of its
-/// own.
+/// The requests of a server that is joining a cluster. Each uses its own short-lived connection to
+/// any member.
 public final class PeerJoin {
   private PeerJoin() {}
 
-  /// Asks the member that listens for peers at `host`:`port` to take this server in, reached as
-  /// `own` says. Blocks until the cluster has decided.
+  /// Asks `member` to add this server to the cluster at the address `own`. Blocks until the cluster
+  /// has decided.
   ///
-  /// @return `Joined` or `JoinRejected`
-  /// @throws IOException if nobody answers there, or nobody who has proven the secret; the message
-  ///   is for the operator
+  /// @return the member's response: acceptance or rejection
+  /// @throws IOException if the member does not respond or fails to authenticate; the message is
+  ///   meant for the operator
   public static HandshakeFrame ask(
       PeerLinks.Settings settings, PeerIdentity identity, PeerLinks.PeerAddress member, Own own)
       throws IOException {
@@ -34,10 +34,10 @@ public final class PeerJoin {
     }
   }
 
-  /// Asks the server that listens for peers at `member` what keeps servers of this machine from
-  /// linking with it, other than the secret: its version, for example. Empty if nothing does.
+  /// Returns why this server cannot link with `member`, such as a different version. Returns empty
+  /// if they are compatible or differ only in the secret.
   ///
-  /// @throws IOException if nobody answers there
+  /// @throws IOException if the member does not respond
   public static Optional<String> difference(
       PeerLinks.Settings settings, PeerLinks.PeerAddress member) throws IOException {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
@@ -46,7 +46,7 @@ public final class PeerJoin {
               proving,
               settings,
               () -> {
-                throw new IllegalStateException("a question only");
+                throw new IllegalStateException("a compatibility check sends no identity");
               })
           .difference(member.id());
     }
@@ -62,6 +62,6 @@ public final class PeerJoin {
     return PeerSocket.dialled(socket, settings.encryption(), within);
   }
 
-  /// Where the newcomer is to be reached.
+  /// The address at which the joining server can be reached.
   public record Own(String host, int clientPort, int peerPort) {}
 }

@@ -9,18 +9,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Logs when a peer cannot be reached, why, and when it can again, however often it is dialled in
-/// between. Owned by the dialler's thread.
+/// Logs the start, the cause and the end of a peer's outage, without logging every failed attempt.
+/// Owned by the dialer's thread.
 final class PeerLinkLog {
-  /// A peer that is away for longer needs an operator. A restart takes less.
+  /// An outage longer than this is more than a restart, and is logged as a warning.
   static final long RESTART_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-  /// Different reasons, and short links, that are logged in one outage.
+  /// Maximum number of distinct reasons, and of short-lived links, that are logged per outage.
   static final int REASONS_MAX = 8;
 
   private static final Logger log = LoggerFactory.getLogger(PeerLinkLog.class);
 
-  /// The server and its address.
+  /// The peer's id and address, as they appear in the log.
   private String peer;
 
   /// The reasons logged in this outage.
@@ -30,7 +30,7 @@ final class PeerLinkLog {
   private long sinceNanos;
   private boolean warned;
 
-  /// Links in this outage that did not last.
+  /// The number of short-lived links in this outage.
   private int links;
 
   PeerLinkLog(PeerLinks.PeerAddress address, long nowNanos) {
@@ -38,7 +38,7 @@ final class PeerLinkLog {
     this.sinceNanos = nowNanos;
   }
 
-  /// The peer was reached at another address.
+  /// Logs that the peer was reached at a new address.
   void onMoved(PeerLinks.PeerAddress address) {
     log.info("{} is now {}", peer, text(address));
     peer = text(address);
@@ -48,7 +48,7 @@ final class PeerLinkLog {
     return "server %d at %s:%d".formatted(address.id(), address.host(), address.port());
   }
 
-  /// @param restarted whether another process answers than before
+  /// @param restarted whether the peer is a different process than on the previous link
   void onLinked(boolean restarted, long nowNanos) {
     if (links++ >= REASONS_MAX) {
       return;
@@ -65,7 +65,7 @@ final class PeerLinkLog {
     }
   }
 
-  /// @param lasted false: it ended soon, as if it had not been there
+  /// @param lasted false if the link was so short-lived that it counts as a failed attempt
   void onEnded(String why, boolean lasted, long nowNanos) {
     if (!lasted) {
       onFailed(Level.INFO, why, nowNanos);
@@ -78,9 +78,9 @@ final class PeerLinkLog {
     warned = false;
   }
 
-  /// An attempt to link failed.
+  /// Records a failed attempt to link.
   ///
-  /// @param level WARN for what does not mend itself
+  /// @param level WARN if the failure will persist until an operator fixes it
   void onFailed(Level level, String reason, long nowNanos) {
     if (reasons.size() < REASONS_MAX && reasons.add(reason)) {
       log.atLevel(level).log("no link to {}: {}", peer, reason);

@@ -30,21 +30,21 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The links to and from the other servers. Each server dials every other and sends only on the
-/// link it dialled, so that a pair has two, each proven by itself. Links run on platform threads,
-/// which no crowd of clients can delay. Thread-safe.
+/// The links to and from the other servers. Each server dials every other server and sends only on
+/// the link that it dialed, so each pair has two links, authenticated separately. Links run on
+/// platform threads, so client load cannot delay them. Thread-safe.
 public final class PeerLinks implements AutoCloseable {
-  /// What the links need to know, and their bounds.
+  /// The configuration and limits of the links.
   ///
-  /// @param self this server's number
-  /// @param keys derived from the cluster's secret
-  /// @param cluster `cluster.name`
-  /// @param encryption of links to and from other machines
-  /// @param frameBytesMax of a frame, the newline not counted
-  /// @param queueBytesMax bytes that may wait on one link
-  /// @param handshakeTimeout for the whole proof
-  /// @param silenceMax a link on which nothing comes back for this long leads nowhere
-  /// @param retryMin the first pause between two attempts to connect; doubles up to `retryMax`
+  /// @param self this server's id
+  /// @param keys the keys derived from the cluster secret
+  /// @param cluster the value of `cluster.name`
+  /// @param encryption TLS for links to and from other machines
+  /// @param frameBytesMax the maximum length of a frame, excluding the newline
+  /// @param queueBytesMax the maximum bytes queued on one link
+  /// @param handshakeTimeout the timeout of the whole handshake
+  /// @param silenceMax a link without a liveness signal for this long is closed
+  /// @param retryMin the initial back-off between connection attempts; doubles up to `retryMax`
   public record Settings(
       int self,
       PeerKeys keys,
@@ -62,7 +62,7 @@ public final class PeerLinks implements AutoCloseable {
     private static final int BACKED_OFF_PERCENT = 40;
     private static final int STALL_PERCENT = 60;
 
-    /// The protocol's times.
+    /// Creates settings with the default timeouts.
     public static Settings of(
         int self,
         PeerKeys keys,
@@ -77,32 +77,33 @@ public final class PeerLinks implements AutoCloseable {
           encryption,
           frameBytesMax,
           queueBytesMax,
-          Duration.ofSeconds(1),
-          // Six round trips of 800 ms.
-          Duration.ofSeconds(5),
-          Duration.ofSeconds(5),
-          Duration.ofMillis(20),
-          Duration.ofSeconds(1));
+          /* connectTimeout= */ Duration.ofSeconds(1),
+          // Enough for six round trips of 800 ms.
+          /* handshakeTimeout= */ Duration.ofSeconds(5),
+          /* silenceMax= */ Duration.ofSeconds(5),
+          /* retryMin= */ Duration.ofMillis(20),
+          /* retryMax= */ Duration.ofSeconds(1));
     }
 
-    /// The silence after which a link is dialled again, while it stays open. With the protocol's
-    /// times 600 ms, the minimum election timeout.
+    /// Returns how long a link may be silent before a replacement is dialed. The link stays open
+    /// meanwhile. The default is 600 ms, the minimum election timeout.
     Duration silenceDoubted() {
       return percentOfSilenceMax(DOUBTED_PERCENT);
     }
 
-    /// The interval between two keepalives of the dialler. With the protocol's times 1 s.
+    /// Returns the interval between the dialer's keepalives. The default is 1 s.
     Duration keepaliveInterval() {
       return percentOfSilenceMax(KEEPALIVE_PERCENT);
     }
 
-    /// The silence after which a new connection is faster than TCP's next retransmission. With the
-    /// protocol's times 2 s.
+    /// Returns the silence after which a new connection is faster than TCP's next retransmission.
+    /// The default is 2 s.
     Duration silenceBackedOff() {
       return percentOfSilenceMax(BACKED_OFF_PERCENT);
     }
 
-    /// A link that delivers no byte for this long is stalled. With the protocol's times 3 s.
+    /// Returns how long a link may deliver no bytes before it counts as stalled. The default is 3
+    /// s.
     Duration stallTimeout() {
       return percentOfSilenceMax(STALL_PERCENT);
     }
@@ -117,18 +118,18 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// Where a peer listens for its peers.
+  /// The id of a server and the address of its peer port.
   public record PeerAddress(int id, String host, int port) {}
 
-  /// Knows other addresses than those that are dialled. Called on the links' threads.
+  /// Supplies alternate addresses for peers. Called on the links' threads.
   public interface Places {
-    /// `peer`, proven, has dialled this server.
+    /// Called when `peer` has dialed this server and authenticated itself.
     void onArrived(int peer, PeerIdentity identity);
 
-    /// Another address at which `peer` may be.
+    /// Returns another address at which `peer` may be reachable.
     ///
-    /// @param isLinked whether there is a link to it: then only an address that the peer itself has
-    ///   named is worth a connection
+    /// @param isLinked whether there is a link to the peer; if so, only an address that the peer
+    ///   itself has advertised is worth trying
     Optional<PeerAddress> elsewhere(int peer, boolean isLinked);
   }
 
@@ -143,83 +144,86 @@ public final class PeerLinks implements AutoCloseable {
         }
       };
 
-  /// Why a proven server may not be linked with. `sentence` tells its operator what to do.
+  /// The reason for rejecting an authenticated server. `sentence` tells that server's operator what
+  /// to do.
   public record Refusal(String code, String sentence) {
-    /// The code of a server that is still opening its data.
+    /// The rejecting server is still opening its data.
     public static final String STARTING = "STARTING";
 
-    /// The code of a second process with the data directory of a server that runs elsewhere.
+    /// The rejected process uses a copy of the data directory of a server that runs elsewhere.
     public static final String COPY = "COPY";
 
-    /// The code of a server that has never been a member.
+    /// The rejected server has never been a member.
     public static final String NOT_A_MEMBER = "NOT_A_MEMBER";
 
-    /// The code of a server that was removed from the cluster.
+    /// The rejected server was removed from the cluster.
     public static final String REMOVED = "REMOVED";
   }
 
-  /// Why there is no link to a server.
+  /// The reason why there is no link to a server.
   ///
-  /// @param answers something answers at its peer port, or did until it was refused: to start it is
-  ///   not enough
-  /// @param text the end of a sentence that begins with the server, and says what to do
+  /// @param answers whether a process responds at the peer port, or did until it was rejected; if
+  ///   so, starting the server will not help
+  /// @param text the rest of a sentence that starts with the server's name, including what to do
   public record NoLink(boolean answers, String text) {}
 
-  /// What the links report, on their own threads.
+  /// Receives the events of the links, on the links' threads.
   public interface Handler {
-    /// Whether to be linked with a server that has proven the secret; asked on both sides of a
-    /// link.
+    /// Decides whether to link with an authenticated server. An empty result admits it. Called on
+    /// both sides of a link.
     Optional<Refusal> admit(int peer, PeerIdentity identity);
 
-    /// Frames came together on a link proven as `peer`'s, whatever their `server_id` says. Those of
-    /// one peer come in order. While this blocks, its link is not read.
+    /// Handles frames that arrived together on `peer`'s authenticated link, regardless of their
+    /// `server_id`. The frames of one peer arrive in order. While this method blocks, the link is
+    /// not read.
     ///
-    /// @throws FrameException closes the link
+    /// @throws FrameException to close the link
     void onFrames(int peer, String memberKey, List<byte[]> lines) throws FrameException;
 
-    /// `send` works from now on. The peer may know nothing of what was sent before. Comes again
-    /// without `onLinkDown` when a new connection has taken the place of a silent one.
+    /// Called when `send` starts to work. Frames that were sent earlier may have been lost. Called
+    /// again without `onLinkDown` when a new connection replaces a silent one.
     void onLinkUp(int peer, PeerIdentity identity);
 
-    /// `send` works no more, until the next `onLinkUp`.
+    /// Called when `send` stops working, until the next `onLinkUp`.
     void onLinkDown(int peer);
 
-    /// The process that the last link led to is gone: since that link's end a connection was
-    /// refused, or another boot id answered (then `onLinkUp` follows).
+    /// Called when the peer's process is known to have exited: after its link ended, a connection
+    /// was refused or reached a different boot id. In the latter case `onLinkUp` follows.
     void onPeerDied(int peer);
 
-    /// A link that the peer dialled has begun, or has ended.
+    /// Called when a link that the peer dialed starts or ends.
     ///
-    /// @param from the address that it comes from; empty: it has ended
+    /// @param from the link's remote address, or empty if the link has ended
     default void onInbound(int peer, Optional<String> from) {}
 
-    /// An attempt to connect failed. Reported each time.
+    /// Called after each failed connection attempt.
     default void onNoLink(int peer, NoLink why) {}
 
-    /// The peer, proven, does not want this server.
+    /// Called when an authenticated peer rejects this server.
     ///
-    /// @param by who the peer is, if it belongs to a cluster
+    /// @param by the peer's identity, if it belongs to a cluster
     void onRefused(int peer, Refusal refusal, Optional<PeerIdentity> by);
 
-    /// A server that has proven the secret asks to become a member. The answer ends the connection.
+    /// Called when an authenticated server asks to become a member. The response ends the
+    /// connection.
     CompletableFuture<HandshakeFrame> onJoin(int newcomer, HandshakeFrame.Join join);
   }
 
   private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
 
-  /// Connections to the peer port at once, those that have proven nothing yet included.
+  /// Maximum number of connections to the peer port, including unauthenticated ones.
   private static final int CONNECTIONS_MAX = 512;
 
-  /// Memory of a connection that has not proved the secret yet, with TLS.
+  /// Estimated memory of an unauthenticated connection, including TLS.
   private static final int PROVING_BYTES = 64 << 10;
 
-  /// All of these may use this fraction (1/n) of the heap, and three quarters of the connections.
-  /// Beyond, some are closed for a new one.
+  /// Unauthenticated connections may use 1/n of the heap and three quarters of `CONNECTIONS_MAX`.
+  /// Beyond that, some are evicted to admit new ones.
   private static final int PROVING_OF_HEAP = 16;
 
   private static final int PROVING_MAX = CONNECTIONS_MAX / 4 * 3;
 
-  /// How long a server that asks to join waits for the answer.
+  /// How long a joining server waits for the response.
   static final Duration JOIN_MAX = Duration.ofSeconds(12);
 
   private final Settings settings;
@@ -240,12 +244,13 @@ public final class PeerLinks implements AutoCloseable {
   private volatile Optional<Listener> listener = Optional.empty();
   private volatile boolean closed;
 
-  /// `identity`: who this server is, as of now; told only to servers that have proven the secret.
+  /// @param identity supplies this server's current identity, which is sent only to authenticated
+  ///   servers
   public PeerLinks(Settings settings, Supplier<PeerIdentity> identity, Handler handler) {
     this(settings, identity, handler, NO_OTHERS);
   }
 
-  /// Creates links that also try other addresses than those of the members.
+  /// Creates links that also try alternate addresses.
   public PeerLinks(
       Settings settings, Supplier<PeerIdentity> identity, Handler handler, Places places) {
     this.places = places;
@@ -254,10 +259,10 @@ public final class PeerLinks implements AutoCloseable {
     this.handler = handler;
   }
 
-  /// Listens for peers.
+  /// Starts listening for peers.
   ///
-  /// @param port 0: any free one
-  /// @throws IOException as `ServerSockets.bind` does
+  /// @param port the port, or 0 for any free port
+  /// @throws IOException if the port cannot be opened; see `ServerSockets.bind`
   public void start(String host, int port) throws IOException {
     listener =
         Optional.of(
@@ -271,12 +276,12 @@ public final class PeerLinks implements AutoCloseable {
                     _ -> {})));
   }
 
-  /// The port it listens on.
+  /// Returns the listening port, or 0 before `start`.
   public int port() {
     return listener.map(Listener::port).orElse(0);
   }
 
-  /// Dials exactly these servers from now on, this one left out. After `start`.
+  /// Sets the servers to dial, ignoring this server's own entry. Must be called after `start`.
   public synchronized void peers(List<PeerAddress> addresses) {
     Set<Integer> wanted = new HashSet<>();
     for (PeerAddress address : addresses) {
@@ -310,14 +315,14 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// Queues a frame, newline included, on the link to `peer`, for the next `flush`. False if there
-  /// is no link, or if it was full: then it is closed.
+  /// Queues a frame, including its newline, on the link to `peer` for the next `flush`. Returns
+  /// false if there is no link, or if its queue is full, which closes the link.
   public boolean send(int peer, byte[] frame) {
     PeerDialer dialer = dialers.get(peer);
     return dialer != null && dialer.send(frame);
   }
 
-  /// The newest version of frames that `peer` reads; 0 if it is not linked.
+  /// Returns the newest frame version that `peer` can read, or 0 if it is not linked.
   public int frameVersion(int peer) {
     PeerDialer dialer = dialers.get(peer);
     return dialer == null ? 0 : dialer.answering().map(PeerIdentity::frameVersion).orElse(0);
@@ -328,12 +333,12 @@ public final class PeerLinks implements AutoCloseable {
     dialers.values().forEach(PeerDialer::flush);
   }
 
-  /// Ends the link that `peer` dialled. When it dials again, it is told whether it is wanted.
+  /// Closes the link that `peer` dialed, so that its admission is checked again when it reconnects.
   public void drop(int peer) {
     Optional.ofNullable(inbound.get(peer)).ifPresent(InboundLink::close);
   }
 
-  /// Ends all links and waits for the dialling threads.
+  /// Closes all links and waits for the dialer threads.
   @Override
   public void close() {
     List<PeerDialer> stopping;
@@ -359,8 +364,8 @@ public final class PeerLinks implements AutoCloseable {
     return new ConnectionBudget(bytesMax, bytesMax);
   }
 
-  // The reservation is closed before its block ends: a server that has proved the secret is no
-  // stranger.
+  // The reservation is closed before the end of its block, because the budget covers only
+  // unauthenticated connections.
   @SuppressWarnings("try")
   private void serve(Socket socket) {
     String remote = Origin.address(socket);
@@ -394,7 +399,7 @@ public final class PeerLinks implements AutoCloseable {
               arrived.peer(), proving.secured(), input, settings, () -> expectsBytes(arrived));
       receive(arrived, link, handshake.frames(), host);
     } catch (HandshakeException e) {
-      // Without the port, which is another one each time.
+      // Omit the port: it differs on each attempt, which would defeat the log throttle.
       warn("no link from %s: %s".formatted(host, e.getMessage()));
     } catch (IOException e) {
       log.debug("the link from {} ended: {}", remote, e.getMessage());
@@ -405,8 +410,8 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// Refuses a process that is not the one that answers at the server's address: a copy of its data
-  /// directory, left behind on another machine, would take its place on the links.
+  /// Rejects a process other than the one that responds at the peer's address. Otherwise a stale
+  /// copy of the peer's data directory on another machine could take over the peer's links.
   private Optional<Refusal> copyRefusal(int peer, PeerIdentity other) {
     PeerDialer dialer = dialers.get(peer);
     return dialer == null
@@ -417,7 +422,7 @@ public final class PeerLinks implements AutoCloseable {
             .map(_ ->
                 new Refusal(
                     Refusal.COPY,
-                    "server %d runs at %s:%d already, and this is a copy of its data: stop this one and delete its data directory"
+                    "server %d is already running at %s:%d, and this server uses a copy of its data: stop this server and delete its data directory"
                         .formatted(peer, dialer.address().host(), dialer.address().port())));
   }
 
@@ -425,13 +430,16 @@ public final class PeerLinks implements AutoCloseable {
     try {
       return handler.onJoin(newcomer, join).get(JOIN_MAX.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      log.warn("server {} asks to join, and there is no answer: {}", newcomer, e.toString());
-      return new HandshakeFrame.JoinRejected("TIMEOUT", "the cluster did not answer in time");
+      log.warn(
+          "the join request of server {} got no response from the cluster: {}",
+          newcomer,
+          e.toString());
+      return new HandshakeFrame.JoinRejected("TIMEOUT", "the cluster did not respond in time");
     }
   }
 
-  /// Reports the frames of a proven link until it ends. The peer's older link ends first, so that
-  /// frames keep their order.
+  /// Delivers the frames of an authenticated link until it ends. Closes the peer's older link
+  /// first, so that frames stay in order.
   private void receive(Handshake.Arrived arrived, InboundLink link, LineReader frames, String from)
       throws IOException, InterruptedException {
     int peer = arrived.peer();
@@ -454,8 +462,9 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// Whether a peer sends something in every keepalive interval. One that knows no keepalives
-  /// responds to probes, if this server has a link to send them on.
+  /// Returns whether a peer is expected to send something in every keepalive interval. A peer
+  /// without keepalive support responds to probes, but only if this server has a link to send them
+  /// on.
   private boolean expectsBytes(Handshake.Arrived from) {
     return from.identity().usesKeepalives() || frameVersion(from.peer()) > 0;
   }
@@ -475,12 +484,13 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// What two servers know each other by, derived from the cluster's secret. The first call for a
-  /// salt may take up to a few hundred milliseconds.
+  /// The keys with which servers authenticate each other, derived from the cluster secret. The
+  /// first call for a salt may take a few hundred milliseconds.
   ///
-  /// @param salt this server's, as of now: those who dial it are told, and prove themselves with it
-  /// @param proofs the keys of proofs with a salt: one for each valid secret
-  /// @param authorities the fingerprints of the certificate authorities with a salt
+  /// @param salt supplies this server's current salt, which dialers receive and derive their proofs
+  ///   from
+  /// @param proofs returns the HMAC keys for a salt, one for each valid secret
+  /// @param authorities returns the fingerprints of the certificate authorities for a salt
   public record PeerKeys(
       Supplier<KeySalt> salt,
       Function<KeySalt, List<byte[]>> proofs,

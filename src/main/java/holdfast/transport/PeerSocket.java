@@ -16,18 +16,19 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.ExtendedSSLSession;
 
-/// A connection between two servers while they prove the secret to each other. It is encrypted
-/// unless it stays on this machine.
+/// A connection between two servers during the handshake. It is encrypted unless both are on the
+/// same machine.
 record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
   private static final String BINDING = "EXPORTER-holdfast-peer";
   private static final int BINDING_BYTES = 32;
 
-  /// Without encryption.
+  /// Wraps a socket without TLS.
   static PeerSocket plain(Socket socket, Duration within) throws IOException {
     return new PeerSocket(SecuredSocket.plain(socket), new Deadline(socket, within));
   }
 
-  /// The side that dialled, once connected.
+  /// Wraps a socket that this server has connected, and starts TLS if the peer is on another
+  /// machine.
   static PeerSocket dialled(Socket socket, PeerEncryption encryption, Duration within)
       throws IOException {
     if (encryption.isHere().test(socket.getInetAddress())) {
@@ -41,20 +42,20 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
       if (e instanceof SocketException || e.getCause() instanceof EOFException) {
         throw new IOException("it closed the connection during the TLS handshake", e);
       }
-      throw PeerEncryption.isNotTls(e) ? new IOException("it does not encrypt", e) : e;
+      throw PeerEncryption.isNotTls(e) ? new IOException("it does not use TLS", e) : e;
     }
   }
 
-  /// The side that was dialled: the first byte says whether it is encrypted.
+  /// Wraps an accepted socket. The first byte shows whether the peer uses TLS.
   ///
-  /// @throws HandshakeException if it is not, and must be
-  /// @throws EOFException if nothing came, as from a port scan
+  /// @throws HandshakeException if the peer and this server disagree about TLS
+  /// @throws EOFException if the peer sends nothing, as a port scan does
   static PeerSocket accepted(Socket socket, PeerEncryption encryption, Duration within)
       throws IOException, HandshakeException {
     return accepted(socket, socket.getInputStream(), encryption, within);
   }
 
-  /// Like above, but reads all input of the socket from `input`.
+  /// Wraps an accepted socket whose input is read through `input`.
   static PeerSocket accepted(
       Socket socket, InputStream input, PeerEncryption encryption, Duration within)
       throws IOException, HandshakeException {
@@ -72,25 +73,25 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
     PushbackInputStream in = new PushbackInputStream(input);
     int first = in.read();
     if (first < 0) {
-      throw new EOFException("it closed the connection before it said anything");
+      throw new EOFException("it closed the connection without sending anything");
     }
     in.unread(first);
     boolean canEncrypt = encryption.certificates().isPresent();
     if (first == PeerEncryption.FIRST_BYTE) {
       if (!canEncrypt) {
-        throw new HandshakeException("it encrypts, and this server has no cluster.secret for that");
+        throw new HandshakeException("it uses TLS, which requires a cluster.secret on this server");
       }
       return encryption.accept(socket, in);
     }
     if (canEncrypt && !encryption.isHere().test(socket.getInetAddress())) {
       throw new HandshakeException(
-          "it does not encrypt. If it is a Holdfast server, run the same version on all");
+          "it does not use TLS. If it is a Holdfast server, run the same version on all servers");
     }
     return SecuredSocket.plain(socket, in);
   }
 
-  /// Keying material that only the two ends of this connection know, in hex; empty without TLS. A
-  /// man in the middle has two connections with different material (RFC 9266).
+  /// Returns the TLS channel binding in hex (RFC 9266), or an empty string without TLS. Only the
+  /// two ends know this value, and a man in the middle would have a different one on each side.
   String binding() throws IOException {
     if (secured.tls().isEmpty()) {
       return "";
@@ -102,8 +103,8 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
         .formatHex(session.exportKeyingMaterialData(BINDING, new byte[0], BINDING_BYTES));
   }
 
-  /// Closes a socket whose handshake takes too long. Unlike a read timeout it holds for all reads
-  /// together: a stranger that sends a byte now and then gains no time.
+  /// Closes a socket whose handshake takes too long. Unlike a read timeout, the deadline covers all
+  /// reads together, so an attacker cannot extend it by sending bytes slowly.
   static final class Deadline {
     private final ScheduledFuture<?> timer;
     private volatile boolean hasPassed;
@@ -123,11 +124,11 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
     /// Throws if this deadline has closed the socket.
     void check() throws SocketTimeoutException {
       if (hasPassed) {
-        throw new SocketTimeoutException("the handshake took too long");
+        throw new SocketTimeoutException("the handshake timed out");
       }
     }
 
-    /// The handshake is complete: the socket stays open.
+    /// Cancels the deadline once the handshake is complete.
     void cancel() {
       timer.cancel(false);
     }

@@ -3,9 +3,9 @@ package holdfast.transport;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Detects a stalled link to a server before version 1.2, whose signs of life continue even if it
-/// receives nothing. Such a server is sent probes (`PeerCodec.probe`), and the link is stalled if
-/// no response arrives on the link that the server dialled. Thread-safe.
+/// Detects a stalled link to a server older than version 1.2, which keeps sending liveness signals
+/// even if it receives nothing. Such a server is sent probes (`PeerCodec.probe`), and the link is
+/// stalled if no response arrives on the link that the server dialed. Thread-safe.
 ///
 /// A probe may wait behind a large frame, whose progress this end cannot see. So the timeout grows
 /// by the time that the largest recent frame takes on a very slow link.
@@ -16,7 +16,7 @@ final class ProbeTimer {
   private final long timeoutNanos;
   private long respondedNanos;
 
-  /// The largest frame that may still be in flight: how long it may take, and when it was sent.
+  /// The worst-case transfer time of the largest frame that may still be in flight.
   private long largestNanos;
 
   private long largestSentNanos;

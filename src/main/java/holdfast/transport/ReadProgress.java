@@ -4,8 +4,9 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// A socket's input that tells other threads when bytes last arrived. It sits below TLS and below
-/// the framing, so it shows progress even within a record or a frame that takes long to arrive.
+/// A socket's input stream that records, for other threads, when bytes last arrived. It sits below
+/// TLS and the framing, so it shows progress even within a record or frame that takes long to
+/// arrive.
 final class ReadProgress extends FilterInputStream {
   private volatile boolean isWaiting;
   private volatile long waitingSinceNanos;
@@ -33,13 +34,13 @@ final class ReadProgress extends FilterInputStream {
     }
   }
 
-  /// How long the current read has waited for a byte. 0 while nothing reads: back-pressure at this
-  /// end is no fault of the link.
+  /// Returns how long the current read has been blocked, or 0 if no read is in progress.
+  /// Back-pressure at this end must not count against the link.
   long waitedNanos() {
     return isWaiting ? System.nanoTime() - waitingSinceNanos : 0;
   }
 
-  /// When the last read returned, as `System.nanoTime`.
+  /// Returns the `System.nanoTime` at which the last read returned.
   long arrivedNanos() {
     return arrivedNanos;
   }

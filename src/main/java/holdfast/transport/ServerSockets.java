@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 public final class ServerSockets {
   private static final Logger log = LoggerFactory.getLogger(ServerSockets.class);
 
-  /// Connections that the kernel keeps waiting: after a failover all clients come at once.
+  /// The kernel's accept backlog. It is large because all clients reconnect at once after a
+  /// failover.
   private static final int BACKLOG = 4_096;
 
   private ServerSockets() {}
@@ -28,12 +29,12 @@ public final class ServerSockets {
     return server;
   }
 
-  /// Binds `server` to exactly this address, or closes it.
+  /// Binds `server` to exactly this address, and closes it on failure.
   ///
-  /// @param port 0: any free one
-  /// @param isShared other processes of this user may have it, too: each connection goes to one
-  /// @throws BindException if the port cannot be had; the message is a sentence for the operator
-  /// @throws IOException if the host has no address
+  /// @param port the port, or 0 for any free port
+  /// @param isShared whether other processes of this user may bind the port too (SO_REUSEPORT)
+  /// @throws BindException if the port cannot be bound; the message is meant for the operator
+  /// @throws IOException if the host name cannot be resolved
   public static void bind(ServerSocket server, String host, int port, boolean isShared)
       throws IOException {
     InetAddress address;
@@ -41,7 +42,7 @@ public final class ServerSockets {
       address = InetAddress.getByName(host);
     } catch (UnknownHostException e) {
       server.close();
-      throw new IOException("the host " + host + " has no address", e);
+      throw new IOException("cannot resolve the host name " + host, e);
     }
     try {
       server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
@@ -61,25 +62,26 @@ public final class ServerSockets {
     }
   }
 
-  /// Why a port on an address of this machine cannot be opened.
+  /// Explains why a port on a local address cannot be opened.
   static String whyClosed(String host, int port, IOException cause) {
     String name = "port " + port + " on " + host;
-    // Java throws a BindException for both; only the system's text tells them apart.
+    // Java throws BindException for both causes, and only the system's message distinguishes them.
     if (String.valueOf(cause.getMessage()).startsWith("Permission denied")) {
       return name
-          + " needs a permission: give the server CAP_NET_BIND_SERVICE, as the package's unit does, or take a port above 1023";
+          + " requires permission: grant the server CAP_NET_BIND_SERVICE, as the packaged systemd unit does, or use a port above 1023";
     }
     return cause instanceof BindException
         ? name + " is taken by another program"
         : name + " cannot be opened: " + cause.getMessage();
   }
 
-  /// Debian gives a machine's own name the address 127.0.1.1.
+  /// Returns a warning if a host name unexpectedly resolves to a loopback address. Debian maps the
+  /// machine's own name to 127.0.1.1.
   static Optional<String> onlyHere(String host, InetAddress address) {
     boolean meant = host.equalsIgnoreCase("localhost") || host.equals(address.getHostAddress());
     return address.isLoopbackAddress() && !meant && !host.contains(":")
         ? Optional.of(
-            "%s is %s on this machine, see /etc/hosts, and no other machine reaches that: correct it there, or write the address instead of the name"
+            "%s resolves to %s on this machine, which other machines cannot reach: correct /etc/hosts, or configure the IP address instead of the name"
                 .formatted(host, address.getHostAddress()))
         : Optional.empty();
   }

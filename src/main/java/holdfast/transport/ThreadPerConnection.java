@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives each accepted socket a thread, and closes the socket when that thread ends.
+/// Starts a thread for each accepted socket, and closes the socket when that thread ends.
 ///
 /// @param serve serves a connection until it ends
-/// @param reject turns away a connection beyond the limit
+/// @param reject rejects a connection that exceeds the limit
 public record ThreadPerConnection(
     ConnectionLimit limit, ThreadFactory threads, Consumer<Socket> serve, Consumer<Socket> reject)
     implements Consumer<Socket> {
@@ -29,7 +29,7 @@ public record ThreadPerConnection(
     try {
       threads.newThread(() -> run(socket, ticket.get())).start();
     } catch (OutOfMemoryError e) {
-      // The system allows no further platform thread.
+      // The operating system cannot create another thread.
       SecuredSocket.close(socket);
       ticket.get().release();
     }
@@ -39,7 +39,7 @@ public record ThreadPerConnection(
     try {
       (ticket.isRejected() ? reject : serve).accept(socket);
     } catch (RuntimeException | Error e) {
-      log.error("the connection of {} ended by a bug", Origin.address(socket), e);
+      log.error("internal error: closed the connection from {}", Origin.address(socket), e);
     } finally {
       SecuredSocket.close(socket);
       ticket.release();

@@ -1,7 +1,8 @@
-/// Lines over TCP with blocking sockets: the connections of clients on virtual threads, and the
-/// authenticated links between servers on platform threads. Knows no chat and no replication.
+/// Line-based TCP transport with blocking sockets: client connections on virtual threads, and
+/// authenticated links between servers on platform threads. Knows nothing about chat or
+/// replication.
 ///
 /// Start with [LineServer] (clients) and [PeerLinks] (servers). [Listener] accepts connections,
-/// [LineReader] and [FrameWriter] are their two directions, and in the [Handshake] servers prove
-/// the secret to each other.
+/// [LineReader] and [FrameWriter] read and write them, and [Handshake] authenticates servers to
+/// each other.
 package holdfast.transport;

@@ -57,7 +57,7 @@ abstract class ClientFixture {
     world.close();
   }
 
-  /// Opens a client that is not logged in.
+  /// Opens a client that is not signed in.
   ChatClient client(ClientTimeouts timing) {
     ChatClient client =
         ChatClient.open(new ClientSettings(List.of(first.address()), "test", timing), heard);
@@ -65,7 +65,7 @@ abstract class ClientFixture {
     return client;
   }
 
-  /// Opens a client and logs in as alice on server 1.
+  /// Opens a client and signs in as alice on server 1.
   ChatClient alice(ClientTimeouts timing) {
     ChatClient client = client(timing);
     get(client.login("alice", "correct horse"));
@@ -73,7 +73,7 @@ abstract class ClientFixture {
     return client;
   }
 
-  /// Waits for a reply.
+  /// Waits for a response.
   static <T> T get(CompletableFuture<T> reply) {
     try {
       return reply.get(FakeServer.PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -88,7 +88,7 @@ abstract class ClientFixture {
   static ChatException failure(CompletableFuture<?> reply) {
     try {
       Object answer = reply.get(FakeServer.PATIENCE_SECONDS, TimeUnit.SECONDS);
-      throw new AssertionError("it was answered: " + answer);
+      throw new AssertionError("the request succeeded: " + answer);
     } catch (ExecutionException e) {
       return (ChatException) e.getCause();
     } catch (TimeoutException | InterruptedException e) {

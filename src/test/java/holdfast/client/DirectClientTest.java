@@ -55,7 +55,7 @@ final class DirectClientTest {
   }
 
   @Test
-  void replyIsFoundAmongOtherFrames() throws IOException {
+  void responseIsFoundAmongOtherFrames() throws IOException {
     server
         .getOutputStream()
         .write(
@@ -70,7 +70,7 @@ final class DirectClientTest {
   }
 
   @Test
-  void onlyTemporaryRefusalsAreRepeated() throws IOException {
+  void onlyTemporaryRejectionsAreRetried() throws IOException {
     server
         .getOutputStream()
         .write(
@@ -122,7 +122,7 @@ final class DirectClientTest {
   }
 
   @Test
-  void tooLongLineIsRefused() throws IOException {
+  void oversizedLineIsRejected() throws IOException {
     Thread sender =
         Thread.ofVirtual()
             .start(() -> {

@@ -39,7 +39,7 @@ class EventDeduplicatorTest {
   }
 
   @Test
-  void repeatedEventDoesNotMoveCursor() {
+  void duplicateEventDoesNotMoveCursor() {
     deduplicator.admit(message("#a", 1, "c1"));
     deduplicator.admit(message("#a", 2, "c2"));
     assertFalse(deduplicator.admit(message("#a", 1, "c1")));
@@ -47,7 +47,7 @@ class EventDeduplicatorTest {
   }
 
   @Test
-  void aNameMayBeginANewConversation() {
+  void reusedNameMayStartANewConversation() {
     deduplicator.admit(message("@anna", 7, "c1"));
     assertTrue(
         deduplicator.admit(

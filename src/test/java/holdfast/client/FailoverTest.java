@@ -47,7 +47,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void openWritesAreRepeatedInOrderWithSameIds() {
+  void writesInFlightAreRetriedInOrderWithSameIds() {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script(SWALLOW_WRITES);
     List<CompletableFuture<OkPayload.Sent>> replies = sendAll(client, "a", "b", "c");
@@ -66,7 +66,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void refusalOfPlainTextIsReported() {
+  void rejectionOfPlainTextIsReported() {
     first.script((peer, request) -> {
       peer.fail(request, ErrorCode.TLS_REQUIRED);
       return true;
@@ -81,7 +81,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void unansweredWriteTakesEffectOnce() {
+  void writeWithLostResponseTakesEffectOnce() {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script((peer, request) -> {
       if (request instanceof ClientRequest.Send send) {
@@ -99,10 +99,10 @@ class FailoverTest extends ClientFixture {
     assertFalse(heard.hasMoreEvents());
   }
 
-  /// The rest follows: a server refuses later writes until a failed one is repeated, so the client
-  /// leaves it.
+  /// Later writes must still succeed. A server rejects them until the failed write is retried, so
+  /// the client has to switch servers.
   @Test
-  void withdrawnWriteIsNotRepeated() {
+  void cancelledWriteIsNotRetried() {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script(SWALLOW_WRITES);
     RequestHeader header = RequestHeader.of("console-1", Optional.of("i2.3fa9c012.5"));
@@ -179,8 +179,8 @@ class FailoverTest extends ClientFixture {
     }
   }
 
-  /// A server at a distance of 350 ms each way: the client connects, and does not take it for dead
-  /// at every message. A second PING leaves before the first one's answer arrives.
+  /// The server has a latency of 350 ms each way. The client must connect, and must not consider it
+  /// dead on every message. A second PING is sent before the response to the first one arrives.
   @Tag("slow")
   @Test
   void distantServerIsKept() {
@@ -198,7 +198,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void slowServerThatAnswersPingIsKept() {
+  void slowServerThatRespondsToPingIsKept() {
     ChatClient client = alice(SHORT_TIMEOUTS);
     AtomicInteger pings = new AtomicInteger();
     List<ClientRequest> waiting = new ArrayList<>();
@@ -239,7 +239,7 @@ class FailoverTest extends ClientFixture {
   void slowLoginDoesNotDelaySearch() {
     FakeServer third = world.server("3");
     ChatClient client = alice(SHORT_TIMEOUTS);
-    // The server that gets the first LOGIN does not answer it, but answers PING.
+    // The server that gets the first LOGIN ignores it, but responds to PING.
     AtomicInteger asked = new AtomicInteger();
     FakeServer.Script lagging =
         (_, request) -> request instanceof ClientRequest.Login && asked.getAndIncrement() == 0;
@@ -283,7 +283,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void serverShuttingDownIsLeftAfterOpenRequests() {
+  void serverShuttingDownIsLeftAfterRequestsInFlight() {
     ChatClient client = alice(LONG_TIMEOUTS);
     BlockingQueue<Runnable> open = new LinkedBlockingQueue<>();
     first.script((peer, request) -> {
@@ -298,7 +298,7 @@ class FailoverTest extends ClientFixture {
     CompletableFuture<OkPayload.Sent> early = client.send("#team", "early");
     second.next(ClientRequest.Hello.class);
     CompletableFuture<OkPayload.Sent> late = client.send("#team", "late");
-    assertFalse(early.isDone(), "answered without an answer");
+    assertFalse(early.isDone(), "completed without a response");
     open.element().run();
     get(early);
     get(late);
@@ -409,7 +409,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void closeFailsOpenRequests() {
+  void closeFailsPendingRequests() {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script(SWALLOW_WRITES);
     CompletableFuture<OkPayload.Sent> reply = client.send("#team", "late");

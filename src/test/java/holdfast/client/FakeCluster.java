@@ -51,7 +51,7 @@ public final class FakeCluster implements AutoCloseable {
     cursorsExpired = true;
   }
 
-  /// Runs steps without a login or message in between.
+  /// Runs `steps` atomically, so that no login or message is handled in between.
   synchronized void atomically(Runnable steps) {
     steps.run();
   }

@@ -27,13 +27,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// A server of a fake cluster on a real socket. Requests go to the test's script first; all others
-/// are answered as the protocol says.
+/// A server of a fake cluster, on a real socket. Each request goes to the test's script first.
+/// Requests that the script does not handle get the protocol's normal response.
 public final class FakeServer implements AutoCloseable {
-  /// How long a test waits for an expected event, seconds.
+  /// How many seconds a test waits for an expected event.
   static final long PATIENCE_SECONDS = 20;
 
-  /// Handles a request for a test. Returns false if it should be answered as usual.
+  /// Handles a request for a test. Returns false if the request should get the normal response.
   @FunctionalInterface
   public interface Script {
     boolean on(Peer peer, ClientRequest request);
@@ -72,7 +72,7 @@ public final class FakeServer implements AutoCloseable {
     script = newScript;
   }
 
-  /// Stops answering, even PING, but still reads.
+  /// Stops responding, even to PING, but keeps reading.
   public void mute() {
     script = (_, _) -> true;
   }
@@ -162,7 +162,7 @@ public final class FakeServer implements AutoCloseable {
     private final Socket socket;
     private volatile String account = "";
 
-    /// Equal requests have ids of their own.
+    /// Keyed by identity, because equal requests have different ids.
     private final Map<ClientRequest, Optional<String>> ids =
         Collections.synchronizedMap(new IdentityHashMap<>());
 
@@ -170,7 +170,7 @@ public final class FakeServer implements AutoCloseable {
       this.socket = socket;
     }
 
-    /// Account that is logged in; empty after a logout.
+    /// Returns the account that is signed in, or an empty string after a logout.
     String account() {
       return account;
     }
@@ -217,7 +217,7 @@ public final class FakeServer implements AutoCloseable {
       write(ClientCodec.error(ids.get(request), code, "as the test says", retryAfterMs));
     }
 
-    /// Sends an error that answers no request.
+    /// Sends an error that belongs to no request.
     public void pushError(ErrorCode code) {
       write(ClientCodec.error(Optional.empty(), code, "as the test says", OptionalLong.empty()));
     }
@@ -234,7 +234,7 @@ public final class FakeServer implements AutoCloseable {
       }
     }
 
-    /// Answers a request as the protocol says.
+    /// Sends the protocol's normal response to a request.
     public void answer(ClientRequest request) {
       switch (request) {
         case ClientRequest.Hello hello -> ok(hello, world.hello(id, knowsPrimary));

@@ -27,7 +27,7 @@ class HostPortTest {
         "h:+1",
         "h:99999999999"
       })
-  void invalidAddressesAreRefused(String text) {
+  void invalidAddressesAreRejected(String text) {
     assertEquals(Optional.empty(), HostPort.parse(text));
   }
 

@@ -22,7 +22,7 @@ class KnownServersTest {
   }
 
   @Test
-  void pausesBetweenAttemptsDoubleUpToMaximum() {
+  void backoffDoublesUpToMaximum() {
     KnownServers knownServers = targets(1);
     KnownServer target = knownServers.due(0).getFirst();
     long now = 0;

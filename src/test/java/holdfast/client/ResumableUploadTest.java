@@ -24,7 +24,8 @@ final class ResumableUploadTest {
     return new ResumableUpload(() -> new ByteArrayInputStream(CONTENT), size, 100, Duration.ZERO);
   }
 
-  /// Accepts pieces of four bytes. The second piece meets a new server that holds only one byte.
+  /// Accepts pieces of four bytes. Simulates a failover at the second piece: the new server holds
+  /// only one byte.
   private OkPayload.Uploaded receive(long offset, Optional<String> data) {
     if (data.isPresent()) {
       offsets.add(offset);

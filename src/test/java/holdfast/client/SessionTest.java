@@ -36,7 +36,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void refusedTokenFallsBackToPassword() {
+  void rejectedTokenFallsBackToPassword() {
     alice(LONG_TIMEOUTS);
     world.voidTokens();
     first.kill();
@@ -48,7 +48,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void unansweredPasswordChangeThatTookEffectIsUsed() {
+  void unacknowledgedPasswordChangeThatTookEffectIsUsed() {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script((peer, request) -> {
       if (request instanceof ClientRequest.SetPassword set) {
@@ -80,7 +80,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void unansweredPasswordChangeWithoutEffectKeepsOldOne() {
+  void unacknowledgedPasswordChangeWithoutEffectKeepsOldPassword() {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script((peer, request) -> {
       if (request instanceof ClientRequest.SetPassword) {
@@ -127,7 +127,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void loginRefusedAfterFailoverIsReported() {
+  void loginRejectedAfterFailoverIsReported() {
     ChatClient client = alice(LONG_TIMEOUTS);
     world.voidTokens();
     world.account("alice", "another password");
@@ -174,7 +174,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void requestsAfterLoginWaitForItsReply() {
+  void requestsAfterLoginWaitForItsResponse() {
     ChatClient client = client(LONG_TIMEOUTS);
     List<ClientRequest> early = new ArrayList<>();
     first.script((peer, request) -> {
@@ -206,7 +206,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void repeatedEventIsDeliveredOnce() {
+  void duplicateEventIsDeliveredOnce() {
     alice(LONG_TIMEOUTS);
     ServerEvent.Message one = world.add("#team", "bob", "one", Optional.empty());
     first.peers().getFirst().push(one);
@@ -227,10 +227,10 @@ class SessionTest extends ClientFixture {
     assertEquals(List.of("two"), heard.texts(1));
   }
 
-  /// The first write of each connection times out. As the protocol says, later ones fail until it
-  /// is repeated.
+  /// The first write of each connection times out. As the protocol requires, later writes fail
+  /// until it is retried.
   @Test
-  void failedWriteRepeatsAllInOrder() {
+  void failedWriteRetriesAllWritesInOrder() {
     ChatClient client = alice(LONG_TIMEOUTS);
     List<String> order = new ArrayList<>();
     first.script(new OrderKeeper(order));
@@ -282,7 +282,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void aWriteSaysInEachAttemptWhatTheClientKnewBeforeTheFirst() {
+  void everyAttemptOfAWriteCarriesTheSinceOfTheFirst() {
     ChatClient client = alice(LONG_TIMEOUTS);
     String known = IndexToken.text(FakeCluster.ID, 0);
     List<Optional<String>> since = new CopyOnWriteArrayList<>();
@@ -300,7 +300,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void serverThatRefusesRepeatedlyIsReplaced() {
+  void serverThatKeepsRejectingIsReplaced() {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script((peer, request) -> {
       if (request instanceof ClientRequest.Send) {
@@ -314,7 +314,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void rateLimitedRequestIsRepeatedAfterPause() {
+  void rateLimitedRequestIsRetriedAfterTheDelay() {
     ChatClient client = alice(LONG_TIMEOUTS);
     AtomicInteger refusals = new AtomicInteger();
     first.script((peer, request) -> {
@@ -340,7 +340,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void invalidRequestIsRefusedByClient() {
+  void invalidRequestIsRejectedByClient() {
     ChatClient client = alice(LONG_TIMEOUTS);
     ChatException why = failure(client.send("#team", "x".repeat(300_000)));
     assertEquals(ErrorCode.BAD_REQUEST, assertInstanceOf(ChatException.Refused.class, why).code());
@@ -349,7 +349,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void callerBlocksAtLimitOfOpenWrites() {
+  void callerBlocksAtLimitOfPendingWrites() {
     ChatClient client = alice(LONG_TIMEOUTS);
     List<Runnable> answers = new ArrayList<>();
     first.script((peer, request) -> {

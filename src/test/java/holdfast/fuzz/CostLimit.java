@@ -4,10 +4,10 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 
-/// The memory and the processor time that a parser may use, both linear in the size of its input.
+/// Limits the memory and the CPU time that a parser may use, both linear in the size of its input.
 /// They are measured for the calling thread, so other threads and processes do not count.
 ///
-/// @param slowdown the factor by which instrumentation may increase the processor time
+/// @param slowdown the factor by which instrumentation may increase the CPU time
 record CostLimit(int slowdown) {
   static final CostLimit PLAIN = new CostLimit(1);
   static final CostLimit INSTRUMENTED = new CostLimit(3);
@@ -19,7 +19,8 @@ record CostLimit(int slowdown) {
   /// Four times the cost of the most expensive known input, on a slow machine.
   private static final long NANOS_PER_BYTE = 4_000;
 
-  /// The first runs also load classes, and are interpreted. The cheapest run counts.
+  /// The cheapest of this many runs counts, because the first runs load classes and are
+  /// interpreted.
   private static final int RUNS_MAX = 4;
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();

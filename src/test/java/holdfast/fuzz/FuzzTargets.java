@@ -28,9 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// All fuzz targets. One that needs a package-private parser has its code in that package.
+/// All fuzz targets. A target that needs a package-private parser has its code in the parser's
+/// package.
 final class FuzzTargets {
-  /// The largest reply to a JOIN. The other frames of the handshake are smaller.
+  /// The size of the largest response to JOIN. The other handshake frames are smaller.
   private static final int HANDSHAKE_BYTES_MAX = 64 << 10;
 
   /// The longest message, at four bytes per character.
@@ -38,7 +39,8 @@ final class FuzzTargets {
 
   private static final int QUERY_CHARACTERS_MAX = 256;
 
-  /// For files, which may be larger: enough to tell linear cost from quadratic.
+  /// The input size for files. Real files may be larger, but this distinguishes linear from
+  /// quadratic cost.
   private static final int FILE_BYTES = 256 << 10;
 
   static final List<FuzzTarget> ALL =
@@ -85,13 +87,14 @@ final class FuzzTargets {
     }
   }
 
-  /// The formats share an entry point. Their corpora lead the fuzzer into each. An element of a
-  /// list takes two bytes, and formatting it makes up to 3 KB of garbage.
+  /// Creates the target for one webhook format. All formats share an entry point, and the corpus
+  /// steers the fuzzer into the right one. The allocation limit is high, because a list element of
+  /// two bytes can produce 3 KB of garbage.
   private static FuzzTarget webhook(String format, FuzzTarget.Parser parser) {
     return new FuzzTarget("webhook-" + format, WebhookPost.BODY_BYTES_MAX, 2_000, parser);
   }
 
-  /// Takes the input up to the first `|` as the value of a header, and the rest as the body.
+  /// Uses the input up to the first `|` as the value of a header, and the rest as the body.
   private static void postWithHeader(String header, byte[] input) {
     int end = 0;
     while (end < input.length && input[end] != '|') {
@@ -113,7 +116,7 @@ final class FuzzTargets {
     }
   }
 
-  /// Indexes the input as a message, and searches it with its own beginning as the query.
+  /// Indexes the input as a message, and searches for a prefix of it.
   private static void search(byte[] input) {
     String text = new String(input, UTF_8);
     List<String> words = SearchWords.of(text);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// The class that `test-scripts/fuzz.sh` gives to Jazzer, which calls the `fuzzer…` methods.
 public final class JazzerEntry {
-  /// The marks of [Repetition], and characters that are expensive or special for Unicode
+  /// The markers of [Repetition], and characters that are expensive or special for Unicode
   /// algorithms.
   private static final List<String> TOKENS =
       List.of(
@@ -41,10 +41,10 @@ public final class JazzerEntry {
           "1e999999999",
           "9223372036854775808");
 
-  /// A name or a keyword in JSON.
+  /// Matches a JSON field name or keyword.
   private static final Pattern QUOTED_WORD = Pattern.compile("\"\\w{1,30}\":?");
 
-  /// One input in this many is expanded to the maximum size, which takes a hundred times as long.
+  /// One in n inputs is expanded to the maximum size, which takes a hundred times as long.
   private static final int FULL_SIZE_INTERVAL = 17;
 
   private static FuzzTarget target;
@@ -78,7 +78,7 @@ public final class JazzerEntry {
         .toList();
   }
 
-  /// Selects the target that the only argument names.
+  /// Selects the target that is named by the single argument.
   public static void fuzzerInitialize(String[] arguments) {
     target = FuzzTargets.named(arguments[0]).orElseThrow();
   }

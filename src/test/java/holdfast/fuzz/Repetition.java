@@ -7,10 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Generates an input of maximum size from a short one. Each part between `«` and `»` is repeated,
-/// and all such parts get an equal share of the size. In them, `№` counts the repetitions.
+/// and all such parts get an equal share of the size. Within a part, `№` is replaced by the
+/// repetition number.
 ///
-/// So `{"«a»":[«№,»0]}` is a long name with a long list. A fuzzer would hardly ever build that byte
-/// by byte, but it does move the marks around.
+/// For example, `{"«a»":[«№,»0]}` is a long name with a long list. A fuzzer would hardly ever build
+/// that byte by byte, but it does move the markers around.
 final class Repetition {
   private static final String OPEN = asBytes("«");
   private static final String CLOSE = asBytes("»");
@@ -19,7 +20,7 @@ final class Repetition {
 
   private Repetition() {}
 
-  /// Returns the UTF-8 bytes of a text as one character each.
+  /// Returns a string with one character per UTF-8 byte of `text`.
   private static String asBytes(String text) {
     return new String(text.getBytes(UTF_8), ISO_8859_1);
   }

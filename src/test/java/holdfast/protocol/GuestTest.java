@@ -226,7 +226,7 @@ final class GuestTest {
       client.until(" 376 ");
       client.send("REGISTER * * :" + TestServers.PASSWORD.replace(' ', '-'));
       client.expect(
-          ":holdfast REGISTER SUCCESS " + anna + " :Your account is made",
+          ":holdfast REGISTER SUCCESS " + anna + " :Your account has been created",
           ":holdfast 900 %1$s %1$s!%1$s@holdfast %1$s :You are now logged in as %1$s"
               .formatted(anna));
       later.ok(

@@ -245,7 +245,7 @@ class IrcExtensionsTest {
       assertTrue(client.next().startsWith(":holdfast FAIL REGISTER WEAK_PASSWORD " + name));
       client.send("REGISTER * * secret-of-dora", "CAP END");
       client.expect(
-          ":holdfast REGISTER SUCCESS " + name + " :Your account is made",
+          ":holdfast REGISTER SUCCESS " + name + " :Your account has been created",
           ":holdfast 900 %1$s %1$s!%1$s@holdfast %1$s :You are now logged in as %1$s"
               .formatted(name));
       assertTrue(client.next().startsWith(":holdfast 001 " + name));

@@ -112,7 +112,7 @@ class IrcTest {
     try (IrcSocket client = new IrcSocket(irc)) {
       client.send("NICK " + alice, "USER a 0 * :A");
       assertTrue(client.next().startsWith(":holdfast 464 " + alice + " :Sign in with SASL"));
-      client.expect("ERROR :Closing link: no account is signed in");
+      client.expect("ERROR :Closing link: authentication is required");
       client.ended();
     }
   }

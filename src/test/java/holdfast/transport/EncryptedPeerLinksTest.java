@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-/// All that holds for links holds for encrypted ones.
+/// Runs all tests of `PeerLinksTest` over TLS.
 final class EncryptedPeerLinksTest extends PeerLinksTest {
   private final Map<String, ServerCertificates> certificates = new ConcurrentHashMap<>();
 
@@ -42,7 +42,7 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
         _ -> false);
   }
 
-  /// Whatever it answers, and whatever salt it names.
+  /// This must hold whatever the impostor responds, and whatever salt it sends.
   @Test
   void anImpostorGetsNoProofForOfflineGuessing() throws Exception {
     Duration within = Duration.ofSeconds(20);
@@ -81,10 +81,10 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
     }
   }
 
-  /// It has stolen a server's certificate, has one encrypted connection to each side, and passes on
-  /// whatever they say.
+  /// The attacker has stolen a server's certificate, has one TLS connection to each side, and
+  /// relays everything.
   @Test
-  void aManInTheMiddleCannotPassTheProofsOn() throws Exception {
+  void manInTheMiddleCannotRelayTheProofs() throws Exception {
     PeerEncryption his = encryption("secret");
     PeerIdentity identity = TestIdentities.of(Optional.empty(), "key", "boot");
     Duration within = Duration.ofSeconds(20);
@@ -99,7 +99,7 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
                       () -> identity)
                   .accept((peer, who) -> Optional.empty());
             } catch (IOException | HandshakeException e) {
-              // As it should be.
+              // Expected.
             }
           });
       Thread.ofVirtual()
@@ -113,12 +113,12 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
                     try {
                       victim.secured().in().transferTo(server.secured().out());
                     } catch (IOException e) {
-                      // It is over.
+                      // The connection has ended.
                     }
                   });
               server.secured().in().transferTo(victim.secured().out());
             } catch (IOException | HandshakeException e) {
-              // It is over.
+              // The connection has ended.
             }
           });
       try (Socket channel = Sockets.connect(middle.getLocalPort())) {
@@ -134,14 +134,14 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
     }
   }
 
-  // The other side of these is a plain socket.
+  // These tests are disabled, because their fake peer uses a plain socket.
 
   @Override
-  void aFullLinkIsClosedAndDialledAnew() {}
+  void linkWithAFullQueueIsClosedAndRedialed() {}
 
   @Override
-  void aLinkThatLeadsNowhereIsDialledAnew() {}
+  void deadLinkIsRedialed() {}
 
   @Override
-  void aQuietLinkCarriesSignsOfLifeBack() {}
+  void idleLinkCarriesLivenessSignalsBack() {}
 }

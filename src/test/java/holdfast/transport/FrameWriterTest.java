@@ -34,7 +34,7 @@ final class FrameWriterTest {
     return (number + "x".repeat(bytes) + "\n").getBytes(UTF_8);
   }
 
-  /// Signed-in listeners whose writers get a processor only in `writeAll`.
+  /// Signed-in receivers whose writing tasks run only in `writeAll`.
   private static final class Listeners implements FrameWriter.Sink {
     private final ConnectionBudget budget = new ConnectionBudget(16 << 20, 8 << 20);
     private final List<ConnectionBudget.Reservation> reservations = new ArrayList<>();
@@ -73,7 +73,7 @@ final class FrameWriterTest {
   }
 
   @Test
-  void aBurstOfEventsForManyListenersCountsOnceAndEvictsNobody() {
+  void burstOfSharedEventsCountsOnceAndCausesNoEviction() {
     Listeners listeners = new Listeners(300);
     long idle = listeners.budget.used();
     for (int i = 0; i < 200; i++) {
@@ -88,7 +88,7 @@ final class FrameWriterTest {
   }
 
   @Test
-  void framesThatAreOnlyEqualCountEach() {
+  void equalButDistinctFramesAreCountedSeparately() {
     Listeners listeners = new Listeners(300);
     for (int i = 0; i < 20; i++) {
       listeners.writers.forEach(writer -> send(writer, frame(0, 4_000)));
@@ -115,11 +115,11 @@ final class FrameWriterTest {
   }
 
   @Test
-  void aFrameBeyondTheBoundIsRefusedAndTheOthersStillArrive() throws Exception {
+  void frameBeyondTheLimitIsRejectedAndTheOthersStillArrive() throws Exception {
     byte[] frame = frame(0, 100_000);
     try (Sockets sockets = Sockets.pair();
         FrameWriter writer = writer(sockets, 20L * frame.length)) {
-      // Nobody reads, so the kernel's buffers fill up and then the queue.
+      // The receiver does not read, so first the kernel's buffers fill up, and then the queue.
       int sent = 0;
       while (send(writer, frame)) {
         sent++;
@@ -133,7 +133,7 @@ final class FrameWriterTest {
   }
 
   @Test
-  void aClosedConnectionTakesNothingAndItsSocketIsClosed() throws Exception {
+  void closedWriterRejectsFramesAndClosesItsSocket() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       FrameWriter writer = writer(sockets, 1 << 20);
       writer.close();
@@ -143,12 +143,12 @@ final class FrameWriterTest {
   }
 
   @Test
-  void aBrokenSocketClosesIt() throws Exception {
+  void failedWriteClosesTheWriter() throws Exception {
     try (Sockets sockets = Sockets.pair();
         FrameWriter writer = writer(sockets, 1 << 20)) {
       sockets.far().setSoLinger(true, 0);
       sockets.far().close();
-      // A refused frame says little: the queue may be full, or the socket about to be closed.
+      // A rejected frame proves nothing: the queue may just be full, with the socket still open.
       await()
           .until(() -> {
             send(writer, frame(0, 10));
@@ -168,7 +168,7 @@ final class FrameWriterTest {
   }
 
   @Test
-  void framesThatWaitForAProcessorDoNotCountAgainstTheClient() throws Exception {
+  void framesThatWaitForTheCpuDoNotCountAgainstTheClient() throws Exception {
     byte[] frame = frame(0, 10_000);
     CompletableFuture<Runnable> task = new CompletableFuture<>();
     try (Sockets sockets = Sockets.pair();
@@ -177,7 +177,7 @@ final class FrameWriterTest {
       while (send(writer, frame)) {
         sent++;
       }
-      assertEquals(80, sent, "the bound for bursts");
+      assertEquals(80, sent, "the burst limit");
       Thread.startVirtualThread(task.get());
       InputStream in = sockets.far().getInputStream();
       assertEquals(sent * frame.length, in.readNBytes(sent * frame.length).length);
@@ -186,7 +186,7 @@ final class FrameWriterTest {
 
   @Test
   void framesThatWaitForTheClientCountAgainstIt() throws Exception {
-    // More than the kernel's buffers take.
+    // Larger than the kernel's buffers.
     byte[] large = frame(0, 16 << 20);
     try (Sockets sockets = Sockets.pair();
         FrameWriter writer = forClient(sockets, large.length, Thread::startVirtualThread)) {

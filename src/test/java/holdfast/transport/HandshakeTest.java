@@ -97,7 +97,7 @@ class HandshakeTest {
   }
 
   @Test
-  void bothSidesLearnWhoTheOtherIs() throws Exception {
+  void bothSidesLearnEachOthersIdentity() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "s", "home"));
       PeerIdentity other =

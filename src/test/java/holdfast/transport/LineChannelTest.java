@@ -37,7 +37,8 @@ final class LineChannelTest {
   private Socket near;
   private Socket far;
 
-  /// Tells what arrives. After "stop" it waits for a permit, or for the end of the connection.
+  /// Records the input. After the line "stop", blocks until it gets a permit or the connection
+  /// ends.
   private static final class Heard implements LineHandler {
     final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     final Semaphore goOn = new Semaphore(0);
@@ -48,7 +49,7 @@ final class LineChannelTest {
       String text = new String(line, UTF_8);
       events.add(text);
       if (text.equals("bug")) {
-        throw new NoClassDefFoundError("a bug, on purpose");
+        throw new NoClassDefFoundError("simulated bug");
       }
       if (text.equals("stop")) {
         await().until(() -> goOn.tryAcquire() || isClosed.getAsBoolean());
@@ -110,7 +111,7 @@ final class LineChannelTest {
     return opened.join();
   }
 
-  /// Sweeps as if this time had passed.
+  /// Runs a sweep as if `time` had passed.
   private void sweepAfter(Duration time) {
     server.sweep(System.nanoTime() + time.toNanos());
   }
@@ -124,7 +125,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void aHandlerThatWaitsDelaysNoOtherConnection() throws Exception {
+  void blockedHandlerDelaysNoOtherConnection() throws Exception {
     open();
     say("stop\n");
     assertEquals("stop", heard.next());
@@ -163,7 +164,7 @@ final class LineChannelTest {
     }
   }
 
-  /// Sends until the queue takes no more; returns how many frames it took.
+  /// Sends frames until the queue is full. Returns the number of accepted frames.
   private static int fill(ClientChannel channel, byte[] frame) {
     int sent = 0;
     while (channel.offer(frame)) {
@@ -183,7 +184,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void noLineComesWhileTheHandlerWaits() throws Exception {
+  void noLineIsDeliveredWhileTheHandlerBlocks() throws Exception {
     open();
     say("one\nstop\ntwo\n");
     assertEquals("one", heard.next());
@@ -194,7 +195,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void aLineThatIsTooLongIsTold() throws Exception {
+  void oversizedLineIsReported() throws Exception {
     ClientChannel channel = open();
     say("x".repeat(LINE_MAX + 2) + "\n");
     assertEquals("TOO LARGE", heard.next());
@@ -203,7 +204,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void theEndOfTheInputIsToldAndAnswersStillLeave() throws Exception {
+  void endOfInputIsReportedAndResponsesAreStillSent() throws Exception {
     ClientChannel channel = open();
     say("one\nunfinished");
     far.shutdownOutput();
@@ -226,7 +227,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void aBugOfTheHandlerEndsItsConnectionOnly() throws Exception {
+  void handlerBugClosesOnlyItsConnection() throws Exception {
     open();
     say("bug\n");
     assertEquals("bug", heard.next());
@@ -267,7 +268,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void aFrameBeyondTheBoundIsRefusedAndTheOthersStillArrive() throws Exception {
+  void frameBeyondTheLimitIsRejectedAndTheOthersStillArrive() throws Exception {
     ClientChannel channel = open();
     byte[] frame = frame(0, 100_000);
     int sent = fill(channel, frame);
@@ -278,7 +279,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void aClientThatReadsGetsABurstBesideAStalledOne() throws Exception {
+  void readingClientGetsABurstWhileAnotherIsStalled() throws Exception {
     byte[] frame = frame(0, 100_000);
     // With buffers this small, a write of a frame blocks until the client reads.
     near.setSendBufferSize(4 << 10);
@@ -287,7 +288,7 @@ final class LineChannelTest {
     stalled.memory().markAuthenticated(1);
     fill(stalled, frame);
     await().until(() -> far.getInputStream().available() > 0);
-    // The write has begun, and now lasts long enough to count as slow.
+    // The write has started, and now blocks long enough to count as slow.
     assertFalse(stalled.awaitBelow(0, Duration.ofMillis(200)));
     try (Socket _ = far) {
       dial();
@@ -305,7 +306,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void aConnectionThatOwesALineIsClosedInTime() throws Exception {
+  void connectionWithAnUnfinishedLineTimesOut() throws Exception {
     ClientChannel channel = open();
     sweepAfter(MeteredInput.LINE_MAX.dividedBy(2));
     assertFalse(channel.isClosed());
@@ -313,9 +314,9 @@ final class LineChannelTest {
     assertEquals("CLOSED", heard.next());
   }
 
-  /// A closed laptop says nothing, not even that it is closed.
+  /// A suspended laptop goes silent without closing its connections.
   @Test
-  void aConnectionIsClosedAfterTheSilenceThatItAnnounced() throws Exception {
+  void connectionIsClosedAfterItsRequestedIdleTimeout() throws Exception {
     ClientChannel channel = open();
     channel.setIdleTimeout(Duration.ofSeconds(40));
     sweepAfter(Duration.ofSeconds(20));
@@ -324,7 +325,7 @@ final class LineChannelTest {
     assertEquals("CLOSED", heard.next());
   }
 
-  /// A client that waits for answers may have sent lines that are not read yet.
+  /// A client that waits for responses may have sent lines that the server has not read yet.
   @Test
   void unreadInputDoesNotCountAsSilence() throws Exception {
     ClientChannel channel = open();
@@ -338,7 +339,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void strangersWithEndlessLinesAreReadNoFurtherWhenThereAreMany() throws Exception {
+  void endlessUnauthenticatedLinesAreNotReadWhileMemoryIsLow() throws Exception {
     ConnectionBudget.Reservation others = budget.open("others");
     others.add(2_000_000);
     open();
@@ -355,7 +356,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void aLittleMayAlwaysWait() throws Exception {
+  void guaranteedBytesCanAlwaysBeQueued() throws Exception {
     budget.open("another").add(2_900_000);
     ClientChannel channel = open();
     assertTrue(channel.offer(new byte[60_000]));
@@ -364,7 +365,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void aSlowReceiverGetsTheFrameBegunAndThenTheLastOne() throws Exception {
+  void slowReceiverGetsTheFrameInProgressAndThenTheLastFrame() throws Exception {
     ClientChannel channel = open();
     byte[] frame = frame(0, 100_000);
     int sent = fill(channel, frame);
@@ -372,7 +373,7 @@ final class LineChannelTest {
     byte[] received = readAll(far);
     assertEquals("bye\n", new String(received, received.length - 4, 4, UTF_8));
     assertEquals(0, (received.length - 4) % frame.length, "whole frames");
-    assertTrue(received.length < (long) sent * frame.length, "most were thrown away");
+    assertTrue(received.length < (long) sent * frame.length, "most were discarded");
   }
 
   @Test
@@ -391,7 +392,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void closingWakesWhoeverWaits() throws Exception {
+  void closingWakesWaitingThreads() throws Exception {
     ClientChannel channel = open();
     byte[] frame = frame(0, 100_000);
     fill(channel, frame);
@@ -402,11 +403,11 @@ final class LineChannelTest {
   }
 
   @Test
-  void theLastErrorArrivesAlthoughUnreadInputWaits() throws Exception {
+  void lastErrorArrivesDespiteUnreadInput() throws Exception {
     ClientChannel channel = open();
     say("stop\n" + "more\n".repeat(400));
     assertEquals("stop", heard.next());
-    // Unread input at close makes the kernel reset the connection and drop what is on its way.
+    // Closing with unread input makes the kernel reset the connection and drop the data in flight.
     channel.closeAfterFlush("ERROR\n".getBytes(UTF_8), LONG);
     assertFalse(channel.send("late\n".getBytes(UTF_8)));
     say("more\n".repeat(400));
@@ -416,19 +417,19 @@ final class LineChannelTest {
   }
 
   @Test
-  void aReceiverThatNeverReadsIsCutOffAfterTheLimit() throws Exception {
+  void receiverThatNeverReadsIsDisconnectedAfterTheTimeout() throws Exception {
     ClientChannel channel = open();
     byte[] frame = frame(0, 100_000);
     long sent = (long) fill(channel, frame) * frame.length;
     channel.closeAfterFlush("ERROR\n".getBytes(UTF_8), Duration.ofMillis(10));
     assertFalse(channel.awaitBelow(0, LONG));
     assertEquals("CLOSED", heard.next());
-    // Only what the kernel held already still comes, and then the end.
+    // Only the data that the kernel had already buffered arrives before the end of the stream.
     assertTrue(readAll(far).length < sent);
   }
 
   @Test
-  void anOtherSideThatKeepsTalkingIsCutOffAfterTheLimit() throws Exception {
+  void clientThatKeepsSendingIsDisconnectedAfterTheTimeout() throws Exception {
     ClientChannel channel = open();
     channel.closeAfterFlush(NOTHING, Duration.ofMillis(10));
     assertEquals("CLOSED", heard.next());
@@ -443,7 +444,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void theOtherSidesAddressIsKnown() throws Exception {
+  void remoteAddressIsAvailable() throws Exception {
     assertEquals("127.0.0.1:" + far.getLocalPort(), open().remote());
   }
 }

@@ -30,7 +30,7 @@ class LineReaderTest {
   }
 
   @Test
-  void linesAreCutAtNewlines() throws IOException {
+  void linesAreSplitAtNewlines() throws IOException {
     LineReader reader = reader("one\n\ntwo\n");
     assertEquals("one", next(reader));
     assertEquals("", next(reader));
@@ -39,7 +39,7 @@ class LineReaderTest {
   }
 
   @Test
-  void oneCarriageReturnBeforeTheNewlineBelongsToIt() throws IOException {
+  void oneCarriageReturnBeforeTheNewlineIsStripped() throws IOException {
     LineReader reader = reader("one\r\n\r\ntwo\r\r\na\rb\n");
     assertEquals("one", next(reader));
     assertEquals("", next(reader));
@@ -48,7 +48,7 @@ class LineReaderTest {
   }
 
   @Test
-  void anUnfinishedLineIsNone() throws IOException {
+  void unterminatedLineIsNotReturned() throws IOException {
     LineReader reader = reader("one\ntw");
     assertEquals("one", next(reader));
     assertEquals("END", next(reader));
@@ -64,7 +64,7 @@ class LineReaderTest {
   }
 
   @Test
-  void anEndlessLineIsGivenUpSoonAfterTheLimit() throws IOException {
+  void endlessLineIsRejectedSoonAfterTheLimit() throws IOException {
     int[] given = {0};
     InputStream endless =
         new InputStream() {
@@ -93,7 +93,7 @@ class LineReaderTest {
   }
 
   @Test
-  void linesComeOutTheSameHoweverTheBytesArrive() throws IOException {
+  void linesAreIndependentOfHowTheBytesAreChunked() throws IOException {
     for (long seed = 0; seed < 300; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<String> lines = new ArrayList<>();

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated("a process that another test starts holds all ports of this one for a moment")
+@Isolated("a process that another test starts briefly inherits all sockets of this JVM")
 class ListenerTest {
   private static void admit(Socket socket) {
     greet(socket, 'A');
@@ -52,7 +52,7 @@ class ListenerTest {
   }
 
   @Test
-  void aMissingPermissionIsNotCalledATakenPort() {
+  void missingPermissionIsNotReportedAsPortInUse() {
     String denied = ServerSockets.whyClosed("0.0.0.0", 443, new BindException("Permission denied"));
     assertTrue(denied.contains("CAP_NET_BIND_SERVICE"), denied);
     String taken =
@@ -61,7 +61,7 @@ class ListenerTest {
   }
 
   @Test
-  void aNameThatOnlyThisMachineCanReachIsWarnedOf() throws Exception {
+  void hostNameThatResolvesToLoopbackCausesAWarning() throws Exception {
     InetAddress debian = InetAddress.ofLiteral("127.0.1.1");
     assertMentions(ServerSockets.onlyHere("chat1", debian), "chat1", "127.0.1.1", "/etc/hosts");
     assertEquals(Optional.empty(), ServerSockets.onlyHere("127.0.1.1", debian));
@@ -72,7 +72,7 @@ class ListenerTest {
   }
 
   @Test
-  void connectionsBeyondTheCapAreTurnedAwayUntilOneEnds() throws Exception {
+  void connectionsBeyondTheLimitAreRejectedUntilOneEnds() throws Exception {
     try (Listener listener = listen(Sockets.HOST, 0, 2, ListenerTest::admit);
         Socket first = Sockets.connect(listener.port());
         Socket second = Sockets.connect(listener.port())) {
@@ -87,7 +87,7 @@ class ListenerTest {
   }
 
   @Test
-  void aTakenPortIsNamedInASentence() throws Exception {
+  void portInUseIsExplained() throws Exception {
     try (Listener listener = listen(Sockets.HOST, 0, 1, ListenerTest::admit)) {
       BindException e =
           assertThrows(
@@ -99,14 +99,14 @@ class ListenerTest {
   }
 
   @Test
-  void anAddressOfAnotherMachineIsNamedInASentence() {
+  void addressOfAnotherMachineIsExplained() {
     BindException e =
         assertThrows(BindException.class, () -> listen("192.0.2.1", 0, 1, ListenerTest::admit));
     assertEquals("192.0.2.1 is not an address of this machine", e.getMessage());
   }
 
   @Test
-  void aClosedListenerRefuses() throws Exception {
+  void closedListenerRefusesConnections() throws Exception {
     Listener listener = listen(Sockets.HOST, 0, 1, ListenerTest::admit);
     int port = listener.port();
     listener.close();
@@ -114,12 +114,12 @@ class ListenerTest {
   }
 
   @Test
-  void aHandlersBugEndsItsConnectionOnly() throws Exception {
+  void handlerBugClosesOnlyItsConnection() throws Exception {
     AtomicBoolean broken = new AtomicBoolean(true);
     Consumer<Socket> handler =
         socket -> {
           if (broken.get()) {
-            throw new IllegalStateException("a bug, on purpose");
+            throw new IllegalStateException("simulated bug");
           }
           admit(socket);
         };

@@ -1,9 +1,5 @@
 package holdfast.transport;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.PeerEncryption;
@@ -18,8 +14,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/// A server that asks server 1 to take it in.
+/// Tests a server that asks server 1 to join its cluster.
 class PeerJoinTest {
   private static final PeerIdentity NEWCOMER = TestIdentities.of(Optional.empty(), "key-6", "");
   private static final PeerJoin.Own OWN = new PeerJoin.Own("10.0.0.6", 8096, 8086);
@@ -76,18 +75,18 @@ class PeerJoinTest {
   }
 
   @Test
-  void aRefusalComesWithItsSentence() throws Exception {
+  void rejectionIncludesItsReason() throws Exception {
     assertEquals(new HandshakeFrame.JoinRejected("NO", "a test says so"), ask(6, "secret"));
   }
 
   @Test
-  void aCallerWithTheServersOwnIdGetsTheUsualAnswer() throws Exception {
+  void callerWithTheServersOwnIdGetsTheUsualResponse() throws Exception {
     ask(1, "secret");
     assertEquals("join 1/key-6 at 10.0.0.6:8096:8086", handler.next());
   }
 
   @Test
-  void withoutTheSecretNobodyAsks() {
+  void joinWithTheWrongSecretFails() {
     IOException failure = assertThrows(IOException.class, () -> ask(6, "another secret"));
     assertTrue(failure.getMessage().contains("its secret differs"), failure::getMessage);
     assertTrue(handler.reports.isEmpty());

@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Test;
 class PeerLinksTest {
   private static final int FRAME_MAX = 1 << 20;
 
-  /// A busy machine is no silent peer: a link that is replaced loses its frames.
+  /// Long enough that a busy machine is not mistaken for a silent peer. Replacing a link would lose
+  /// its frames.
   private Duration silenceMax = Duration.ofMinutes(10);
 
   private final List<AutoCloseable> open = new ArrayList<>();
@@ -58,7 +59,7 @@ class PeerLinksTest {
     }
   }
 
-  /// What the links are encrypted with: nothing, since they stay on this machine.
+  /// Returns the encryption of the links. There is none here, because they stay on this machine.
   PeerEncryption encryption(String secret) {
     return new PeerEncryption(Optional.empty());
   }
@@ -107,7 +108,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aCopyOfAServerIsRefusedWhileTheServerRuns() throws Exception {
+  void copyOfARunningServerIsRejected() throws Exception {
     Server one = server(1);
     Server two = server(2);
     join(one, two);
@@ -117,7 +118,7 @@ class PeerLinksTest {
     copy.links().peers(List.of(one.address()));
     assertMentions(
         copy.handler().next(),
-        "refused by 1: COPY",
+        "rejected by 1: COPY",
         "server 2",
         Sockets.HOST + ":" + two.links().port());
     assertTrue(two.send(1, line("from the real one")));
@@ -125,7 +126,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void eachSideSendsOnTheLinkItDialled() throws Exception {
+  void eachSideSendsOnTheLinkItDialed() throws Exception {
     Server one = server(1);
     Server two = server(2);
     assertFalse(one.send(2, line("nobody hears this")));
@@ -143,7 +144,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aPeerWhoseProcessEndsIsReportedDeadAndItsSuccessorUp() throws Exception {
+  void peerThatExitsIsReportedDeadAndItsSuccessorUp() throws Exception {
     Server one = server(1);
     int port = FreePorts.take(1).getFirst();
     Server two = server(settings(2, "secret", "home"), "boot-2", port);
@@ -158,21 +159,21 @@ class PeerLinksTest {
   }
 
   @Test
-  void aLinkThatEndsWhileTheProcessLivesIsNoEvidence() throws Exception {
+  void lostLinkDoesNotProveThatThePeerDied() throws Exception {
     Server one = server(1);
     Server two = server(2);
     join(one, two);
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
     two.handler().badFrames = true;
     assertTrue(one.send(2, line("a")));
-    // The boot id is unchanged: nothing died in between.
+    // The boot id is unchanged, so the process has not restarted.
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
     two.handler().badFrames = false;
     assertTrue(one.send(2, line("b")));
   }
 
   @Test
-  void anotherBootIdMeansThatTheProcessBeforeDied() throws Exception {
+  void newBootIdMeansThatThePreviousProcessDied() throws Exception {
     Server one = server(1);
     String[] boot = {"first"};
     RecordingHandler handler = new RecordingHandler();
@@ -192,9 +193,9 @@ class PeerLinksTest {
     assertEquals("up 2/key-2 cluster - boot second", one.handler().next());
   }
 
-  /// More connections than the port takes, which would stay for an hour.
+  /// Opens more connections than the port allows, with a handshake timeout of an hour.
   @Test
-  void strangersDoNotKeepOutAPeer() throws Exception {
+  void unauthenticatedConnectionsDoNotLockOutAPeer() throws Exception {
     PeerLinks.Settings usual = settings(1, "secret", "home");
     Server one =
         server(
@@ -228,7 +229,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aPeerThatNeverAnsweredIsNotReportedDead() throws Exception {
+  void peerThatNeverRespondedIsNotReportedDead() throws Exception {
     Server one = server(1);
     int freePort = FreePorts.take(1).getFirst();
     one.links().peers(List.of(new PeerLinks.PeerAddress(2, Sockets.HOST, freePort)));
@@ -238,9 +239,9 @@ class PeerLinksTest {
   }
 
   @Test
-  void aFullLinkIsClosedAndDialledAnew() throws Exception {
+  void linkWithAFullQueueIsClosedAndRedialed() throws Exception {
     Server one = server(1);
-    // Proves itself, then never reads.
+    // The fake peer authenticates, and then never reads.
     PeerLinks.Settings settings = settings(2, "secret", "home");
     PeerIdentity identity = TestIdentities.of(Optional.empty(), "key-2", "boot-2");
     try (ServerSocket deaf = Sockets.server()) {
@@ -264,13 +265,13 @@ class PeerLinksTest {
   }
 
   @Test
-  void aLinkThatLeadsNowhereIsDialledAnew() throws Exception {
+  void deadLinkIsRedialed() throws Exception {
     silenceMax = Duration.ofSeconds(20);
     Server one = server(1);
     PeerIdentity identity = TestIdentities.of(Optional.empty(), "key-2", "boot-2");
     try (ServerSocket silent = Sockets.server()) {
       one.links().peers(List.of(new PeerLinks.PeerAddress(2, Sockets.HOST, silent.getLocalPort())));
-      // Accepts and keeps the link open, but no sign of life ever comes back on it.
+      // The fake peer accepts the link and keeps it open, but never sends a liveness signal.
       List<Socket> kept = new ArrayList<>();
       for (int round = 0; round < 2; round++) {
         Socket socket = silent.accept();
@@ -289,7 +290,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aConnectionThatWorksTakesThePlaceOfASilentOne() throws Exception {
+  void workingConnectionReplacesASilentOne() throws Exception {
     silenceMax = Duration.ofSeconds(20);
     Server one = server(1);
     Server two = server(2);
@@ -320,7 +321,7 @@ class PeerLinksTest {
 
   @Test
   @Tag("slow")
-  void linkThatDeliversNothingIsReplacedAlthoughTheWayBackWorks() throws Exception {
+  void linkThatDeliversNothingIsReplacedAlthoughTheReverseDirectionWorks() throws Exception {
     silenceMax = Duration.ofSeconds(5);
     Server one = server(1);
     Server two = server(2);
@@ -343,7 +344,8 @@ class PeerLinksTest {
     assertNull(one.handler().reports.poll());
   }
 
-  /// The test plays server 2 of version 1.1, which sends signs of life whatever it receives.
+  /// The test acts as server 2 running version 1.1, which sends liveness signals even if it
+  /// receives nothing.
   @Test
   @Tag("slow")
   void linkToAnOlderServerIsReplacedIfItsProbesGetNoResponse() throws Exception {
@@ -382,7 +384,7 @@ class PeerLinksTest {
         assertTrue(
             PeerCodec.isResponse(
                 PeerCodec.encode(new ServerId(2), new PeerFrame.ReadIndexReply(1, 0, -1))));
-        // Its own requests show nothing about the link that it does not read.
+        // The peer's own requests are not responses, so they must not keep the stalled link alive.
         var _ =
             signs.scheduleAtFixedRate(
                 () -> writeQuietly(back, line("vote for me")), 0, 1, TimeUnit.SECONDS);
@@ -401,7 +403,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aQuietLinkCarriesSignsOfLifeBack() throws Exception {
+  void idleLinkCarriesLivenessSignalsBack() throws Exception {
     Server two = server(2);
     PeerIdentity identity = TestIdentities.of(Optional.empty(), "key-1", "boot-1");
     try (Socket socket = Sockets.connect(two.links().port())) {
@@ -418,33 +420,33 @@ class PeerLinksTest {
   }
 
   @Test
-  void aServerThatIsNotAdmittedIsToldWhy() throws Exception {
+  void rejectedServerIsSentTheReason() throws Exception {
     Server one = server(1);
     Server two = server(2);
     two.handler().refusal =
         Optional.of(new PeerLinks.Refusal("OTHER_KEY", "server 1 has lost its disk"));
     one.links().peers(List.of(two.address()));
-    assertEquals("refused by 2: OTHER_KEY: server 1 has lost its disk", one.handler().next());
+    assertEquals("rejected by 2: OTHER_KEY: server 1 has lost its disk", one.handler().next());
     assertFalse(one.send(2, line("nobody hears this")));
     two.handler().refusal = Optional.empty();
-    assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().nextOther("refused"));
+    assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().nextOther("rejected"));
   }
 
   @Test
-  void theDiallingSideRefusesToo() throws Exception {
+  void dialingSideCanRejectToo() throws Exception {
     Server one = server(1);
     Server two = server(2);
     one.handler().refusal = Optional.of(new PeerLinks.Refusal("OTHER_CLUSTER", "not ours"));
     one.links().peers(List.of(two.address()));
     two.links().peers(List.of(one.address()));
-    assertEquals("refused by 1: OTHER_CLUSTER: not ours", two.handler().next());
+    assertEquals("rejected by 1: OTHER_CLUSTER: not ours", two.handler().next());
     assertFalse(one.send(2, line("nobody hears this")));
     one.handler().refusal = Optional.empty();
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
   }
 
   @Test
-  void serversOfDifferentSecretsNeverLink() throws Exception {
+  void serversWithDifferentSecretsNeverLink() throws Exception {
     Server one = server(1);
     Server stranger = server(settings(2, "guess", "home"), "boot-2", 0);
     Server three = server(3);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 final class PeerSocketTest {
   @Test
-  void aStrangerGainsNoTimeWithAByteNowAndThen() throws Exception {
+  void slowlySentBytesDoNotExtendTheHandshakeDeadline() throws Exception {
     try (ServerSocket listener = Sockets.server();
         Socket stranger = new Socket()) {
       stranger.connect(listener.getLocalSocketAddress());
@@ -33,10 +33,10 @@ final class PeerSocketTest {
                         Optional.empty(),
                         Instant.now())));
         OutputStream out = stranger.getOutputStream();
-        // A record of 16,000 bytes begins.
+        // Announce a TLS record of 16,000 bytes.
         out.write(
             new byte[] {PeerEncryption.FIRST_BYTE, 3, 1, 0x3e, (byte) 0x80, 1, 0, 0x3e, 0x7c});
-        // One byte at each poll, until the connection is cut off.
+        // Send one byte per poll, until the connection is closed.
         Thread.ofVirtual().start(() -> await().until(() -> !sendsAByte(out)));
         assertThrows(
             SocketTimeoutException.class,

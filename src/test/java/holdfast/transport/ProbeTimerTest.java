@@ -25,7 +25,7 @@ final class ProbeTimerTest {
   }
 
   @Test
-  void largeFrameExtendsTheTimeoutEvenIfAnEarlierProbeIsAnswered() {
+  void largeFrameExtendsTheTimeoutEvenIfAnEarlierProbeGetsAResponse() {
     timer.onSent(LARGE_BYTES, 0);
     timer.onResponse(SECOND);
     assertFalse(timer.isExpired(13 * SECOND));

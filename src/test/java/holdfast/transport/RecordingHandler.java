@@ -12,26 +12,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Writes down what the links report, as one line of text each.
+/// Records each event of the links as one line of text.
 final class RecordingHandler implements PeerLinks.Handler {
   private static final long WAIT_SECONDS = 30;
 
   final BlockingQueue<String> reports = new LinkedBlockingQueue<>();
 
-  /// Ends of links, apart, since they follow every other report about one.
+  /// The link-down events. They have their own queue, because they can follow any other event.
   final BlockingQueue<String> downs = new LinkedBlockingQueue<>();
 
   volatile Optional<PeerLinks.Refusal> refusal = Optional.empty();
   volatile boolean badFrames;
   volatile HandshakeFrame joinReply = new HandshakeFrame.JoinRejected("NO", "a test says so");
 
-  /// The next report; fails the test if none comes.
+  /// Returns the next event, or a placeholder that fails the test if none arrives.
   String next() throws InterruptedException {
     String report = reports.poll(WAIT_SECONDS, TimeUnit.SECONDS);
     return report == null ? "nothing was reported" : report;
   }
 
-  /// The next report that is not about a refusal.
+  /// Returns the next event that does not start with `ignoredPrefix`.
   String nextOther(String ignoredPrefix) throws InterruptedException {
     String report = next();
     while (report.startsWith(ignoredPrefix)) {
@@ -91,6 +91,6 @@ final class RecordingHandler implements PeerLinks.Handler {
 
   @Override
   public void onRefused(int peer, PeerLinks.Refusal refusal, Optional<PeerIdentity> by) {
-    reports.add("refused by " + peer + ": " + refusal.code() + ": " + refusal.sentence());
+    reports.add("rejected by " + peer + ": " + refusal.code() + ": " + refusal.sentence());
   }
 }

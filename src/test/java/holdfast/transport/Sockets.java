@@ -18,7 +18,7 @@ record Sockets(Socket near, Socket far) implements AutoCloseable {
     return new Socket(InetAddress.getLoopbackAddress(), port);
   }
 
-  /// With small kernel buffers at the near side's end, so that a writer soon has to wait.
+  /// Creates a pair with small kernel buffers, so that a writer on the near side soon blocks.
   static Sockets pair() throws IOException {
     try (ServerSocket server = server()) {
       server.setReceiveBufferSize(4_096);

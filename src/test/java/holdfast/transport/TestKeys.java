@@ -7,13 +7,13 @@ import holdfast.transport.tls.ClusterAuthority;
 import holdfast.transport.tls.KeySalt;
 import java.util.stream.Stream;
 
-/// Keys of a server, derived without the time that stretching takes.
+/// Creates a server's keys without the cost of key stretching.
 final class TestKeys {
   static final KeySalt SALT = KeySalt.ofCluster("0123456789abcdef0123456789abcdef");
 
   private TestKeys() {}
 
-  /// @param secrets the valid ones, the newest first
+  /// @param secrets the valid secrets, newest first
   static PeerKeys of(String... secrets) {
     return new PeerKeys(
         () -> SALT,

@@ -25,29 +25,31 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's socket. It has a fixed charge in the `ConnectionBudget`, and is read once per turn
-/// that a [ReadScheduler] gives it. Jetty alone would read a socket as long as bytes arrive, so a
-/// few clients could occupy all threads. Thread-safe.
+/// One client's socket. It is charged a fixed amount in the `ConnectionBudget`, and is read once
+/// per turn that a [ReadScheduler] gives it. On its own, Jetty would read a socket as long as bytes
+/// arrive, so a few clients could occupy all threads. Thread-safe.
 public final class ClientEndPoint extends SocketChannelEndPoint {
   /// The charge until the first byte is read.
   static final int SILENT_BYTES = 4 << 10;
 
-  /// The charge from then on, which is doubled for TLS. An attacker can make Jetty hold at most
-  /// about twice as much, and unauthenticated clients have a quarter of the heap.
+  /// The charge after the first byte, doubled for TLS. An attacker can make Jetty hold at most
+  /// about twice as much, which is safe because unauthenticated clients are limited to a quarter of
+  /// the heap.
   static final int ACTIVE_BYTES = 64 << 10;
 
-  /// The charge for a signed-in WebSocket, which holds no head and is idle most of the time.
+  /// The charge for a signed-in WebSocket, which holds no request headers and is idle most of the
+  /// time.
   private static final int SIGNED_IN_BYTES = 4 << 10;
 
   private static final int SIGNED_IN_TLS_BYTES = 24 << 10;
 
-  /// The bytes by which Jetty tells TLS from plain text.
+  /// The number of bytes that Jetty needs to distinguish TLS from plain text.
   private static final int DETECTION_BYTES = 2;
 
-  /// Time for a connection beyond the limit to send its request and read the rejection.
+  /// Time allowed for a connection beyond the limit to send its request and read the rejection.
   private static final Duration REJECTED_MAX = Duration.ofSeconds(2);
 
-  /// Stands for no deadline.
+  /// Represents the absence of a deadline.
   private static final Duration FOREVER = Duration.ofDays(36_500);
 
   private static final Logger log = LoggerFactory.getLogger(ClientEndPoint.class);
@@ -62,7 +64,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   private final Runnable turn = this::runTurn;
   private final AtomicBoolean mayRead = new AtomicBoolean();
 
-  /// Jetty's tasks for the next turn, which is queued unless this is empty. Guarded by itself.
+  /// Jetty's tasks for the next turn. A turn is queued whenever this list is not empty. Guarded by
+  /// its own lock.
   private final List<Runnable> tasks = new ArrayList<>(1);
 
   private volatile int detectionBytesLeft;
@@ -71,10 +74,11 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   private volatile Optional<Http2Backlog> backlog = Optional.empty();
   private volatile Runnable onEvicted = this::close;
 
-  /// When a WebSocket's next message must have arrived. HTTP has Jetty's idle timeout instead.
+  /// The deadline for a WebSocket's next message. HTTP connections use Jetty's idle timeout
+  /// instead.
   private volatile long deadlineNanos = System.nanoTime() + FOREVER.toNanos();
 
-  /// When a connection that is ending is closed. Nothing postpones it.
+  /// The hard deadline of a connection that is closing. Client activity does not extend it.
   private volatile long endNanos = deadlineNanos;
 
   // Guarded by `this`.
@@ -104,18 +108,18 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     }
   }
 
-  /// Returns the socket below a protocol and its TLS.
+  /// Returns the endpoint that underlies a Jetty connection, below TLS.
   static ClientEndPoint of(Connection connection) {
     EndPoint transport = connection.getEndPoint();
     return (ClientEndPoint) (transport instanceof EndPoint.Wrapper tls ? tls.unwrap() : transport);
   }
 
-  /// The client's address and port, for logs.
+  /// Returns the client's address and port, for logs.
   public String remote() {
     return remote;
   }
 
-  /// The client's address, by which limits count.
+  /// Returns the client's origin, the key for per-address limits.
   public String origin() {
     return origin;
   }
@@ -128,17 +132,18 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     return backlog.isPresent();
   }
 
-  /// This connection's part of the budget. HTTP is trusted only until its open requests have ended.
+  /// Returns this connection's reservation. An HTTP connection counts as authenticated only while
+  /// it has a request in flight.
   public ConnectionBudget.Reservation memory() {
     return reservation;
   }
 
-  /// Why this connection is not served, if it exceeds the limit.
+  /// Returns the rejection message if this connection exceeds the limit.
   Optional<String> rejection() {
     return rejection;
   }
 
-  /// Whether the client uses plain text, and may not.
+  /// Returns whether the client uses plain text although TLS is required.
   boolean lacksEncryption() {
     return !isEncrypted() && !mayBePlain;
   }
@@ -163,7 +168,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   /// Marks the connection as a WebSocket, which sets its own deadlines from now on.
   ///
-  /// @param onEvicted closes it when the server needs its memory; must not block
+  /// @param onEvicted closes the WebSocket when it is evicted to free memory; must not block
   public void beginWebSocket(Runnable onEvicted) {
     this.onEvicted = onEvicted;
     isWebSocket = true;
@@ -175,7 +180,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   // ---- turns
 
-  /// Queues Jetty's task for this connection's next turn, and leaves nothing for the selector.
+  /// Queues Jetty's task for this connection's next turn, and returns no task to the selector.
   @Override
   public Runnable onSelected() {
     Runnable task = super.onSelected();
@@ -203,7 +208,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
-      log.error("the connection of {} ended by a bug", remote, e);
+      log.error("internal error: closed the connection from {}", remote, e);
       close();
     }
   }
@@ -213,7 +218,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     mayRead.set(true);
   }
 
-  /// Reports no input after the turn's one read. Jetty then waits for the selector.
+  /// Reads the socket once per turn. Further calls report no input, so that Jetty waits for the
+  /// selector.
   @Override
   public int fill(ByteBuffer buffer) throws IOException {
     if (!mayRead.getAndSet(false) && !isInputShutdown()) {
@@ -222,8 +228,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     return detectionBytesLeft > 0 ? fillForDetection(buffer) : super.fill(buffer);
   }
 
-  /// Gives Jetty's detector no more than it needs. The rest would be handled outside of any turn,
-  /// and may be a whole handshake.
+  /// Reads only the bytes that Jetty's TLS detector needs. Any further bytes, possibly a whole
+  /// handshake, would be processed outside a turn.
   private int fillForDetection(ByteBuffer buffer) throws IOException {
     ByteBuffer first = BufferUtil.allocate(detectionBytesLeft);
     int count = super.fill(first);
@@ -245,7 +251,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   private synchronized void updateCharge() {
     if (openRequests == 0 && !isWebSocket) {
-      // An idle connection is evicted before any user's, and its next request may be anyone's.
+      // An idle connection counts as unauthenticated: it should be evicted first, and its next
+      // request may come from any user.
       reservation.distrust();
     }
     int bytes = Math.max(charge(), jetty.settings().connectionBytesMin());
@@ -265,10 +272,10 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     return isEncrypted() ? 2 * ACTIVE_BYTES : ACTIVE_BYTES;
   }
 
-  // ---- deadlines and the end
+  // ---- deadlines and closing
 
-  /// Closes the connection after `time`, unless the deadline is set again before. Jetty's idle
-  /// timeout does not do for a WebSocket: outgoing events extend it.
+  /// Closes the connection after `time`, unless the deadline is renewed first. Jetty's idle timeout
+  /// is not enough for a WebSocket, because outgoing events reset it.
   public void setDeadline(Duration time) {
     deadlineNanos = System.nanoTime() + time.toNanos();
   }
@@ -283,7 +290,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     endNanos = System.nanoTime() + time.toNanos();
   }
 
-  /// Closes the connection if it is overdue, and releases the memory that has become free.
+  /// Closes the connection if a deadline has passed, and returns freed memory to the budget.
   void sweep(long nowNanos) {
     if (nowNanos - deadlineNanos > 0 || nowNanos - endNanos > 0) {
       close();
@@ -296,7 +303,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     reservation.releaseUnused();
   }
 
-  /// Runs `action` when the socket is closed, or now if it is. The action must not block.
+  /// Runs `action` when the socket is closed, or at once if it is already closed. The action must
+  /// not block.
   public void whenClosed(Runnable action) {
     CompletableFuture<Void> _ = closed.thenRun(action);
   }

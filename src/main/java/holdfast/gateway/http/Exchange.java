@@ -26,9 +26,10 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.websocket.core.FrameHandler;
 import org.eclipse.jetty.websocket.core.server.Handshaker;
 
-/// One request and its response. A handler ends it with `respond`, `respondText`, `refuse` or
-/// `upgrade`, none of which blocks, or streams a body with `write` and `end`. If the handler fails,
-/// or does not begin its response in time, the exchange sends an error response itself.
+/// One HTTP request and its response. A handler completes it with `respond`, `respondText`,
+/// `reject` or `upgrade`, none of which blocks, or streams a body with `write` and `end`. If the
+/// handler fails, or does not start its response in time, the exchange sends an error response
+/// itself.
 public final class Exchange {
   private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -47,7 +48,7 @@ public final class Exchange {
   private Sender sender = Sender.NONE;
   private boolean isEnded;
 
-  /// Who writes the response. Leaves `NONE` once, before the first write.
+  /// Who writes the response. Changes from `NONE` exactly once, before the first write.
   private enum Sender {
     NONE,
     HANDLER,
@@ -56,7 +57,7 @@ public final class Exchange {
     EXCHANGE
   }
 
-  /// A request's body is refused with this status and sentence.
+  /// Thrown to reject a request's body with an HTTP status and a message.
   public static final class BodyException extends Exception {
     private static final long serialVersionUID = 1L;
     private final int status;
@@ -99,24 +100,24 @@ public final class Exchange {
     return request.getMethod();
   }
 
-  /// Whether the request only reads: GET or HEAD.
+  /// Returns whether the method is GET or HEAD.
   public boolean isRead() {
     return method().equals("GET") || method().equals("HEAD");
   }
 
-  /// The path as it came, without the query.
+  /// Returns the raw path, without the query.
   public String path() {
     return Optional.ofNullable(request.getHttpURI().getPath()).orElse("");
   }
 
-  /// What the client calls this server, perhaps with a port. May be empty in HTTP/1.0.
+  /// Returns the host that the client requested, possibly with a port. May be empty in HTTP/1.0.
   public String host() {
     return isHttp2
         ? Optional.ofNullable(request.getHttpURI().getAuthority()).orElse("")
         : header("Host").orElse("");
   }
 
-  /// Returns a header by its name in any case. Repeated headers are joined by commas.
+  /// Returns a header by its case-insensitive name. Repeated headers are joined with commas.
   public Optional<String> header(String name) {
     List<String> values = request.getHeaders().getValuesList(name);
     return values.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", values));
@@ -126,13 +127,13 @@ public final class Exchange {
     return request.getHeaders().size();
   }
 
-  /// Whether a header that is a list has this element, in any case, with or without parameters.
+  /// Returns whether a comma-separated header contains `element`, ignoring case and parameters.
   public boolean has(String name, String element) {
     return Arrays.stream(header(name).orElse("").split(",", -1))
         .anyMatch(part -> part.split(";", 2)[0].strip().equalsIgnoreCase(element));
   }
 
-  /// Whether the head announces a body.
+  /// Returns whether the headers announce a body.
   public boolean announcesBody() {
     return request.getLength() > 0 || header("Transfer-Encoding").isPresent();
   }
@@ -150,9 +151,9 @@ public final class Exchange {
     }
   }
 
-  /// Waits for the whole body. Its memory is counted as it arrives.
+  /// Waits for the whole body, and charges its memory as it arrives.
   ///
-  /// @throws BodyException if it is too long, too slow, malformed or cut off
+  /// @throws BodyException if the body is too long, too slow, malformed or truncated
   public byte[] readBody(int bytesMax, Duration timeMax)
       throws BodyException, InterruptedException {
     BodyReader reader = new BodyReader(bytesMax);
@@ -169,7 +170,8 @@ public final class Exchange {
     }
   }
 
-  /// Collects a body in the connection's turns, so that no virtual thread decrypts or parses it.
+  /// Collects a body during the connection's turns, so that no virtual thread has to decrypt or
+  /// parse it.
   private final class BodyReader implements Runnable {
     private final int bytesMax;
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
@@ -213,7 +215,7 @@ public final class Exchange {
       byte[] bytes = BufferUtil.toArray(chunk.getByteBuffer());
       checkLength((long) body.size() + bytes.length, bytesMax);
       body.writeBytes(bytes);
-      // The stream doubles its capacity.
+      // Charge twice the size, because the buffer grows by doubling.
       connection.memory().add(2L * bytes.length);
       if (chunk.isLast()) {
         result.complete(body.toByteArray());
@@ -227,9 +229,9 @@ public final class Exchange {
     }
   }
 
-  /// Whether the client no longer waits for the response. Does not block. Jetty does not read an
-  /// HTTP/1 connection during a request, so this method does: the body must have been read, and the
-  /// response must close the connection.
+  /// Returns whether the client has stopped waiting for the response. Never blocks. Jetty does not
+  /// read an HTTP/1 connection during a request, so this method reads it. Therefore the body must
+  /// already have been read, and the response must close the connection.
   public synchronized boolean isAbandoned() {
     if (isEnded || hasFailed || !connection.isOpen()) {
       return true;
@@ -257,7 +259,7 @@ public final class Exchange {
     return isHttp2 ? this : with("Connection", "close");
   }
 
-  /// Names the protocol that a response with status 426 asks for. HTTP/2 forbids this header.
+  /// Sets the `Upgrade` header of a 426 response, except on HTTP/2, which forbids it.
   public Exchange offeringUpgrade(String protocol) {
     return isHttp2 ? this : with("Upgrade", protocol);
   }
@@ -270,33 +272,33 @@ public final class Exchange {
     }
   }
 
-  /// Responds with a sentence for people.
+  /// Responds with a plain-text message.
   public void respondText(int status, String sentence) {
     with("Content-Type", TEXT)
         .with("Cache-Control", "no-store")
         .respond(status, (sentence + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Responds with a sentence, and closes an HTTP/1 connection.
+  /// Responds with a plain-text message, and closes the connection if it uses HTTP/1.
   public void refuse(int status, String sentence) {
     closing().respondText(status, sentence);
   }
 
-  /// Refuses the request if it has a body, or another method than GET or HEAD. Returns true if it
-  /// did.
+  /// Rejects the request if it has a body, or a method other than GET or HEAD. Returns true if it
+  /// was rejected.
   public boolean refuseUnlessRead() {
     if (announcesBody()) {
-      refuse(413, "requests have no body here");
+      refuse(413, "this endpoint does not accept a request body");
       return true;
     }
     if (!isRead()) {
-      with("Allow", "GET, HEAD").refuse(405, "only GET and HEAD");
+      with("Allow", "GET, HEAD").refuse(405, "only GET and HEAD are allowed");
       return true;
     }
     return false;
   }
 
-  /// Sets the status and the length of a body that follows by `write`.
+  /// Sets the status and the content length of a response whose body is sent with `write`.
   public synchronized void begin(int status, long length) {
     if (sender == Sender.NONE) {
       response.setStatus(status);
@@ -304,9 +306,9 @@ public final class Exchange {
     }
   }
 
-  /// Writes a part of the body, and waits until the client has taken it.
+  /// Writes part of the body, and waits until the socket has accepted it.
   ///
-  /// @throws IOException if the client is gone, or needs more than `limit`
+  /// @throws IOException if the client has disconnected, or the write takes longer than `limit`
   public void write(ByteBuffer part, Duration limit) throws IOException, InterruptedException {
     if (!claimForHandler()) {
       throw new IOException("the request has timed out");
@@ -314,18 +316,19 @@ public final class Exchange {
     try {
       send(false, part).get(limit.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("the receiver is gone, or reads nothing", e);
+      throw new IOException("the client has disconnected or stopped reading", e);
     }
   }
 
-  /// Ends a response that was begun with `begin`.
+  /// Ends a response that was started with `begin`.
   public void end() {
     if (claimForHandler()) {
       sendLast(BufferUtil.EMPTY_BUFFER);
     }
   }
 
-  /// Returns false if the exchange has responded in the handler's place.
+  /// Claims the response for the handler. Returns false if the exchange has already sent an error
+  /// instead.
   private synchronized boolean claimForHandler() {
     if (sender == Sender.NONE) {
       sender = Sender.HANDLER;
@@ -352,7 +355,7 @@ public final class Exchange {
     if (!claimForHandler()) {
       return;
     }
-    // The session would parse and keep what is removed here.
+    // Remove these headers, which the WebSocket session would otherwise parse and retain.
     HttpFields headers =
         HttpFields.build(request.getHeaders())
             .remove(HttpHeader.SEC_WEBSOCKET_EXTENSIONS)
@@ -388,8 +391,8 @@ public final class Exchange {
     ended.await();
   }
 
-  /// Responds with status 500 for a bug and 503 for any other cause. Aborts the handler's response
-  /// instead if a part of it has been sent.
+  /// Responds with status 500 for an unchecked exception, and 503 for any other cause. If the
+  /// handler's response has already started, aborts it instead.
   void fail(Throwable cause) {
     if (claimForExchange()) {
       if (cause instanceof RuntimeException || cause instanceof Error) {
@@ -402,8 +405,8 @@ public final class Exchange {
     }
   }
 
-  /// Responds for a handler that has not begun to. Returns false, so that Jetty leaves the request
-  /// to this exchange.
+  /// Sends an error if the handler has not started its response. Returns false, so that Jetty
+  /// leaves the request to this exchange.
   private boolean onIdleTimeout() {
     if (claimForExchange()) {
       sendError(503, "timed out; try again, or use another server");
@@ -411,7 +414,7 @@ public final class Exchange {
     return false;
   }
 
-  /// Returns false if a response has begun.
+  /// Claims the response for an error. Returns false if a response has already started.
   private synchronized boolean claimForExchange() {
     if (sender != Sender.NONE) {
       return false;

@@ -10,10 +10,10 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
-/// Creates HTTP/1 connections that limit the number of headers while they arrive, and discard
-/// trailers (RFC 9112, section 7.1.2). Jetty limits only their bytes, and keeps short fields at 25
-/// times their size: 400 KB per connection. It has no setting or listener for this, so this class
-/// is the only one that uses an internal package. `FloodIT` fails without it.
+/// Creates HTTP/1 connections that limit the number of headers as they arrive, and discard trailers
+/// (RFC 9112, section 7.1.2). Jetty limits only the total bytes, and a short field takes 25 times
+/// its size in memory: 400 KB per connection. Jetty has no setting or listener for this, so this is
+/// the only class that uses its internal packages. `FloodIT` fails without this class.
 final class Http1Factory extends HttpConnectionFactory {
   Http1Factory(HttpConfiguration configuration) {
     super(configuration);

@@ -13,21 +13,21 @@ import org.eclipse.jetty.http2.frames.DataFrame;
 import org.eclipse.jetty.http2.frames.Frame;
 import org.eclipse.jetty.http2.frames.HeadersFrame;
 
-/// Charges an HTTP/2 connection for each frame that it receives, until the frame is answered or its
-/// stream has ended. No fixed charge per connection would do: Jetty goes on reading while the
-/// client takes no output, and queues frames without a limit. The charges are generous upper
-/// bounds. Thread-safe.
+/// Charges an HTTP/2 connection for each frame that it receives, until the response to the frame is
+/// written or its stream has ended. A fixed charge per connection is not enough: Jetty keeps
+/// reading while the client accepts no output, and queues frames without a limit. The charges are
+/// generous upper bounds. Thread-safe.
 final class Http2Backlog implements HTTP2Session.FrameListener {
   /// The charge for a control frame or a header field.
   static final int ITEM_BYTES = 256;
 
-  /// The charge for a stream without its head.
+  /// The charge for a stream, excluding its headers.
   static final int STREAM_BYTES = 8 << 10;
 
-  /// A URI is kept in several forms.
+  /// Jetty keeps a URI in several forms.
   private static final int URI_COPIES = 4;
 
-  /// Stands for the connection in `bytesByStream`, as it does in the protocol.
+  /// The key for connection-level frames in `bytesByStream`. HTTP/2 uses stream 0 for them too.
   private static final int NO_STREAM = 0;
 
   private final Session session;
@@ -35,8 +35,8 @@ final class Http2Backlog implements HTTP2Session.FrameListener {
 
   // Guarded by `this`.
 
-  /// Charges by stream id. Control frames wait for the write in progress, and so does a stream that
-  /// was reset.
+  /// The charges by stream id. Control frames and reset streams stay charged until the current
+  /// write has finished.
   private final Map<Integer, Long> bytesByStream = new HashMap<>();
 
   private boolean isClosed;
@@ -50,7 +50,7 @@ final class Http2Backlog implements HTTP2Session.FrameListener {
   public synchronized void onIncomingFrame(Session from, Frame frame) {
     switch (frame) {
       case HeadersFrame head -> add(head.getStreamId(), STREAM_BYTES + bytesOf(head.getMetaData()));
-      // However short it is, an unread frame keeps the buffer in which it arrived.
+      // Even a short unread frame retains the whole buffer in which it arrived.
       case DataFrame data -> add(data.getStreamId(), JettyServer.INPUT_BUFFER_BYTES);
       default -> add(NO_STREAM, ITEM_BYTES);
     }
@@ -80,8 +80,8 @@ final class Http2Backlog implements HTTP2Session.FrameListener {
     releaseFinished();
   }
 
-  /// Releases the charges for control frames and ended streams. Call it only if no earlier write
-  /// waits for the client.
+  /// Releases the charges for control frames and ended streams. Call this only if no earlier write
+  /// is waiting for the client.
   synchronized void releaseFinished() {
     release(stream -> session.getStream(stream) == null);
   }

@@ -16,8 +16,8 @@ import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An HTTP server whose ports can be opened and closed while its connections continue. Jetty is
-/// loaded at the first connection or by `start`, so opening a port costs nothing. Thread-safe.
+/// An HTTP server whose ports can be opened and closed without affecting existing connections.
+/// Jetty is loaded on the first connection or by `start`, so opening a port is cheap. Thread-safe.
 public final class HttpServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HttpServer.class);
 
@@ -29,10 +29,10 @@ public final class HttpServer implements AutoCloseable {
   private volatile Optional<String> startFailure = Optional.empty();
   private boolean isClosed;
 
-  /// Answers requests whose `Host` and encryption have been checked.
+  /// Handles requests whose `Host` header and encryption have been checked.
   public interface Handler {
     /// Sends one response. An exception causes an error response, or aborts a response that has
-    /// begun.
+    /// already started.
     void handle(Exchange exchange) throws IOException, InterruptedException;
   }
 
@@ -41,7 +41,7 @@ public final class HttpServer implements AutoCloseable {
     /// A virtual thread per request. The handler may block.
     VIRTUAL,
 
-    /// The server's own platform threads, which load elsewhere in the process cannot occupy. The
+    /// The server's own platform threads, which other load in the process cannot occupy. The
     /// handler must not block.
     DEDICATED
   }
@@ -49,10 +49,11 @@ public final class HttpServer implements AutoCloseable {
   /// The configuration of a server.
   ///
   /// @param name the prefix of its threads' names
-  /// @param onRejected records a connection beyond the limit, and returns the reason to give it
-  /// @param connectionBytesMin the least that a connection counts in the budget
+  /// @param onRejected records a connection that exceeds the limit, and returns the message to send
+  ///   it
+  /// @param connectionBytesMin the minimum charge per connection in the budget
   /// @param idleMax the time without input or output after which a connection or a request ends
-  /// @param tls empty: connections are not encrypted
+  /// @param tls the TLS configuration, or empty if connections are not encrypted
   public record Settings(
       String name,
       Threads threads,
@@ -63,10 +64,10 @@ public final class HttpServer implements AutoCloseable {
       Optional<Tls> tls,
       HostCheck hosts) {}
 
-  /// TLS beside plain text on one port.
+  /// The configuration for serving both TLS and plain text on one port.
   ///
-  /// @param engines creates the server's side of a connection, with the current certificates
-  /// @param mayBePlain whether a client may do without encryption
+  /// @param engines creates the server side of a connection, with the current certificates
+  /// @param mayBePlain tests whether a client may use plain text
   public record Tls(Supplier<SSLEngine> engines, Predicate<Socket> mayBePlain) {}
 
   public HttpServer(Settings settings, Handler handler) {
@@ -76,9 +77,9 @@ public final class HttpServer implements AutoCloseable {
 
   /// Opens a port.
   ///
-  /// @param port 0: any free one
-  /// @param isShared other processes of this user may have it, too
-  /// @throws IOException if it cannot be opened; the message is a sentence for the operator
+  /// @param port the port, or 0 for any free port
+  /// @param isShared whether other processes of this user may bind the port too
+  /// @throws IOException if the port cannot be opened; the message is meant for the operator
   public Listener listen(String host, int port, boolean isShared) throws IOException {
     ServerSocketChannel channel = ServerSocketChannel.open();
     ServerSockets.bind(channel.socket(), host, port, isShared);
@@ -100,12 +101,13 @@ public final class HttpServer implements AutoCloseable {
     SecuredSocket.close(socket);
   }
 
-  /// Starts Jetty ahead of the first connection. Does nothing if it runs, or after `close`.
+  /// Starts Jetty before the first connection. Does nothing if Jetty is already running, or after
+  /// `close`.
   public void start() {
     try {
       started();
     } catch (IOException e) {
-      log.debug("trying again at the first connection", e);
+      log.debug("cannot start Jetty; retrying on the first connection", e);
     }
   }
 
@@ -131,8 +133,8 @@ public final class HttpServer implements AutoCloseable {
         .or(() -> startFailure);
   }
 
-  /// Replaces Jetty if there is a `failure`, which closes its connections. The caller closes the
-  /// ports first.
+  /// Restarts Jetty if there is a `failure`, which closes all its connections. The caller must
+  /// close the ports first.
   public synchronized void recover() throws IOException {
     if (failure().isPresent()) {
       jetty.ifPresent(JettyServer::stop);
@@ -141,7 +143,7 @@ public final class HttpServer implements AutoCloseable {
     }
   }
 
-  /// Closes all connections. The caller closes the ports first.
+  /// Closes all connections. The caller must close the ports first.
   @Override
   public synchronized void close() {
     isClosed = true;

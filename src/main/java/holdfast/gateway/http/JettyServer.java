@@ -37,29 +37,31 @@ import org.slf4j.LoggerFactory;
 /// A running Jetty with one `ServerConnector`, which serves the sockets that [HttpServer] accepts.
 /// Thread-safe.
 final class JettyServer {
-  /// Bytes of a request's head. Other programs on the same host may have set large cookies.
+  /// Maximum size of a request's headers. Other applications on the same host may have set large
+  /// cookies.
   static final int HEAD_BYTES_MAX = 16 << 10;
 
-  /// Bytes that HTTP reads at a time.
+  /// The size of the HTTP read buffer.
   static final int INPUT_BUFFER_BYTES = 8 << 10;
 
-  /// Bytes of request bodies that an HTTP/2 client may send ahead: the protocol's default.
+  /// The flow control window for HTTP/2 request bodies. This is the protocol's default.
   private static final int RECEIVE_WINDOW_BYTES = 65_535;
 
-  /// The threads of each `ReadScheduler`. A flood leaves at least half of the processors free.
+  /// The number of threads per `ReadScheduler`. A flood leaves at least half of the CPUs free.
   private static final int READ_THREADS =
       Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
-  /// Jetty's own pool: the acceptor, the selector, and workers for short tasks.
+  /// The size of Jetty's own pool: the acceptor, the selector, and workers for short tasks.
   private static final int POOL_THREADS = 3 + READ_THREADS;
 
-  /// Free buffers that are kept for reuse: the steps between their sizes, the largest, and in all.
+  /// Limits of the buffer pool: the step between buffer sizes, the largest buffer, and the total.
   private static final int BUFFER_STEP_BYTES = 1 << 10;
 
   private static final int BUFFER_BYTES_MAX = 32 << 10;
   private static final int POOLED_BYTES_MAX = 1 << 20;
 
-  /// Accepted sockets that are not in the budget yet. Further ones wait in the kernel.
+  /// Maximum number of accepted sockets that are not charged to the budget yet. Further ones wait
+  /// in the kernel's backlog.
   private static final int HAND_OVERS_MAX = 64;
 
   /// Interval between two checks of the connections' deadlines and charges.
@@ -68,7 +70,7 @@ final class JettyServer {
   /// Interval at which a waiting hand-over checks whether the selector has failed.
   private static final Duration SELECTOR_CHECK_INTERVAL = Duration.ofMillis(100);
 
-  /// Reading continues after this time, even if other threads are still behind.
+  /// Maximum time that reading waits for other threads to catch up.
   private static final Duration BACK_PRESSURE_MAX = Duration.ofSeconds(1);
 
   private static final Logger log = LoggerFactory.getLogger(JettyServer.class);
@@ -135,7 +137,8 @@ final class JettyServer {
             0, BUFFER_STEP_BYTES, BUFFER_BYTES_MAX, -1, POOLED_BYTES_MAX, POOLED_BYTES_MAX));
   }
 
-  /// Returns the protocols. A connection begins with the first, and plain text uses the second.
+  /// Returns the connection factories. Every connection starts with the first one, and plain text
+  /// continues with the second.
   private static List<ConnectionFactory> protocols(HttpServer.Settings settings) {
     ConnectionFactory http1 = new Http1Factory(configuration());
     return settings
@@ -155,8 +158,8 @@ final class JettyServer {
     configuration.setHeaderCacheSize(0);
     configuration.setUseInputDirectByteBuffers(false);
     configuration.setUseOutputDirectByteBuffers(false);
-    // Paths are compared as they came, never decoded or looked up on a disk. The link to a file
-    // ends with its name, which may contain anything.
+    // Paths are compared in raw form, and never decoded or looked up on disk. A file link ends with
+    // the file's name, which may contain any character.
     configuration.setUriCompliance(UriCompliance.UNSAFE);
     return configuration;
   }
@@ -166,7 +169,8 @@ final class JettyServer {
     factory.setInputBufferSize(INPUT_BUFFER_BYTES);
     factory.setInitialSessionRecvWindow(RECEIVE_WINDOW_BYTES);
     factory.setInitialStreamRecvWindow(RECEIVE_WINDOW_BYTES);
-    // A WebSocket has a connection of its own, by which its memory and its user are counted.
+    // Give each WebSocket its own connection, because memory and users are accounted per
+    // connection.
     factory.setConnectProtocolEnabled(false);
     factory.addEventListener(
         new Connection.Listener() {
@@ -178,8 +182,8 @@ final class JettyServer {
     return factory;
   }
 
-  /// Has no port of its own. The ports are open before Jetty is loaded, and are closed and reopened
-  /// while their connections continue.
+  /// A connector without a port of its own. The ports are opened before Jetty is loaded, and can be
+  /// closed and reopened without affecting existing connections.
   private final class Connector extends ServerConnector {
     Connector() {
       super(server, 1, 1, protocols(settings).toArray(ConnectionFactory[]::new));
@@ -202,7 +206,7 @@ final class JettyServer {
     }
   }
 
-  /// Hands a new socket to Jetty. Blocks while Jetty is behind with earlier ones.
+  /// Hands a new socket to Jetty. Blocks while Jetty has too many earlier sockets to register.
   void serve(SocketChannel socket, ConnectionLimit.Ticket ticket) {
     try {
       socket.configureBlocking(false);
@@ -221,7 +225,8 @@ final class JettyServer {
     }
   }
 
-  /// Takes a permit of `handOvers`. Returns false if none may ever become free.
+  /// Acquires a permit from `handOvers`. Returns false if the selector has failed, so that no
+  /// permit may ever be released.
   private boolean awaitHandOver() {
     try {
       while (!handOvers.tryAcquire(SELECTOR_CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -241,7 +246,7 @@ final class JettyServer {
     ticket.release();
   }
 
-  /// Whether the selector has ended unasked. Jetty only logs that.
+  /// Returns whether the selector has stopped unexpectedly. Jetty only logs such a failure.
   boolean hasSelectorFailed() {
     return selectors().stream().anyMatch(selector -> selector.getSelector() == null)
         && connector.isRunning();
@@ -251,9 +256,9 @@ final class JettyServer {
     return List.copyOf(connector.getSelectorManager().getBeans(ManagedSelector.class));
   }
 
-  /// Waits until Jetty's pool, and then the handlers, have begun all tasks that are queued now.
-  /// These tasks free the memory of closed connections, which the budget no longer counts, and
-  /// signed-in users wait in the same queues.
+  /// Waits until Jetty's pool, and then the handlers, have started all tasks that are queued now.
+  /// These tasks free the memory of closed connections, which the budget no longer counts, and the
+  /// tasks of signed-in users wait in the same queues.
   private void awaitQueuedWork() {
     CountDownLatch begun = new CountDownLatch(1);
     try {
@@ -274,7 +279,7 @@ final class JettyServer {
     }
   }
 
-  /// Closes all connections and ends the threads.
+  /// Closes all connections and stops the threads.
   void stop() {
     connections.forEach(ClientEndPoint::close);
     try {

@@ -9,14 +9,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Runs the turns of connections on a few platform threads, round-robin by address. A turn decrypts
-/// and parses one read. In Jetty's own queue, each step of a request would wait behind all
-/// connections of a flood. Thread-safe.
+/// and parses the result of one read. In Jetty's own queue, each step of a request would wait
+/// behind all the connections of a flood. Thread-safe.
 final class ReadScheduler implements AutoCloseable {
-  /// While started connections wait, one in this many turns goes to a new one. A crowd is then
-  /// served in sequence, and most of it waits without memory for TLS and HTTP.
+  /// While established connections are waiting, only one in n turns goes to a new connection. A
+  /// burst of connections is then served in sequence, and most of them wait before they allocate
+  /// memory for TLS and HTTP.
   private static final int TURNS_PER_NEW_CONNECTION = 8;
 
-  /// Tasks between two calls of `backPressure`.
+  /// The number of tasks between two calls of `backPressure`.
   private static final int TASKS_PER_BATCH = 16;
 
   private final int threadsMax;
@@ -31,7 +32,7 @@ final class ReadScheduler implements AutoCloseable {
   private long turns;
   private int busyThreads;
 
-  /// @param backPressure waits for the work that turns have left to other threads
+  /// @param backPressure waits for the work that turns have handed to other threads
   ReadScheduler(String threadName, int threadsMax, Runnable backPressure) {
     this.backPressure = backPressure;
     this.threadsMax = threadsMax;

@@ -10,18 +10,18 @@ import org.eclipse.jetty.util.Callback;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Jetty's handler: checks what every request must satisfy, and passes it to the server's handler.
-/// No refusal repeats input that has not been validated.
+/// The Jetty handler: applies the checks that every request must pass, and then calls the server's
+/// handler. Error responses never echo unvalidated input.
 final class RequestChecks extends Handler.Abstract.NonBlocking {
   private static final Logger log = LoggerFactory.getLogger(RequestChecks.class);
 
   static final int HEADERS_MAX = 100;
 
   private static final String HEAD_LIMITS =
-      "the head of a request may have at most %d bytes and %d headers"
+      "request headers are limited to %d bytes and %d fields"
           .formatted(JettyServer.HEAD_BYTES_MAX, HEADERS_MAX);
 
-  /// A path that a redirect may repeat. Proxies accept only short response heads.
+  /// Matches a path that is safe to echo in a redirect. Proxies accept only short response headers.
   private static final Pattern REDIRECTED_PATH = Pattern.compile("/[!-~]{0,511}+");
 
   private final HostCheck hosts;
@@ -43,11 +43,11 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
     try {
       checkAndHandle(exchange);
     } catch (IOException | InterruptedException e) {
-      log.debug("a request of {} was aborted: {}", exchange.connection().remote(), e.getClass());
+      log.debug("a request from {} was aborted: {}", exchange.connection().remote(), e.getClass());
       exchange.fail(e);
     } catch (RuntimeException | Error e) {
       if (exchange.connection().isOpen()) {
-        log.error("a request of {} ended by a bug", exchange.connection().remote(), e);
+        log.error("internal error in a request from {}", exchange.connection().remote(), e);
       }
       exchange.fail(e);
     }
@@ -61,7 +61,7 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
     } else if (exchange.headerCount() > HEADERS_MAX) {
       exchange.refuse(431, HEAD_LIMITS);
     } else if (!host.isEmpty() && HostCheck.name(host).isEmpty()) {
-      exchange.refuse(400, "the header Host is not a host name or an IP address");
+      exchange.refuse(400, "the Host header is not a host name or an IP address");
     } else if (connection.lacksEncryption()) {
       redirectToTls(exchange);
     } else if (!connection.isEncrypted() && !hosts.accepts(host)) {
@@ -71,7 +71,7 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
     }
   }
 
-  /// Sends a browser to the encrypted page of the host that it asked for.
+  /// Redirects a browser to the HTTPS URL of the host that it requested.
   private static void redirectToTls(Exchange exchange) {
     String why = "this server accepts only encrypted connections from other machines: use https";
     if (exchange.host().isEmpty()) {
@@ -82,7 +82,7 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
     exchange.with("Location", "https://" + exchange.host() + path).refuse(307, why);
   }
 
-  /// Answers a request that Jetty has refused. Jetty's own error page would repeat the request.
+  /// Responds to a request that Jetty has rejected. Jetty's own error page would echo the request.
   static boolean onError(Request request, Response response, Callback callback) {
     int status = response.getStatus();
     String sentence =

@@ -18,15 +18,16 @@ import org.eclipse.jetty.server.NegotiatingServerConnectionFactory;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
-/// Jetty's connection factories for TLS beside plain text. The engines come from
-/// `ServerCertificates`, which renews certificates and chooses the application protocol (ALPN) for
-/// all ports.
+/// Jetty connection factories for serving both TLS and plain text on one port. The engines come
+/// from `ServerCertificates`, which renews certificates and chooses the application protocol (ALPN)
+/// for all ports.
 final class TlsFactories {
   private static final String ALPN = "alpn";
 
   private TlsFactories() {}
 
-  /// Creates the factory that starts TLS if a client does, and else the connector's next protocol.
+  /// Creates the factory that starts TLS if the client does, and otherwise uses the connector's
+  /// next protocol.
   static ConnectionFactory detector(Supplier<SSLEngine> engines) {
     SslContextFactory.Server contexts =
         new SslContextFactory.Server() {
@@ -42,7 +43,7 @@ final class TlsFactories {
         };
     contexts.setSslContext(TlsSettings.emptyContext());
     SslConnectionFactory tls = new SslConnectionFactory(contexts, ALPN);
-    // It would reject a request whose host is not in the certificate.
+    // Jetty's SecureRequestCustomizer would reject a request whose host is not in the certificate.
     tls.setEnsureSecureRequestCustomizer(false);
     return new DetectorConnectionFactory(tls);
   }

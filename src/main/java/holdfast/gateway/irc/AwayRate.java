@@ -2,20 +2,21 @@ package holdfast.gateway.irc;
 
 import java.util.concurrent.TimeUnit;
 
-/// Limits how often others are notified that one account is away or back. Changes that come too
-/// fast are merged into one later notification, so the last state always arrives. Thread-safe.
+/// Limits how often other users are notified that one account is away or back. Rapid changes are
+/// coalesced into one later notification, so the final state is always delivered. Thread-safe.
 final class AwayRate {
-  /// The shortest time between two notifications.
+  /// Minimum interval between notifications.
   private static final long NOTIFY_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// The shortest time between two notifications with a reason, which is unsolicited text.
+  /// Minimum interval between notifications that include a reason, which could be used for spam.
   private static final long REASON_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private long notifiedNanos = System.nanoTime() - NOTIFY_EVERY_NANOS;
   private long reasonNanos = System.nanoTime() - REASON_EVERY_NANOS;
   private boolean isScheduled;
 
-  /// Runs `notification` now or later, unless one is scheduled. It must send the state as of then.
+  /// Runs `notification` now or later, unless one is already scheduled. It must send the state that
+  /// is current when it runs.
   synchronized void onChange(Runnable notification) {
     if (isScheduled) {
       return;
@@ -35,7 +36,7 @@ final class AwayRate {
     notification.run();
   }
 
-  /// Admits a reason. Returns false if the notification may only say that the account is away.
+  /// Returns whether the notification may include the reason, and if so starts a new interval.
   synchronized boolean takeReason() {
     long now = System.nanoTime();
     if (now - reasonNanos < REASON_EVERY_NANOS) {

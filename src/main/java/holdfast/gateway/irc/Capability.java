@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// What a client can ask for with CAP (IRCv3).
+/// The IRCv3 capabilities that a client can request with CAP.
 enum Capability {
   ACCOUNT_NOTIFY("account-notify"),
   ACCOUNT_REGISTRATION("draft/account-registration"),
@@ -32,7 +32,7 @@ enum Capability {
   USERHOST_IN_NAMES("userhost-in-names"),
   SELF_MESSAGE("znc.in/self-message");
 
-  /// Bytes and lines of one message in a `draft/multiline` batch.
+  /// Maximum bytes of one message in a `draft/multiline` batch.
   static final int MULTILINE_BYTES_MAX = 8_192;
 
   static final int MULTILINE_LINES_MAX = 100;
@@ -43,14 +43,14 @@ enum Capability {
     this.text = text;
   }
 
-  /// The capability of this name.
+  /// Returns the capability with this name.
   static Optional<Capability> named(String text) {
     return Arrays.stream(values()).filter(one -> one.text.equals(text)).findFirst();
   }
 
-  /// The list for CAP LS.
+  /// Returns the list for CAP LS.
   ///
-  /// @param withValues the client knows version 302, which has values
+  /// @param withValues whether the client supports CAP version 302, which adds values
   static String offered(boolean withValues) {
     return Arrays.stream(values())
         .map(one -> one.text + (withValues ? one.value() : ""))
@@ -66,7 +66,7 @@ enum Capability {
     };
   }
 
-  /// The names, with spaces between.
+  /// Returns the names, separated by spaces.
   static String join(Collection<Capability> some) {
     return some.stream().map(one -> one.text).collect(Collectors.joining(" "));
   }

@@ -13,13 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// A line from a client.
+/// A parsed line from a client.
 ///
-/// @param tags by name, unescaped
-/// @param command in upper case; empty in an empty line
-/// @param params at most 15 in practice; the last one may have spaces
+/// @param tags the unescaped tag values by name
+/// @param command the command in upper case, or an empty string for an empty line
+/// @param params the parameters, at most 15 in practice; only the last may contain spaces
 record ClientLine(Map<String, String> tags, String command, List<String> params) {
-  /// Other tags are dropped: a line may be kept, and a map of thousands takes 30 times their bytes.
+  /// All other tags are dropped: a line may be retained, and a map of thousands of tags takes 30
+  /// times their size.
   private static final Set<String> KNOWN_TAGS =
       Set.of(
           "label",
@@ -31,29 +32,29 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
           "+draft/unreact",
           "+typing");
 
-  /// Bytes of a line without its tags and without CR LF.
+  /// Maximum bytes of a line, excluding its tags and CR LF.
   static final int BYTES_MAX = 510;
 
-  /// Bytes of a client's tags, with the `@` and the space behind them.
+  /// Maximum bytes of a client's tags, including the leading `@` and the trailing space.
   static final int TAGS_BYTES_MAX = 4_096;
 
-  /// Holdfast writes `/me waves` for what IRC has as an ACTION.
+  /// Holdfast stores an IRC ACTION as a message with this prefix: `/me waves`.
   static final String ME = "/me ";
 
   static final String ACTION = "\u0001ACTION ";
 
-  /// Colours, bold and the like.
+  /// Matches formatting codes such as colours and bold.
   private static final Pattern FORMATTING =
       Pattern.compile(
           "\u0003(\\d{1,2}(,\\d{1,2})?)?|\u0004([0-9a-fA-F]{6}(,[0-9a-fA-F]{6})?)?|[\u0002\u000f\u0011\u0016\u001d\u001e\u001f]");
 
-  /// Why a line cannot be read.
+  /// The reasons why a line cannot be parsed.
   enum Fault {
     TOO_LONG,
     NOT_UTF_8
   }
 
-  /// Why this line cannot be read; empty if it can.
+  /// Returns why this line cannot be parsed, or empty if it can.
   static Optional<Fault> fault(byte[] line) {
     int tags = 0;
     if (line.length > 0 && line[0] == '@') {
@@ -73,7 +74,7 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
     }
   }
 
-  /// Reads a line. A source in front of the command is ignored.
+  /// Parses a line. A source prefix before the command is ignored.
   static ClientLine parse(String text) {
     String rest = text;
     Map<String, String> tags = Map.of();
@@ -94,7 +95,7 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
         break;
       }
       if (command.equals("PASS")) {
-        // irssi sends a password with spaces without the colon before it.
+        // irssi omits the colon before a password that contains spaces.
         params.add(rest);
         break;
       }
@@ -104,7 +105,7 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
     return new ClientLine(tags, command, List.copyOf(params));
   }
 
-  /// `name=value;name`, with escaped values.
+  /// Parses tags of the form `name=value;name`, and unescapes their values.
   private static Map<String, String> parseTags(String text) {
     Map<String, String> tags = new LinkedHashMap<>();
     for (String tag : text.split(";", -1)) {
@@ -157,8 +158,8 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
     return Optional.ofNullable(tags.get(name));
   }
 
-  /// The text of a client's PRIVMSG or NOTICE as the cluster keeps it, without formatting. Empty
-  /// for what programs say to each other (CTCP).
+  /// Converts the text of a PRIVMSG or NOTICE to the form that the cluster stores, without
+  /// formatting codes. Returns empty for CTCP messages other than ACTION.
   static Optional<String> text(String text) {
     String plain = text;
     if (plain.startsWith("\u0001")) {
@@ -170,19 +171,19 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
     return Optional.of(FORMATTING.matcher(plain).replaceAll("").replace("\u0001", ""));
   }
 
-  /// The reason that a client gives for something; empty if nothing is left without formatting.
+  /// Returns a client-supplied reason without formatting codes, or empty if nothing remains.
   static Optional<String> reason(String text) {
     return text(text).map(String::strip).filter(plain -> !plain.isEmpty());
   }
 
-  /// A parameter, from 0; empty if it is missing or has no characters.
+  /// Returns the parameter at a zero-based index, or empty if it is missing or empty.
   Optional<String> param(int index) {
     return index < params.size() && !params.get(index).isEmpty()
         ? Optional.of(params.get(index))
         : Optional.empty();
   }
 
-  /// The parts of a parameter with commas, at most `max`; none if it is missing.
+  /// Splits a comma-separated parameter into at most `max` parts. A missing parameter has no parts.
   List<String> list(int index, int max) {
     return param(index)
         .map(text ->

@@ -8,19 +8,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// How far a device has got in the stream of events. What was written to a connection may never
-/// arrive, so only what the client confirms counts: a PING with the place follows new messages, and
-/// its PONG confirms them. The place is kept as a preference of the account, for the next sign-in
-/// at any server.
+/// Tracks a device's position in the event stream. Data written to a connection may never arrive,
+/// so only a position that the client has confirmed counts: new messages are followed by a PING
+/// that carries their cursor, and the PONG confirms it. The cursor is stored as a preference of the
+/// account, so the next sign-in on any server can resume there.
 ///
 /// Thread-safe.
 final class DevicePlace {
-  /// The shortest time between two PINGs. irssi sends nothing that its user writes until it has
-  /// sent no other line, not even a PONG, for 2.2 s.
+  /// Minimum interval between PINGs. irssi holds back its user's input until it has sent no other
+  /// line, not even a PONG, for 2.2 s.
   private static final long ASK_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-  /// The shortest time between two writes of the place. What a client had in both times before its
-  /// server died comes again.
+  /// Minimum interval between writes of the cursor. If the server crashes, the client receives the
+  /// messages of the last PING interval and the last store interval again.
   private static final long STORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final String PREFERENCE = "irc.";
@@ -41,16 +41,16 @@ final class DevicePlace {
     this.client = client;
   }
 
-  /// The stored place of a device.
+  /// Returns the stored cursor of a device.
   static Optional<String> of(Map<String, String> preferences, String device) {
     return Optional.ofNullable(preferences.get(PREFERENCE + device));
   }
 
-  /// Everything up to `cursor` was written. Returns a PING to follow it, or nothing if one comes
-  /// later.
+  /// Records that everything up to `cursor` was written. Returns the PING to send next, or empty if
+  /// the PING is deferred or not needed.
   Optional<ServerLine> onShown(String cursor) {
     if (client.isGuest()) {
-      // There is no next sign-in.
+      // A guest never signs in again.
       return Optional.empty();
     }
     synchronized (this) {
@@ -79,7 +79,7 @@ final class DevicePlace {
     return shown.equals(asked) ? Optional.empty() : Optional.of(ping());
   }
 
-  /// The client has answered a PING.
+  /// Records the cursor that the client has confirmed with PONG.
   synchronized void onPong(String cursor) {
     boolean isNews =
         !asked.isEmpty()
@@ -96,7 +96,8 @@ final class DevicePlace {
     }
   }
 
-  /// Runs beside the client's thread, which goes on answering while the cluster has no primary.
+  /// Stores the confirmed cursor. Runs on its own thread, so that the connection stays responsive
+  /// while the cluster has no primary.
   private void store() {
     String place;
     synchronized (this) {

@@ -14,17 +14,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Shows events and messages as lines, for all clients that see the same bytes.
+/// Formats events and messages as IRC lines. Clients with equal instances share one encoding of
+/// each event.
 ///
-/// @param nick who is told; empty where it makes no difference
-/// @param session signs the links to files; empty like `nick`
+/// @param nick the receiver's nick, or an empty string if the lines do not depend on it
+/// @param session the session that signs file links, or empty if the lines have none
 record EventLines(
     IrcConnection.Shared shared,
     String nick,
     Set<Capability> capabilities,
     Optional<ChatSession> session)
     implements SharedEvent.Format {
-  /// The capabilities that these lines depend on. Clients that differ in others share an encoding.
+  /// The capabilities that affect these lines. Clients that differ only in other capabilities share
+  /// an encoding.
   static final Set<Capability> CAPABILITIES =
       Set.of(
           Capability.ACCOUNT_TAG,
@@ -36,23 +38,24 @@ record EventLines(
           Capability.MULTILINE,
           Capability.SERVER_TIME);
 
-  /// A room's message with more characters is encoded once for all receivers. What only one of them
-  /// sees follows it in lines of its own.
+  /// A room message longer than this is encoded once for all receivers. The receiver-specific parts
+  /// follow in separate lines.
   private static final int PERSONAL_CHARS_MAX = 400;
 
-  /// Lines for the clients of one account.
+  /// Returns the format that is specific to `client`.
   static EventLines of(IrcClient client) {
     return new EventLines(
         client.shared(), client.nick(), client.eventCapabilities(), Optional.of(client.session()));
   }
 
-  /// These lines for every client with the same capabilities.
+  /// Returns the format that all clients with the same capabilities share.
   EventLines forAnybody() {
     return new EventLines(shared, "", capabilities, Optional.empty());
   }
 
-  /// The most widely shared format that shows `message` correctly. Links are signed for a session,
-  /// and direct messages and messages that notify the receiver name it.
+  /// Returns the most widely shared format that shows `message` correctly. File links are signed
+  /// per session. Direct messages, and messages that notify the receiver, contain the receiver's
+  /// nick.
   EventLines sharedFor(ServerEvent.Message message) {
     if (isLong(message)) {
       return forAnybody();
@@ -69,7 +72,8 @@ record EventLines(
     return message.conversation().startsWith("#") && message.text().length() > PERSONAL_CHARS_MAX;
   }
 
-  /// The lines that follow `sharedFor(message)` for this account: links, and its name as an alert.
+  /// Returns the receiver-specific lines that follow a long message: file links, and the receiver's
+  /// nick if the message should alert them.
   List<ServerLine> personalLines(ServerEvent.Message message) {
     if (!isLong(message) || (message.files().isEmpty() && !message.isFor(nick))) {
       return List.of();
@@ -90,7 +94,8 @@ record EventLines(
     return ServerLine.encode(lines(event), capabilities);
   }
 
-  /// The lines of an event. `EventStream` shows the other kinds itself, for each client.
+  /// Returns the lines of an event. `EventStream` formats the remaining event types itself, per
+  /// client.
   List<ServerLine> lines(ServerEvent event) {
     String server = shared.name();
     return switch (event) {
@@ -173,7 +178,8 @@ record EventLines(
     return Map.of("time", ServerLine.time(time));
   }
 
-  /// What the account was before is not known: what it is not any more is taken away.
+  /// Returns the MODE line for a role change. The previous role is unknown, so the line removes
+  /// every higher mode.
   private static ServerLine role(String by, ServerEvent.Room event) {
     String name = event.username();
     return switch (event.role().orElse("")) {
@@ -183,7 +189,7 @@ record EventLines(
     };
   }
 
-  /// The line that `name` has joined a room.
+  /// Returns the JOIN line for `name`.
   ServerLine join(String name, boolean isGuest, String room) {
     return new ServerLine(
         isGuest ? Map.of() : Map.of("account", name),
@@ -196,10 +202,10 @@ record EventLines(
 
   // ---- messages
 
-  /// A message as it is in an event or in history.
+  /// A message from an event or from history.
   ///
-  /// @param conversation `#room` or `@account`, as the receiver names it
-  /// @param notifies the receiver is to be alerted
+  /// @param conversation `#room` or `@account`, from the receiver's point of view
+  /// @param notifies whether the message should alert the receiver
   private record Message(
       String conversation,
       long seq,
@@ -211,7 +217,7 @@ record EventLines(
       boolean notice,
       boolean notifies) {}
 
-  /// The lines of a message from history.
+  /// Returns the lines of a message from history.
   List<ServerLine> message(String conversation, OkPayload.HistoryMessage m) {
     return message(
         new Message(
@@ -226,7 +232,7 @@ record EventLines(
             false));
   }
 
-  /// The text, and a line with a link for each file.
+  /// Returns the text, followed by a line with a link for each file.
   private String withFiles(String text, List<OkPayload.FileInfo> files) {
     if (files.isEmpty()) {
       return text;
@@ -242,8 +248,8 @@ record EventLines(
     return lines;
   }
 
-  /// One line for each of the message's own, and more for long ones. Several lines are a batch for
-  /// clients that know that form. Only the first line has the message's id.
+  /// Returns one IRC line per line of the message, with long lines wrapped. Clients that support
+  /// `draft/multiline` get several lines as a batch. Only the first line carries the message's id.
   private List<ServerLine> message(Message message) {
     String conversation = message.conversation();
     MessageId id = MessageId.of(conversation, nick, message.seq(), message.time());
@@ -258,7 +264,7 @@ record EventLines(
     answered.ifPresent(other -> tags.put("+draft/reply", other.id().toString()));
     String text = answered.map(other -> addressed(message, other.sender())).orElse(message.text());
     if (message.notifies() && !hasNick(text)) {
-      text += " (@" + nick + ")"; // IRC clients alert to their user's name only.
+      text += " (@" + nick + ")"; // IRC clients alert only on their user's nick.
     }
     List<ServerLine> plain =
         plain(conversation, message.sender(), message.notice() ? "NOTICE" : "PRIVMSG", text);
@@ -279,8 +285,8 @@ record EventLines(
     return lines;
   }
 
-  /// The text of an answer. Clients that do not show what it refers to get it as people write it on
-  /// IRC: with the other's name in front.
+  /// Returns the text of a reply. For clients that cannot show the original message, prefixes the
+  /// nick of its sender, as is customary on IRC.
   private String addressed(Message message, String other) {
     String text = message.text();
     boolean isClear =
@@ -292,7 +298,8 @@ record EventLines(
     return isClear ? text : other + ": " + text;
   }
 
-  /// Whether `text` has the receiver's name as a word, which is what IRC clients look for.
+  /// Returns whether `text` contains the receiver's nick as a word, which is what makes IRC clients
+  /// alert.
   private boolean hasNick(String text) {
     return Pattern.compile("(?i)(?<![\\w-])" + Pattern.quote(nick) + "(?![\\w-])")
         .matcher(text)
@@ -303,7 +310,7 @@ record EventLines(
     return capabilities.contains(Capability.MULTILINE) && capabilities.contains(Capability.BATCH);
   }
 
-  /// A text that `sender` wrote in a conversation, without tags.
+  /// Returns the untagged lines for a text that `sender` wrote in a conversation.
   List<ServerLine> plain(String conversation, String sender, String command, String text) {
     String source = shared.source(sender);
     String target = target(conversation, sender);
@@ -313,7 +320,7 @@ record EventLines(
         .toList();
   }
 
-  /// Where something that `sender` did in a conversation is shown.
+  /// Returns the IRC target (a channel or a nick) for an action of `sender` in a conversation.
   String target(String conversation, String sender) {
     if (conversation.startsWith("#")) {
       return conversation;

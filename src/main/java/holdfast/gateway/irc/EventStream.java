@@ -12,10 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Decides which events an IRC client sees, and shows them as lines. What the client missed comes
-/// as messages only: rooms are shown as they are now.
+/// Decides which events an IRC client sees, and formats them as lines. Of the events that the
+/// client missed, only messages are replayed, because the welcome already shows the current state
+/// of its rooms.
 final class EventStream {
-  /// Older messages have their age in hours.
+  /// The age of an older message is shown in hours instead of minutes.
   private static final int MINUTES_MAX = 120;
 
   private static final byte[] NOTHING = {};
@@ -23,13 +24,13 @@ final class EventStream {
   private final IrcClient client;
   private final DevicePlace place;
 
-  /// Events are shown. Before that, the client is still being told of its rooms.
+  /// Whether events are delivered. False while the client is still receiving its list of rooms.
   private volatile boolean isOpen;
 
-  /// The last user who was shown as gone, and by which command.
+  /// Identifies the last QUIT that was sent: the user, and the log entry that caused it.
   private volatile String lastQuit = "";
 
-  /// Events up to this cursor happened before the client was told of its rooms.
+  /// Events up to this cursor happened before the client received its list of rooms.
   private volatile String missedUntil = "";
 
   EventStream(IrcClient client) {
@@ -41,15 +42,16 @@ final class EventStream {
     return place;
   }
 
-  /// From now on events are shown.
+  /// Starts delivering events.
   ///
-  /// @param until the last one that is older than what the client was told of its rooms
+  /// @param until the cursor of the last event that precedes the client's list of rooms
   void open(String until) {
     missedUntil = until;
     isOpen = true;
   }
 
-  /// The lines that show an event. Called on the replica thread, or while the client catches up.
+  /// Returns the encoded lines of an event. Called on the replica thread, or while the client
+  /// catches up.
   byte[] event(SharedEvent event) {
     if (!isOpen) {
       return NOTHING;
@@ -112,7 +114,7 @@ final class EventStream {
       lines = join(lines, show(message.cursor(), personal));
     }
     if (client.has(Capability.CHATHISTORY)) {
-      // It keeps its place itself.
+      // Such a client tracks its own position.
       return lines;
     }
     Optional<ServerLine> ping = place.onShown(message.cursor());
@@ -124,7 +126,8 @@ final class EventStream {
     return ping.isEmpty() ? lines : join(lines, encode(ping.get()));
   }
 
-  /// The lines of an event, or nothing if they belong to an answer.
+  /// Returns the encoded lines of an event. If the event belongs to a labeled reply, adds the lines
+  /// to that reply instead and returns no bytes.
   private byte[] show(SharedEvent event, String cursor, EventLines format) {
     Optional<Reply> asker = client.askerOf(cursor);
     boolean isToSelf =
@@ -144,15 +147,15 @@ final class EventStream {
     return isToSelf ? join(lines, lines) : lines;
   }
 
-  /// Shows the lines, or adds them to the answer that they belong to.
+  /// Returns the encoded lines, or adds them to the labeled reply that they belong to.
   private byte[] show(String cursor, List<ServerLine> lines) {
     Optional<Reply> asker = client.askerOf(cursor);
     asker.ifPresent(reply -> lines.forEach(reply::line));
     return asker.isPresent() ? NOTHING : client.encode(lines);
   }
 
-  /// A client without echo-message shows its own messages when they are typed. Those to oneself
-  /// arrive all the same.
+  /// Returns whether the client has already displayed this message. A client without `echo-message`
+  /// displays its own messages as they are typed. Messages to oneself are still delivered.
   private boolean isShownAlready(ServerEvent.Message message) {
     if (client.has(Capability.ECHO_MESSAGE) || message.requestId().isEmpty()) {
       return false;
@@ -164,8 +167,8 @@ final class EventStream {
         : client.isOwn(request) && !isToSelf;
   }
 
-  /// Whether the client was told already that this user is gone: IRC says it once, not for each
-  /// room.
+  /// Returns whether the client was already sent this user's QUIT. IRC sends QUIT once, not once
+  /// per room.
   private boolean isQuitShown(ServerEvent.Room room) {
     if (!room.gone()) {
       return false;
@@ -189,7 +192,7 @@ final class EventStream {
           if (!client.rooms().add(room.room())) {
             return NOTHING;
           }
-          // The account has entered elsewhere. Topic and names follow the line that says so.
+          // The account joined from another client. Send the topic and names after the JOIN line.
           client.tell(reply -> {
             reply.awaitEvents(() -> {});
             new Rooms(reply).topicAndNames(room.room());
@@ -219,7 +222,7 @@ final class EventStream {
     return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
   }
 
-  /// The account has read on, perhaps on another device.
+  /// Handles a read marker that has advanced, possibly on another device.
   private byte[] read(ServerEvent.Read read) {
     String conversation = read.conversation();
     boolean isNews =
@@ -230,9 +233,9 @@ final class EventStream {
     return NOTHING;
   }
 
-  // ---- what happens to messages that the client has
+  // ---- changes to earlier messages
 
-  /// IRC has no form for an edit: it is shown as a notice that refers to the message.
+  /// Sends an edit as a NOTICE that refers to the message, because IRC has no edits.
   private byte[] edited(ServerEvent.MessageEdited event) {
     String conversation = event.conversation();
     lookUp(
@@ -254,7 +257,7 @@ final class EventStream {
     return NOTHING;
   }
 
-  /// Returns the lines that can be shown now.
+  /// Returns the lines for a deletion that can be sent now. Lines that need a lookup follow later.
   private List<ServerLine> deleted(ServerEvent.MessageDeleted event) {
     String source = client.shared().source(event.by());
     String target = EventLines.of(client).target(event.conversation(), event.by());
@@ -275,7 +278,7 @@ final class EventStream {
         .toList();
   }
 
-  /// What clients without redaction are told: they still show the text.
+  /// Returns the notice for clients without redaction, which still display the deleted text.
   private String deletion(ServerEvent.MessageDeleted event, OkPayload.HistoryMessage last) {
     int count = event.seqs().size();
     String whose = last.sender().equals(event.by()) ? "my" : last.sender() + "'s";
@@ -287,8 +290,8 @@ final class EventStream {
             event.reason().map(": "::concat).orElse(""));
   }
 
-  /// Returns the line, if it can be shown now. Without echo-message the client has shown its own
-  /// reaction already.
+  /// Returns the line for a reaction if it can be sent now. A client without `echo-message` has
+  /// already displayed its own reaction.
   private List<ServerLine> reaction(ServerEvent.Reaction event) {
     boolean isOwn = event.username().equals(client.nick());
     if (!client.has(Capability.MESSAGE_TAGS) || (isOwn && !client.has(Capability.ECHO_MESSAGE))) {
@@ -313,8 +316,8 @@ final class EventStream {
     return MessageId.of(conversation, client.nick(), message.seq(), message.time()).toString();
   }
 
-  /// Returns the line about a message. Events name it by its `seq` only, and IRC by its id: if it
-  /// was not shown lately, this returns nothing, and the line is sent a little later.
+  /// Returns a line that refers to a message by its msgid. Events carry only the `seq`, so unless
+  /// the message was delivered recently, this method returns no line and sends it after a lookup.
   private List<ServerLine> withId(
       String conversation, long seq, Function<String, ServerLine> line) {
     Optional<MessageId.Shown> known =
@@ -325,7 +328,8 @@ final class EventStream {
     return known.map(shown -> List.of(line.apply(shown.id().toString()))).orElse(List.of());
   }
 
-  /// Sends lines about a message once it is found, perhaps without its text.
+  /// Looks up a message in the background, and then sends the lines about it. The message may have
+  /// been deleted.
   private void lookUp(
       String conversation, long seq, Function<OkPayload.HistoryMessage, List<ServerLine>> lines) {
     client.tell(reply -> {

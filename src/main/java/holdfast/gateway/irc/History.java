@@ -16,13 +16,13 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/// CHATHISTORY and MARKREAD (IRCv3). An instance finds the messages of one conversation by id or
-/// time, always the oldest first and without the deleted ones.
+/// Handles CHATHISTORY and MARKREAD (IRCv3). An instance finds the messages of one conversation by
+/// id or time. Results are oldest first and exclude deleted messages.
 final class History {
-  /// Messages of one answer, as 005 says.
+  /// Maximum number of messages per reply, as advertised in ISUPPORT (005).
   private static final int MESSAGES_MAX = 200;
 
-  /// Characters of the messages that are kept for one answer. It ends early beyond.
+  /// A reply ends early once its messages have this many characters.
   private static final int TEXT_MAX = 256 << 10;
 
   private static final String COMMAND = "CHATHISTORY";
@@ -32,12 +32,12 @@ final class History {
   private final Reply reply;
   private final String conversation;
 
-  /// A place in a conversation: a message, or a time.
+  /// A position in a conversation: either a message or a time.
   ///
-  /// @param seq of the message; empty: the place is a time
-  /// @param time ms since the epoch
+  /// @param seq the message's `seq`, or empty if the position is a time
+  /// @param time milliseconds since the epoch
   record Reference(Optional<Long> seq, long time) {
-    /// Before all messages.
+    /// The position before all messages.
     static final Reference BEGINNING = new Reference(Optional.of(0L), 0);
 
     static Optional<Reference> parse(String text) {
@@ -51,7 +51,7 @@ final class History {
       return Optional.empty();
     }
 
-    /// A time as in `server-time`.
+    /// Parses a timestamp in the format of `server-time`.
     static Optional<Long> time(String text) {
       try {
         return Optional.of(Instant.parse(text).toEpochMilli()).filter(ms -> ms >= 0);
@@ -74,7 +74,7 @@ final class History {
       reply.fail(COMMAND, "INVALID_PARAMS", what.isEmpty() ? "*" : what, "Unknown command");
       return;
     }
-    // The references stand between the target, which TARGETS lacks, and the limit.
+    // The references come between the target, which TARGETS does not have, and the limit.
     int first = what.equals("TARGETS") ? 1 : 2;
     int last = what.equals("BETWEEN") ? 4 : 3;
     if (line.params().size() <= last) {
@@ -87,7 +87,7 @@ final class History {
       (isAll ? Optional.of(Reference.BEGINNING) : Reference.parse(text)).ifPresent(from::add);
     }
     if (from.size() < last - first || !line.params().get(last).matches("\\d{1,9}")) {
-      reply.fail(COMMAND, "INVALID_PARAMS", what, "Give msgid=… or timestamp=…, and a number");
+      reply.fail(COMMAND, "INVALID_PARAMS", what, "Expected msgid=… or timestamp=…, and a limit");
       return;
     }
     int limit = Math.clamp(Long.parseLong(line.params().get(last)), 1, MESSAGES_MAX);
@@ -113,7 +113,7 @@ final class History {
     }
   }
 
-  /// @param type the type of the batch, with its parameters
+  /// @param type the batch type, followed by its parameters
   private static void batch(Reply reply, List<String> type, Stream<ServerLine> lines) {
     String name = reply.client().newBatch();
     reply.line("BATCH", Stream.concat(Stream.of("+" + name), type.stream()).toArray(String[]::new));
@@ -133,7 +133,7 @@ final class History {
         all.addAll(since(seq, limit - all.size()));
         yield all;
       }
-      // BETWEEN leaves both ends out, and counts from the first reference.
+      // BETWEEN excludes both ends, and applies the limit from the first reference.
       default -> {
         long one = firstFrom(first);
         long two = firstFrom(from.get(1));
@@ -161,7 +161,7 @@ final class History {
             return row.last().isEmpty() || time.applyAsLong(row) > since;
           });
     } catch (Refusal _) {
-      // What was found so far is shown.
+      // Send the conversations found so far.
     }
     String server = reply.client().server();
     batch(
@@ -179,8 +179,8 @@ final class History {
                     ServerLine.time(time.applyAsLong(row)))));
   }
 
-  /// Passes the account's conversations to `each`, newest first. Ends with the page in which it
-  /// returns false.
+  /// Passes the account's conversations to `each`, newest first. Stops after the page in which
+  /// `each` returns false.
   static void conversations(Reply reply, Predicate<OkPayload.Conversation> each) throws Refusal {
     Optional<String> after = Optional.empty();
     do {
@@ -198,17 +198,20 @@ final class History {
 
   // ---- finding messages
 
-  /// The seq of the first message at or behind the place; one more than the last, if there is none.
+  /// Returns the seq of the first message at or after `position`, or the last seq plus one if there
+  /// is none.
   private long firstFrom(Reference place) throws Refusal {
     return place.seq().isPresent() ? place.seq().get() : firstSince(place.time());
   }
 
-  /// The seq of the first message behind the place, which is behind all of its millisecond.
+  /// Returns the seq of the first message after `position`. A time is after all messages of its
+  /// millisecond.
   private long firstBehind(Reference place) throws Refusal {
     return place.seq().isPresent() ? place.seq().get() + 1 : firstSince(place.time() + 1);
   }
 
-  /// A binary search: the time never decreases with the seq. The result is in [low, high].
+  /// Returns the seq of the first message at or after `time`. Uses binary search, since times never
+  /// decrease with the seq. Invariant: the result is in [low, high].
   private long firstSince(long time) throws Refusal {
     List<HistoryMessage> newest = page(Optional.empty(), Optional.empty(), 1).messages();
     long low = 1;
@@ -226,12 +229,13 @@ final class History {
     return low;
   }
 
-  /// The message with this seq, or else the newest before it. It may be a deleted one.
+  /// Returns the message with this seq, or else the newest one before it. The message may be
+  /// deleted.
   Optional<HistoryMessage> atOrBefore(long seq) throws Refusal {
     return page(Optional.of(seq + 1), Optional.empty(), 1).messages().stream().findFirst();
   }
 
-  /// The newest messages with a smaller seq than `before` and a larger one than `after`.
+  /// Returns the newest messages whose seq is strictly between `after` and `before`.
   private List<HistoryMessage> before(long before, long after, int limit) throws Refusal {
     List<HistoryMessage> found = new ArrayList<>();
     long next = before;
@@ -250,7 +254,7 @@ final class History {
     return found.reversed();
   }
 
-  /// The oldest messages from `seq` on.
+  /// Returns the oldest messages, starting at `seq`.
   private List<HistoryMessage> since(long seq, int limit) throws Refusal {
     List<HistoryMessage> found = new ArrayList<>();
     long after = Math.max(0, seq - 1);
@@ -268,8 +272,9 @@ final class History {
     return found;
   }
 
-  /// Adds a message unless it is deleted. Returns false instead if `found` is full. A client may go
-  /// on by time, so an answer ends with the last message of a millisecond.
+  /// Adds a message unless it is deleted. Returns false, without adding it, if `found` is full. A
+  /// client may request the next page by time, so a reply never ends in the middle of a
+  /// millisecond.
   private static boolean add(List<HistoryMessage> found, int limit, HistoryMessage next) {
     int text = found.stream().mapToInt(message -> message.text().length()).sum();
     if ((found.size() >= limit || text >= TEXT_MAX) && found.getLast().time() != next.time()) {
@@ -301,7 +306,7 @@ final class History {
     } else if (line.param(1).isEmpty()) {
       reply.client().markers().show(reply, conversation.get());
     } else if (until.isEmpty()) {
-      reply.fail("MARKREAD", "INVALID_PARAMS", line.param(1).get(), "Give timestamp=…");
+      reply.fail("MARKREAD", "INVALID_PARAMS", line.param(1).get(), "Expected timestamp=…");
     } else {
       new History(reply, conversation.get()).markRead(until.get());
     }

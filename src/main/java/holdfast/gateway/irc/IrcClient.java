@@ -21,17 +21,17 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The state of one IRC client. Commands change it on the connection's thread, and lookups for
-/// events on a virtual thread that exists only while there is work; one at a time. Events read it
-/// on the replica thread.
+/// The state of one IRC client. Commands change it on the connection's thread. Lookups for events
+/// change it on a virtual thread that exists only while there is work. The two never run
+/// concurrently. Events read the state on the replica thread.
 final class IrcClient {
-  /// Marks the requests of IRC clients in `request_id`.
+  /// The prefix of the `request_id`s of IRC clients.
   private static final String REQUESTS = "irc.";
 
-  /// Memory of a task that waits or runs, with the stack of its thread.
+  /// Estimated memory of a queued or running task, including its thread's stack.
   private static final int TASK_BYTES = 3 << 10;
 
-  /// Tasks that may wait; a client whose events cause more is disconnected.
+  /// Maximum number of queued tasks. A client whose events cause more is disconnected.
   private static final int TASKS_MAX = 4_096;
 
   /// Interval at which a waiting thread checks whether the connection is closed.
@@ -46,13 +46,13 @@ final class IrcClient {
   private final AtomicLong requests = new AtomicLong();
   private final AtomicLong batches = new AtomicLong();
 
-  /// The rooms whose window the client has open.
+  /// The rooms that the client has been sent a JOIN for.
   private final Set<String> rooms = ConcurrentHashMap.newKeySet();
 
-  /// The names that the client has given to MONITOR.
+  /// The nicks that the client watches with MONITOR.
   private final Set<String> monitored = ConcurrentHashMap.newKeySet();
 
-  /// Lookups for events that have not begun. Guarded by itself, as is `hasThread`.
+  /// Queued lookups for events. This queue's lock guards the queue and `hasThread`.
   private final Queue<Runnable> tasks = new ArrayDeque<>(2);
 
   private boolean hasThread;
@@ -67,16 +67,17 @@ final class IrcClient {
   private volatile boolean isWelcome;
   private volatile Profiles.Profile profile = new Profiles.Profile("", "", Optional.empty());
 
-  /// The reply that gets the events which it causes.
+  /// The labeled reply that collects the events caused by its write.
   private volatile Optional<Reply> asker = Optional.empty();
 
   /// The account that is signed in.
   ///
-  /// @param device one of the account's devices; each has a place in the stream of events
-  /// @param connection tells this connection from the device's earlier ones
-  /// @param token for a further LOGIN on this connection
-  /// @param cursor where the stream of events was at the sign-in
-  /// @param guest without a password: the account ends with the connection, and IRC calls it none
+  /// @param device the name of the device; each device of an account has its own event cursor
+  /// @param connection distinguishes this connection from the device's earlier ones
+  /// @param token the token for another LOGIN on this connection
+  /// @param cursor the position of the event stream at sign-in
+  /// @param guest whether the account has no password. It then ends with the connection, and IRC
+  ///   treats the user as having no account.
   record SignedIn(
       String username,
       String device,
@@ -136,7 +137,7 @@ final class IrcClient {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /// The client's capabilities that change how events are encoded.
+  /// Returns the client's capabilities that affect how events are encoded.
   Set<Capability> eventCapabilities() {
     return eventCapabilities;
   }
@@ -145,7 +146,7 @@ final class IrcClient {
     return capabilities.contains(capability);
   }
 
-  /// The nick, which is the account's name once it has signed in; `*` before there is one.
+  /// Returns the nick, or `*` if there is none yet. After sign-in, the nick is the account's name.
   String nick() {
     return nick;
   }
@@ -158,7 +159,7 @@ final class IrcClient {
     return account;
   }
 
-  /// Whether the user has entered without a password.
+  /// Returns whether the user has signed in as a guest, without a password.
   boolean isGuest() {
     return account.filter(SignedIn::guest).isPresent();
   }
@@ -167,7 +168,7 @@ final class IrcClient {
     account = Optional.of(signedIn);
   }
 
-  /// Whether the client has been welcomed, and may use all commands.
+  /// Returns whether the client has completed IRC registration, and may use all commands.
   boolean isWelcome() {
     return isWelcome;
   }
@@ -181,7 +182,7 @@ final class IrcClient {
     }
   }
 
-  /// What the client says about its user.
+  /// Returns the profile that the client has set for its user.
   Profiles.Profile profile() {
     return profile;
   }
@@ -190,19 +191,19 @@ final class IrcClient {
     profile = said;
   }
 
-  /// How lines name this user as their source.
+  /// Returns this user's source prefix, `nick!user@host`.
   String source() {
     return shared.source(nick);
   }
 
   // ---- requests
 
-  /// The header of a write that is made once, however often it is repeated.
+  /// Returns a header with a new request_id, which makes a write idempotent.
   RequestHeader newWrite() {
     return RequestHeader.of(connectionPrefix() + requests.incrementAndGet());
   }
 
-  /// A name for a batch of lines.
+  /// Returns a new name for a batch of lines.
   String newBatch() {
     return Long.toString(batches.incrementAndGet(), Character.MAX_RADIX);
   }
@@ -211,34 +212,34 @@ final class IrcClient {
     asker = reply;
   }
 
-  /// The answer that an event belongs to, if it does.
+  /// Returns the labeled reply that the event at `cursor` belongs to, if any.
   Optional<Reply> askerOf(String cursor) {
     return asker.filter(reply -> reply.isCauseOf(cursor));
   }
 
-  /// Begins the ids of this connection's requests.
+  /// Returns the prefix of this connection's request ids.
   private String connectionPrefix() {
     return account.map(own -> devicePrefix() + own.connection() + ".").orElse(REQUESTS);
   }
 
-  /// Begins the ids of this device's requests, on all its connections.
+  /// Returns the prefix of this device's request ids, on all its connections.
   private String devicePrefix() {
     return account.map(own -> REQUESTS + own.device() + ".").orElse(REQUESTS);
   }
 
-  /// Whether this connection sent the request.
+  /// Returns whether this connection sent the request.
   boolean isOwn(String requestId) {
     return requestId.startsWith(connectionPrefix());
   }
 
-  /// Whether this device sent the request, on this connection or an earlier one.
+  /// Returns whether this device sent the request, on this connection or an earlier one.
   boolean isOfDevice(String requestId) {
     return requestId.startsWith(devicePrefix());
   }
 
   // ---- the thread
 
-  /// Runs a command on the calling thread, after the tasks that wait.
+  /// Runs a command on the calling thread, after the queued tasks.
   void runCommand(Runnable command) {
     turn.lock();
     try {
@@ -249,7 +250,7 @@ final class IrcClient {
     }
   }
 
-  /// Runs a task, which may block, after the earlier ones. Never blocks.
+  /// Queues a task to run after the earlier ones. The task may block; this method never does.
   private void execute(Runnable task) {
     boolean isFull;
     synchronized (tasks) {
@@ -269,7 +270,7 @@ final class IrcClient {
     }
   }
 
-  /// Sends lines that no command has asked for, and that need requests. Never blocks.
+  /// Queues work that sends unsolicited lines and needs requests to build them. Never blocks.
   void tell(Consumer<Reply> work) {
     execute(() -> new Reply(this, 0).run(work));
   }
@@ -286,7 +287,7 @@ final class IrcClient {
     }
   }
 
-  /// Runs the tasks that wait now. Only within a command or a task.
+  /// Runs the tasks that are queued now. May only be called from a command or a task.
   void runWaiting() {
     int count;
     synchronized (tasks) {
@@ -298,12 +299,12 @@ final class IrcClient {
         task = tasks.poll();
       }
       if (task == null) {
-        return; // A task has called this method, too.
+        return; // A nested call has already run the rest.
       }
       try {
         task.run();
       } catch (RuntimeException | Error e) {
-        log.error("IRC client {} is disconnected because of a bug", channel.remote(), e);
+        log.error("internal error: closed the connection of IRC client {}", channel.remote(), e);
         channel.close();
       } finally {
         channel.memory().add(-TASK_BYTES);
@@ -311,14 +312,14 @@ final class IrcClient {
     }
   }
 
-  /// Runs a task on a virtual thread of its own, later.
+  /// Runs a task on its own virtual thread after `ms` milliseconds.
   static void later(long ms, Runnable task) {
     CompletableFuture.delayedExecutor(
             ms, TimeUnit.MILLISECONDS, work -> Thread.ofVirtual().name("irc-later").start(work))
         .execute(task);
   }
 
-  /// Runs `begin`, and waits until the future that it was given is complete.
+  /// Passes a new future to `begin`, and waits until that future completes.
   ///
   /// @throws CancellationException if the connection is closed, or closes meanwhile
   <T> T await(Consumer<CompletableFuture<T>> begin) {
@@ -326,7 +327,7 @@ final class IrcClient {
     if (!channel.isClosed()) {
       begin.accept(result);
     }
-    // The session does not answer all requests of a closed connection.
+    // Poll, because the session does not respond to all requests of a closed connection.
     while (!result.isDone() && !channel.isClosed()) {
       try {
         return result.get(CHECK_MS, TimeUnit.MILLISECONDS);
@@ -357,7 +358,7 @@ final class IrcClient {
     channel.flush();
   }
 
-  /// Queues lines for the next flush. A client that does not take them is disconnected.
+  /// Queues lines for the next flush. Disconnects the client if its queue is full.
   void queue(List<ServerLine> lines) {
     if (!lines.isEmpty() && !channel.isClosed() && !channel.send(encode(lines))) {
       channel.close();

@@ -18,30 +18,31 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/// The IRC protocol on one connection. Each line is answered before the next one is read, so that
-/// nothing overtakes anything, not even while a password is hashed.
+/// The IRC protocol on one connection. Each line is handled completely before the next one is read,
+/// so commands take effect in order, even while a password is being hashed.
 public final class IrcConnection implements LineHandler, ClientProtocol {
-  /// A line with more bytes closes the connection; one beyond the protocol's own limits is skipped.
+  /// A longer line closes the connection. A line that exceeds only IRC's own limits is skipped.
   public static final int LINE_BYTES_MAX = 64 << 10;
 
-  /// Its objects, and what a client may have said before it has signed in.
+  /// Estimated memory of this connection's objects, and of the input it may retain before sign-in.
   private static final int OWN_BYTES = 6 << 10;
 
-  /// Methods of HTTP: a web page must not have a browser speak to this port.
+  /// HTTP methods close the connection, so that a web page cannot make a browser send commands to
+  /// this port.
   private static final Set<String> HTTP =
       Set.of("GET", "POST", "PUT", "HEAD", "OPTIONS", "DELETE", "PATCH", "CONNECT");
 
-  /// IRC clients answer PING by themselves, so that one whose machine has gone is noticed soon.
+  /// The idle timeout. It can be short, because IRC clients respond to PING automatically.
   private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
 
-  /// The reason for closing is on its way by then.
+  /// The delay before closing the connection after a notice, so that the notice is sent first.
   private static final long LEAVE_PAUSE_MS = 100;
 
   /// Commands that are allowed before the welcome, and may send requests.
   private static final Set<String> BEFORE_WELCOME =
       Set.of("CAP", "AUTHENTICATE", "REGISTER", "PASS", "NICK", "USER", "PING", "QUIT");
 
-  /// Commands that are refused without their first parameter.
+  /// Commands that require a first parameter.
   private static final Set<String> WITH_PARAMETER =
       Set.of("AUTHENTICATE", "PING", "JOIN", "PART", "TOPIC", "MODE", "INVITE", "TAGMSG");
 
@@ -52,27 +53,27 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   private final SignIn signIn;
   private final Multiline multiline = new Multiline();
 
-  /// Asks the client for signs of life; cancelled at the end, since it keeps all that the
-  /// connection held. Owned by the connection's thread.
+  /// The task that sends periodic PINGs. It must be cancelled on close, because it keeps the whole
+  /// connection reachable. Owned by the connection's thread.
   private Optional<ScheduledFuture<?>> keepAlive = Optional.empty();
 
-  /// What all connections of a server share.
+  /// The state shared by all IRC connections of a server.
   ///
-  /// @param name how clients see the server, the same at every one of the cluster
-  /// @param silenceMax a client that says nothing for so long is disconnected
+  /// @param name the server name that clients see, which is the same on all servers of the cluster
+  /// @param silenceMax a client that is silent for this long is disconnected
   public record Shared(
       String name,
       String version,
       Duration silenceMax,
       MessageId.Recent recent,
       Profiles profiles) {
-    /// Returns the state for a port. `idleMax` limits the silence of clients of all protocols.
+    /// Creates the state for a port. `idleMax` is the idle timeout that applies to all protocols.
     public static Shared of(String name, String version, Duration idleMax) {
       Duration silenceMax = idleMax.compareTo(SILENCE_MAX) < 0 ? idleMax : SILENCE_MAX;
       return new Shared(name, version, silenceMax, new MessageId.Recent(), new Profiles());
     }
 
-    /// How lines name an account as their source.
+    /// Returns an account's source prefix, `nick!user@host`.
     String source(String account) {
       return account + "!" + account + "@" + name;
     }
@@ -86,12 +87,12 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
     this.signIn = new SignIn(client, events);
   }
 
-  /// The last line to a client.
+  /// Encodes the ERROR line that ends a connection.
   public static byte[] error(Response.Rejected reason) {
     return ServerLine.closing(ErrorMessages.of(reason)).encode(Set.of());
   }
 
-  // ---- what the client sends
+  // ---- input
 
   @Override
   public void onLine(byte[] bytes) {
@@ -175,7 +176,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
     }
   }
 
-  /// Asks for a sign of life now and then: a client that has signed in may listen for hours.
+  /// Starts sending periodic PINGs, because a signed-in client may otherwise be silent for hours.
   private ScheduledFuture<?> keepAlive() {
     Duration silenceMax = client.shared().silenceMax();
     channel.setIdleTimeout(silenceMax);
@@ -197,7 +198,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   public void onPlainRefused() {
     endWith(
         ErrorCode.TLS_REQUIRED,
-        "this server takes only encrypted connections from other machines: switch TLS on");
+        "this server accepts only encrypted connections from other machines: enable TLS");
   }
 
   private void endWith(ErrorCode code, String message) {
@@ -227,15 +228,15 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
     return OWN_BYTES;
   }
 
-  // ---- what the client is told
+  // ---- output
 
   @Override
   public byte[] event(SharedEvent event) {
     return events.event(event);
   }
 
-  /// An IRC client cannot be asked to leave, or to sign in again: it reconnects when the connection
-  /// ends.
+  /// Closes the connection. IRC cannot ask a client to switch servers or sign in again, but clients
+  /// reconnect on their own.
   @Override
   public byte[] notice(Response.Rejected notice) {
     IrcClient.later(LEAVE_PAUSE_MS, session::end);

@@ -7,25 +7,27 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.zip.CRC32;
 
-/// The `msgid` of a message, which is the same on every server, live and in history. It names the
-/// conversation, the `seq` and the time: a room that everybody left may begin again with seq 1.
+/// The `msgid` of a message, which is the same on every server, both live and in history. It
+/// consists of the conversation, the `seq` and the time. The time is needed because a room that all
+/// members have left may be created again and restart at seq 1.
 ///
 /// @param conversation a checksum of the conversation's name
 record MessageId(long conversation, long seq, long time) {
   private static final int RADIX = 36;
 
-  /// A message that a client was shown.
+  /// A message that was delivered to a client.
   record Shown(MessageId id, String sender) {}
 
-  /// The messages that clients of this server were shown last. Events name another message by its
-  /// `seq` only, and its id has its time, too. Thread-safe.
+  /// A cache of the messages most recently delivered to this server's clients. Events refer to a
+  /// message only by its `seq`, but its msgid also needs its time. Thread-safe.
   static final class Recent {
     private static final int MESSAGES_MAX = 16_384;
 
-    /// Has the whole name: anybody can make a room whose checksum is that of others' conversation.
+    /// Uses the full name, because anyone could create a room whose checksum collides with another
+    /// conversation's.
     private record Key(String conversation, long seq) {}
 
-    /// The oldest first.
+    /// In insertion order, oldest first.
     private final SequencedMap<Key, Shown> newest = new LinkedHashMap<>();
 
     synchronized void add(String conversation, String own, MessageId id, String sender) {
@@ -35,20 +37,20 @@ record MessageId(long conversation, long seq, long time) {
       }
     }
 
-    /// @param conversation `#room` or `@account`, as the account `own` names it
+    /// @param conversation `#room` or `@account`, from the point of view of the account `own`
     synchronized Optional<Shown> find(String conversation, String own, long seq) {
       return Optional.ofNullable(newest.get(new Key(commonName(conversation, own), seq)));
     }
   }
 
-  /// The id of a message.
+  /// Returns the id of a message.
   ///
-  /// @param conversation `#room` or `@account`, as the account `own` names it
+  /// @param conversation `#room` or `@account`, from the point of view of the account `own`
   static MessageId of(String conversation, String own, long seq, long time) {
     return new MessageId(checksum(conversation, own), seq, time);
   }
 
-  /// Both sides of a direct conversation have the same.
+  /// Returns a name for the conversation that is the same for both sides of a direct conversation.
   private static String commonName(String conversation, String own) {
     if (!conversation.startsWith("@")) {
       return conversation;
@@ -63,7 +65,7 @@ record MessageId(long conversation, long seq, long time) {
     return sum.getValue();
   }
 
-  /// Reads an id; empty if it is none.
+  /// Parses an id. Returns empty if the text is malformed.
   static Optional<MessageId> parse(String text) {
     String[] parts = text.split("-", -1);
     if (parts.length != 3) {
@@ -80,7 +82,7 @@ record MessageId(long conversation, long seq, long time) {
     }
   }
 
-  /// Whether the message is of this conversation.
+  /// Returns whether the message belongs to this conversation.
   boolean isIn(String name, String own) {
     return checksum(name, own) == conversation;
   }

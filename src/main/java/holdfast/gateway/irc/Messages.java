@@ -11,9 +11,9 @@ import holdfast.wire.ErrorMessages;
 import java.util.List;
 import java.util.Optional;
 
-/// PRIVMSG, NOTICE, BATCH, TAGMSG and REDACT: messages, reactions, typing and deletion.
+/// Handles PRIVMSG, NOTICE, TAGMSG and REDACT: messages, reactions, typing and deletion.
 final class Messages {
-  /// Targets of one line, as 005 says.
+  /// Maximum number of targets per line, as advertised in ISUPPORT (005).
   static final int TARGETS_MAX = 4;
 
   private final Reply reply;
@@ -24,7 +24,7 @@ final class Messages {
     this.client = reply.client();
   }
 
-  /// The conversation of a room or a nick.
+  /// Returns the conversation for an IRC target, which is a channel or a nick.
   static Optional<String> conversation(String target) {
     return target.startsWith("#")
         ? NameSyntax.room(target)
@@ -41,7 +41,7 @@ final class Messages {
     }
   }
 
-  /// A NOTICE is never answered, so that programs do not answer each other for ever.
+  /// Handles NOTICE, which never gets a reply, so that bots cannot trigger each other endlessly.
   void notice(ClientLine line) {
     Optional<String> text = line.param(1).flatMap(ClientLine::text);
     for (String target : line.list(0, TARGETS_MAX)) {
@@ -51,14 +51,14 @@ final class Messages {
           send(to.get(), text.get(), repliedTo(line, to.get()), true);
         }
       } catch (InvalidRequestException | Refusal _) {
-        // Not even an error.
+        // NOTICE gets no error reply either.
       }
     }
   }
 
   /// Sends one text to each target.
   ///
-  /// @param line may refer to the message that this one answers
+  /// @param line the command, whose tags may name the message being replied to
   void send(ClientLine line, List<String> targets, String received) {
     Optional<String> text = ClientLine.text(received);
     if (text.isEmpty()) {
@@ -84,7 +84,7 @@ final class Messages {
         }
         return;
       } catch (Refusal e) {
-        // Clients show numerics in the window that they concern.
+        // Clients show these numerics in the target's window.
         switch (e.code()) {
           case NO_SUCH_USER -> reply.numeric(Numeric.NO_SUCH_NICK, target);
           case NO_SUCH_ROOM -> reply.numeric(Numeric.NO_SUCH_CHANNEL, target);
@@ -94,7 +94,7 @@ final class Messages {
     }
   }
 
-  /// An answer to a message that does not exist is sent as a plain message.
+  /// Sends a message. A reply to a message that does not exist is sent as a plain message.
   private void send(String to, String text, Optional<Long> repliedTo, boolean isNotice)
       throws Refusal {
     try {
@@ -109,7 +109,7 @@ final class Messages {
     }
   }
 
-  /// The seq of the message of this conversation that a line refers to.
+  /// Returns the seq of the message that a line replies to, if it is in this conversation.
   private Optional<Long> repliedTo(ClientLine line, String conversation) {
     return line.tag("+draft/reply")
         .or(() -> line.tag("+reply"))
@@ -141,9 +141,9 @@ final class Messages {
         reply.tryAsk(new ClientRequest.Typing(RequestHeader.PLAIN, to.get()), OkPayload.class);
       }
     } catch (InvalidRequestException e) {
-      reply.numeric(Numeric.CANNOT_SEND, to.get(), "Not done. " + ErrorMessages.of(e));
+      reply.numeric(Numeric.CANNOT_SEND, to.get(), "Failed. " + ErrorMessages.of(e));
     } catch (Refusal e) {
-      reply.numeric(Numeric.CANNOT_SEND, to.get(), "Not done. " + e.getMessage());
+      reply.numeric(Numeric.CANNOT_SEND, to.get(), "Failed. " + e.getMessage());
     }
   }
 
@@ -158,7 +158,7 @@ final class Messages {
         conversation(target).filter(name -> name.startsWith("@") || client.rooms().contains(name));
     Optional<Long> seq = conversation.flatMap(name -> seq(msgid, name));
     if (conversation.isEmpty()) {
-      reply.fail("REDACT", "INVALID_TARGET", target, "You are in no such conversation");
+      reply.fail("REDACT", "INVALID_TARGET", target, "You are not in this conversation");
       return;
     }
     if (seq.isEmpty()) {

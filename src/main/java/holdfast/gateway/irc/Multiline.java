@@ -6,13 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// BATCH from a client (draft/multiline): several PRIVMSG that are one message.
+/// Handles a client's `draft/multiline` BATCH, which combines several PRIVMSG lines into one
+/// message.
 final class Multiline {
   private static final String CONCAT = "draft/multiline-concat";
 
-  /// A message that is not complete.
+  /// An unfinished message.
   ///
-  /// @param parts its lines, each with the separator from the one before
+  /// @param parts its lines, each with its leading separator
   private record Batch(String name, ClientLine begin, List<String> parts) {}
 
   private Optional<Batch> open = Optional.empty();
@@ -21,11 +22,12 @@ final class Multiline {
     String name = line.param(0).orElse("");
     if (name.startsWith("+")) {
       if (line.param(1).orElse("").equals("draft/multiline") && line.param(2).isPresent()) {
-        // The answer comes with the end of the batch.
+        // The labeled reply is sent at the end of the batch.
         reply.setLabel(Optional.empty());
         open = Optional.of(new Batch(name.substring(1), line, new ArrayList<>()));
       } else {
-        reply.fail("BATCH", "MULTILINE_INVALID", "This server knows draft/multiline only");
+        reply.fail(
+            "BATCH", "MULTILINE_INVALID", "This server supports only draft/multiline batches");
       }
     } else if (open.isEmpty() || !name.equals("-" + open.get().name())) {
       reply.fail("BATCH", "MULTILINE_INVALID", "No such batch is open");
@@ -38,7 +40,7 @@ final class Multiline {
     }
   }
 
-  /// Adds a line to the open batch. Returns false if it is not of one.
+  /// Adds a line to the open batch. Returns false if the line does not belong to it.
   boolean add(ClientLine line, Reply reply) {
     if (open.isEmpty() || !open.get().name().equals(line.tag("batch").orElse(""))) {
       return false;
@@ -48,7 +50,7 @@ final class Multiline {
     List<String> parts = open.get().parts();
     parts.add((parts.isEmpty() || continues ? "" : "\n") + line.param(1).orElse(""));
     if (continues && line.param(1).isEmpty()) {
-      reply.fail("BATCH", "MULTILINE_INVALID", "A line that continues another one has no text");
+      reply.fail("BATCH", "MULTILINE_INVALID", "A continuation line must not be empty");
     } else if (parts.size() > Capability.MULTILINE_LINES_MAX) {
       reply.fail(
           "BATCH", "MULTILINE_MAX_LINES", "" + Capability.MULTILINE_LINES_MAX, "Too many lines");

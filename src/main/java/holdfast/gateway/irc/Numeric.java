@@ -1,6 +1,6 @@
 package holdfast.gateway.irc;
 
-/// Numeric replies, each with its usual text, which is empty where the line has another.
+/// Numeric replies, each with its standard text. The text is empty if the caller supplies it.
 enum Numeric {
   WELCOME(1, ""),
   YOUR_HOST(2, ""),
@@ -60,7 +60,7 @@ enum Numeric {
   TOO_LONG(417, "Input line was too long"),
   UNKNOWN_COMMAND(421, "Unknown command"),
   NO_NICK_GIVEN(431, "No nickname given"),
-  BAD_NICK(432, "Names have letters a to z, digits, and _ . -"),
+  BAD_NICK(432, "Names may contain only the letters a to z, digits, and _ . -"),
   NICK_IN_USE(433, "Nickname is already in use"),
   NOT_IN_CHANNEL(441, "They aren't on that channel"),
   NOT_ON_CHANNEL(442, "You're not on that channel"),
@@ -100,7 +100,7 @@ enum Numeric {
     this.text = text;
   }
 
-  /// Three digits.
+  /// Returns the three-digit code.
   String code() {
     return code;
   }

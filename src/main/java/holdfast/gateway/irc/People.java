@@ -12,31 +12,32 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/// WHO, WHOIS, WHOWAS, ISON, USERHOST, AWAY, SETNAME and MONITOR.
+/// Handles WHO, WHOIS, WHOWAS, ISON, USERHOST, AWAY, SETNAME and MONITOR.
 final class People {
-  /// What is told of an account without a connection.
-  private static final String OFFLINE = "is not connected, and gets messages later";
+  /// The away message of an account that is not connected.
+  private static final String OFFLINE = "is not connected, and will get messages later";
 
-  /// Names that one ISON or USERHOST may have.
+  /// Maximum number of names per ISON or USERHOST.
   private static final int NAMES_MAX = 32;
 
-  /// The fields of WHOX in the order of the answer.
+  /// The WHOX fields in the order in which they appear in the reply.
   private static final String WHOX_FIELDS = "tcuihsnfdlaor";
 
-  /// Names that one client may watch with MONITOR, as 005 says.
+  /// Maximum number of names that one client may watch with MONITOR, as advertised in ISUPPORT
+  /// (005).
   private static final int MONITORED_MAX = 100;
 
-  /// Names in one line of the answer to MONITOR.
+  /// The number of names per line in a MONITOR reply.
   private static final int LINE_NAMES = 5;
 
   private final Reply reply;
   private final IrcClient client;
   private final Profiles profiles;
 
-  /// One account in the answer to WHO.
+  /// One account in a WHO reply.
   ///
-  /// @param room `*` outside of a room
-  /// @param prefix the sign of the role in that room
+  /// @param room the room, or `*` if the query is not about a room
+  /// @param prefix the prefix for the account's role in that room
   private record Row(String room, String name, boolean online, String prefix, boolean guest) {}
 
   People(Reply reply) {
@@ -110,7 +111,7 @@ final class People {
     reply.numeric(Numeric.WHOX, values.toArray(String[]::new));
   }
 
-  /// Users by name or pattern; none if it is neither.
+  /// Returns the users that match a name or pattern. An invalid pattern matches none.
   private List<OkPayload.User> users(String pattern, int limit) {
     String folded = NameSyntax.fold(pattern);
     if (!folded.matches("[a-z0-9_.*-]{1,32}") || folded.split("\\*+", -1).length >= 5) {
@@ -154,7 +155,7 @@ final class People {
     reply.numeric(Numeric.END_OF_WHOIS, asked);
   }
 
-  /// Says that the account is away or not connected, if it is.
+  /// Adds an AWAY numeric if the account is away or not connected.
   void tellIfAway(String account) {
     users(account, 1).forEach(this::tellIfAway);
   }
@@ -164,7 +165,7 @@ final class People {
         .ifPresent(why -> reply.numeric(Numeric.AWAY, user.username(), why));
   }
 
-  /// Names are never given up, so there is nobody who was.
+  /// Handles WHOWAS. Nicks never change, so no former nicks are recorded.
   void whowas(ClientLine line) {
     Optional<String> name = line.param(0);
     if (name.isEmpty()) {
@@ -201,7 +202,7 @@ final class People {
         .toList();
   }
 
-  /// Those of the accounts that are connected.
+  /// Returns those of the given accounts that are connected.
   private List<String> online(List<String> names) {
     return names.stream()
         .flatMap(name -> users(name, 1).stream())
@@ -216,7 +217,7 @@ final class People {
     reply.numeric(why.isPresent() ? Numeric.NOW_AWAY : Numeric.NO_LONGER_AWAY);
   }
 
-  /// Sets the account's real name. The event of the change confirms it.
+  /// Sets the account's real name. The resulting event confirms the change to the client.
   void setname(ClientLine line) {
     try {
       reply.ask(
@@ -232,7 +233,7 @@ final class People {
 
   // ---- MONITOR
 
-  /// Changes or shows the accounts whose coming and going the client is told of.
+  /// Changes or lists the accounts whose presence the client watches.
   void monitor(ClientLine line) {
     Set<String> monitored = client.monitored();
     switch (line.param(0).orElse("").toUpperCase(Locale.ROOT)) {
@@ -266,7 +267,7 @@ final class People {
     status(added);
   }
 
-  /// Says which of the accounts are connected, and which are not or do not exist.
+  /// Reports which of the accounts are online. Accounts that do not exist are reported as offline.
   private void status(List<String> names) {
     List<String> online = online(names);
     lines(Numeric.MONITOR_ONLINE, online.stream().map(client.shared()::source).toList());

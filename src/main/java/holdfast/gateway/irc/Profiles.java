@@ -9,17 +9,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What the IRC clients of this server say about their users: names, and that they are away. Other
-/// servers do not know it. Thread-safe.
+/// The profiles that this server's IRC clients have set: user name, real name and away status. They
+/// are not replicated to other servers. Thread-safe.
 final class Profiles {
   private final Map<String, Connected> accounts = new ConcurrentHashMap<>();
 
   /// An account with at least one client.
   private record Connected(Set<IrcClient> clients, AwayRate awayRate) {}
 
-  /// What one client says, without control characters: some clients print them to a terminal.
+  /// One client's profile. Control characters are removed, because some clients print them to a
+  /// terminal.
   ///
-  /// @param away why the user is away; empty: they are not
+  /// @param away the away message, or empty if the user is not away
   record Profile(String user, String realName, Optional<String> away) {
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}\\x{80}-\\x{9F}]");
 
@@ -34,7 +35,7 @@ final class Profiles {
     }
   }
 
-  /// What is said about an account. One with several clients is away if all of them say so.
+  /// Returns an account's profile. An account with several clients is away only if all of them are.
   Profile of(String account) {
     return Stream.ofNullable(accounts.get(account))
         .flatMap(connected -> connected.clients().stream())
@@ -43,7 +44,7 @@ final class Profiles {
         .orElse(new Profile(account, account, Optional.empty()));
   }
 
-  /// The client was welcomed.
+  /// Adds a client that has completed registration.
   void add(IrcClient client) {
     accounts.compute(
         client.nick(),
@@ -57,7 +58,7 @@ final class Profiles {
         });
   }
 
-  /// The client's connection has ended.
+  /// Removes a client whose connection has ended.
   void remove(IrcClient client) {
     accounts.computeIfPresent(
         client.nick(),
@@ -67,7 +68,7 @@ final class Profiles {
         });
   }
 
-  /// Sets why the client's user is away, or that they are not, and tells the others.
+  /// Sets or clears the client's away message, and notifies the other users.
   void setAway(IrcClient client, Optional<String> why) {
     Profile old = of(client.nick());
     Profile own = client.profile();
@@ -80,7 +81,7 @@ final class Profiles {
 
   private void notifyAway(IrcClient client, Connected account) {
     if (account.clients().isEmpty()) {
-      return; // Presence tells the others that it has disconnected.
+      return; // A presence event reports the disconnect.
     }
     ServerLine line =
         of(client.nick())

@@ -5,22 +5,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// How far the account has read each conversation, as draft/read-marker has it: the cluster keeps
-/// the last message, IRC names its time. Thread-safe.
+/// The account's read position in each conversation, for `draft/read-marker`. The cluster stores
+/// the seq of the last message read, whereas IRC uses a timestamp. Thread-safe.
 final class ReadMarkers {
   private final Map<String, Marker> markers = new ConcurrentHashMap<>();
 
-  /// @param time as the client gave it; empty: that of the message
+  /// @param time the timestamp that the client sent, or empty to use the message's time
   private record Marker(long seq, Optional<String> time) {}
 
   private static final Marker NOTHING_READ = new Marker(0, Optional.empty());
 
-  /// Takes over what the cluster knows. Returns false if it is no news.
+  /// Records a marker from the cluster. Returns false if it is not newer than the current one.
   boolean learn(String conversation, long seq) {
     return moved(conversation, new Marker(seq, Optional.empty()));
   }
 
-  /// The client has read up to a time. Returns false if it had read more.
+  /// Records a marker from the client. Returns false if it is not newer than the current one.
   synchronized boolean set(String conversation, long seq, String time) {
     Marker old = markers.getOrDefault(conversation, NOTHING_READ);
     if (seq == old.seq() && (old.time().isEmpty() || time.compareTo(old.time().get()) > 0)) {

@@ -19,31 +19,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The answer to one line of a client: its lines, and the requests that they need. With a label the
-/// lines show which line they answer (labeled-response): one line has the label itself, several are
-/// a batch, and none is an ACK.
+/// The reply to one line from a client. Collects the reply's lines, and sends the requests needed
+/// to build them. If the client's line has a label (`labeled-response`), a single line carries the
+/// label itself, several lines form a batch, and an empty reply becomes an ACK.
 ///
-/// A request blocks the client's thread until it is answered. One that fails because the cluster
-/// changes its primary, or is busy, is repeated with its request_id for up to a minute. No further
-/// line of the client is read meanwhile, so nothing overtakes.
+/// A request blocks the client's thread until its response arrives. If it fails because the cluster
+/// is changing its primary or is busy, it is retried with the same request_id for up to a minute.
+/// No further line is read from the client meanwhile, so commands stay in order.
 final class Reply {
-  /// Rows that one request asks for.
+  /// The page size of requests.
   static final int PAGE = 200;
 
-  /// How long a request is repeated.
+  /// How long a request is retried.
   private static final Duration REPEAT_MAX = Duration.ofMinutes(1);
 
   private static final long REPEAT_PAUSE_MS = 200;
 
-  /// A login is repeated while too many others have their passwords hashed.
+  /// The retry interval of a login while the password hashers are busy.
   private static final long LOGIN_PAUSE_MS = 1_000;
 
   private static final long LOGIN_PAUSE_MAX_MS = 5_000;
 
-  /// Number of lines after which an incomplete answer is sent in part.
+  /// A partial reply is sent once it has this many lines.
   private static final int PART_LINES = 200;
 
-  /// Time for the last line of a connection to arrive.
+  /// Time allowed for delivering the last line of a connection.
   private static final Duration LAST_LINE_MAX = Duration.ofSeconds(1);
 
   private static final byte[] NOTHING = {};
@@ -51,26 +51,27 @@ final class Reply {
   private final IrcClient client;
   private final int bytes;
 
-  /// Lines that are not yet queued for the client. The replica thread adds those of events.
+  /// Lines that are not yet queued for the client. The replica thread adds the lines of events.
   private final Queue<ServerLine> waiting = new ConcurrentLinkedQueue<>();
 
-  /// Lines that follow the answer and are no part of it.
+  /// Lines that follow the reply but are not part of it.
   private final Queue<ServerLine> after = new ConcurrentLinkedQueue<>();
 
   private Optional<String> label = Optional.empty();
 
-  /// The name of the batch, once a part of a labeled answer is sent.
+  /// The name of the batch, once part of a labeled reply has been sent.
   private Optional<String> batch = Optional.empty();
 
-  /// The last write, whose events belong to this answer if it has a label.
+  /// The index of the last write of a labeled reply. That write's events belong to the reply.
   private volatile Optional<String> index = Optional.empty();
 
-  /// A write was repeated in vain. The session takes no further write before this one.
+  /// Whether the retries of a write timed out. The session accepts no other write until that one
+  /// succeeds.
   private boolean hasGivenUp;
 
   private volatile boolean isFinished;
 
-  /// A request was refused. The message is a sentence for the user.
+  /// Thrown if a request is rejected. The message is meant for the user.
   static final class Refusal extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -86,7 +87,8 @@ final class Reply {
     }
   }
 
-  /// @param bytes the length of the client's line, which counts as memory until it is answered
+  /// @param bytes the length of the client's line, which is charged to the connection while a
+  ///   request is in flight
   Reply(IrcClient client, int bytes) {
     this.client = client;
     this.bytes = bytes;
@@ -96,8 +98,8 @@ final class Reply {
     return client;
   }
 
-  /// Runs a command, and sends its answer. What no request may hold, such as control characters, is
-  /// refused.
+  /// Runs a command and sends its reply. Input that is invalid in any request, such as control
+  /// characters, causes an error reply.
   void run(Consumer<Reply> command) {
     try {
       try {
@@ -112,7 +114,7 @@ final class Reply {
       // The connection is closed, or is closed below.
     }
     if (hasGivenUp) {
-      end("a change was not made within a minute; connect again, perhaps to another server");
+      end("a write did not complete within a minute; reconnect, or try another server");
     }
     finish();
     client.channel().flush();
@@ -120,7 +122,7 @@ final class Reply {
 
   // ---- lines
 
-  /// Sets the label of the line that this answers, which counts if the client has the capability.
+  /// Sets the label from the client's line. It is ignored unless the client has `labeled-response`.
   void setLabel(Optional<String> tag) {
     label = tag.filter(_ -> client.has(Capability.LABELED_RESPONSE));
   }
@@ -134,7 +136,7 @@ final class Reply {
     line(new ServerLine(client.server(), command, params));
   }
 
-  /// Adds a numeric to the client's nick, with its text if it has one.
+  /// Adds a numeric addressed to the client's nick, followed by its standard text if it has one.
   void numeric(Numeric numeric, String... params) {
     List<String> all = new ArrayList<>();
     all.add(client.nick());
@@ -145,27 +147,27 @@ final class Reply {
     line(new ServerLine(Map.of(), client.server(), numeric.code(), all));
   }
 
-  /// Adds a standard reply: the command, a code, perhaps some context, and a sentence.
+  /// Adds a FAIL standard reply: the command, a code, optional context, and a description.
   void fail(String... params) {
     line("FAIL", params);
   }
 
-  /// Adds a line that follows the answer and is no part of it.
+  /// Adds a line that follows the reply but is not part of it.
   void after(ServerLine line) {
     after.add(line);
   }
 
-  /// Whether an event was caused by this answer's last write, and is to be shown with it.
+  /// Returns whether the event at `cursor` was caused by this reply's last write.
   boolean isCauseOf(String cursor) {
     return index.map(token -> EventCursor.isCausedBy(cursor, token)).orElse(false);
   }
 
-  /// Queues the lines so far, so that no later event comes before them.
+  /// Queues the lines collected so far, so that no later event overtakes them.
   void queuePart() {
     client.queue(take(false));
   }
 
-  /// Queues the rest of the answer, unless that is done.
+  /// Queues the rest of the reply. Further calls have no effect.
   void finish() {
     if (!isFinished) {
       isFinished = true;
@@ -178,7 +180,7 @@ final class Reply {
     }
   }
 
-  /// Sends the lines so far, says why the connection ends, and closes it.
+  /// Sends the lines collected so far and an ERROR with the reason, then closes the connection.
   void end(String why) {
     queuePart();
     client
@@ -186,9 +188,9 @@ final class Reply {
         .closeAfterFlush(client.encode(List.of(ServerLine.closing(why))), LAST_LINE_MAX);
   }
 
-  /// Removes the waiting lines, and returns them with their label.
+  /// Removes the collected lines, and returns them with their label.
   ///
-  /// @param isLast no more will come
+  /// @param isLast whether the reply is complete
   private List<ServerLine> take(boolean isLast) {
     List<ServerLine> lines = new ArrayList<>();
     for (ServerLine line = waiting.poll(); line != null; line = waiting.poll()) {
@@ -227,7 +229,7 @@ final class Reply {
     return type.cast(ask(request, () -> {}));
   }
 
-  /// Like `ask`, for a request whose refusal is not shown: then the result is empty.
+  /// Sends a request like `request`, but returns empty if it is rejected.
   <P extends OkPayload> Optional<P> tryAsk(ClientRequest request, Class<P> type) {
     try {
       return Optional.of(ask(request, type));
@@ -238,8 +240,8 @@ final class Reply {
 
   /// Sends a request, and waits for its OK.
   ///
-  /// @param beforeEvents runs with the OK, before the client is told of any later event; often on
-  ///   the replica thread, so it must not block
+  /// @param beforeEvents runs when the OK arrives, before any later event is delivered to the
+  ///   client. It often runs on the replica thread, so it must not block.
   OkPayload ask(ClientRequest request, Runnable beforeEvents) throws Refusal {
     if (hasGivenUp) {
       throw new CancellationException();
@@ -275,7 +277,7 @@ final class Reply {
                 }));
   }
 
-  /// The events of a write follow its OK, and belong to a labeled answer.
+  /// Makes a labeled reply collect the events of its write, which follow the write's OK.
   private void expectEvents(OkPayload payload) {
     Optional<String> written =
         switch (payload) {
@@ -289,12 +291,12 @@ final class Reply {
     }
   }
 
-  /// Waits until a refused request is to be repeated, or throws if it is not.
+  /// Waits until a rejected request may be retried, or throws if it may not.
   private void pauseOrGiveUp(ClientRequest request, Response.Rejected refused, long begunNanos)
       throws Refusal {
     boolean isLogin = request instanceof ClientRequest.Login;
     long wantedMs = refused.retryAfterMs().orElse(0);
-    // After wrong passwords the pause is longer than clients wait.
+    // After wrong passwords, the required delay is longer than clients are willing to wait.
     if (!refused.code().retry()
         || (isLogin && wantedMs > LOGIN_PAUSE_MAX_MS)
         || System.nanoTime() - begunNanos >= REPEAT_MAX.toNanos()) {
@@ -305,9 +307,9 @@ final class Reply {
     client.<Boolean>await(over -> over.completeOnTimeout(true, pauseMs, TimeUnit.MILLISECONDS));
   }
 
-  /// Waits until the client has been told of every event that its earlier requests caused.
+  /// Waits until all events caused by the client's earlier requests have been delivered.
   ///
-  /// @param then runs before it is told of a later one, and must not block
+  /// @param then runs before any later event is delivered, and must not block
   void awaitEvents(Runnable then) {
     client.<Response>await(result ->
         client
@@ -321,7 +323,7 @@ final class Reply {
                 }));
   }
 
-  /// The key after which the next page begins; empty after the last page.
+  /// Returns the key after which the next page starts, or empty after the last page.
   static <T> Optional<String> nextPage(boolean more, List<T> rows, Function<T, String> key) {
     return more ? Optional.of(key.apply(rows.getLast())) : Optional.empty();
   }

@@ -13,19 +13,19 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// JOIN, PART, TOPIC, NAMES, LIST, KICK, INVITE and MODE. What changes a room is seen in its event,
-/// which all members get.
+/// Handles JOIN, PART, TOPIC, NAMES, LIST, KICK, INVITE and MODE. A successful change is confirmed
+/// by its event, which all members receive.
 final class Rooms {
-  /// Rooms of one JOIN or PART.
+  /// Maximum number of rooms per JOIN or PART.
   private static final int ROOMS_MAX = 100;
 
-  /// A condition of LIST on the number of members (ELIST=U).
+  /// A LIST condition on the number of members (ELIST=U).
   private static final Pattern USERS = Pattern.compile("([<>])(\\d{1,5})");
 
-  /// Characters of names in one line, which leaves room for the line's beginning.
+  /// Maximum characters of names per line, which leaves room for the line's prefix.
   private static final int NAMES_CHARACTERS_MAX = 380;
 
-  /// Changes of one MODE, as 005 says.
+  /// Maximum number of changes per MODE, as advertised in ISUPPORT (005).
   private static final int CHANGES_MAX = 4;
 
   private static final String MODES_WITH_NAME = "ohb";
@@ -38,7 +38,7 @@ final class Rooms {
     this.client = reply.client();
   }
 
-  /// The room of this name. If no room can have it, tells the client so.
+  /// Validates a room name. If it is invalid, adds an error to the reply and returns empty.
   private Optional<String> room(String name) {
     Optional<String> room = NameSyntax.room(name);
     if (room.isEmpty()) {
@@ -47,7 +47,7 @@ final class Rooms {
     return room;
   }
 
-  /// The account of this name. If no account can have it, tells the client so.
+  /// Validates an account name. If it is invalid, adds an error to the reply and returns empty.
   private Optional<String> account(String name) {
     Optional<String> account = NameSyntax.account(name);
     if (account.isEmpty()) {
@@ -56,9 +56,10 @@ final class Rooms {
     return account;
   }
 
-  /// Sends a write about a room. Returns false if it was refused, and tells the client why.
+  /// Sends a write that concerns a room. If it is rejected, adds the reason to the reply and
+  /// returns false.
   ///
-  /// @param about whom it concerns; the client itself, if nobody else
+  /// @param about the user that the write affects, or the client's own nick
   private boolean write(ClientRequest.RoomWrite write, String room, String about) {
     try {
       reply.ask(write, OkPayload.class);
@@ -69,7 +70,7 @@ final class Rooms {
     }
   }
 
-  /// Tells a refusal as a numeric, which clients show in the window that it concerns.
+  /// Reports a rejection as a numeric, which clients show in the room's window.
   private void refused(String room, String about, Refusal refusal) {
     boolean isIn = client.rooms().contains(room);
     switch (refusal.code()) {
@@ -84,21 +85,21 @@ final class Rooms {
         }
       }
       case FORBIDDEN -> reply.numeric(Numeric.NOT_OPERATOR, room, refusal.getMessage());
-      default -> reply.numeric(Numeric.CANNOT_SEND, room, "Not done. " + refusal.getMessage());
+      default -> reply.numeric(Numeric.CANNOT_SEND, room, "Failed. " + refusal.getMessage());
     }
   }
 
   // ---- JOIN and PART
 
-  /// Clients join their rooms again after each reconnection. They are in them already, and have
-  /// been told so.
+  /// Handles JOIN. Clients rejoin their rooms after every reconnect, so rooms that the welcome has
+  /// already announced are ignored.
   void join(ClientLine line) {
     for (String name : line.list(0, ROOMS_MAX)) {
       room(name).filter(room -> !client.rooms().contains(room)).ifPresent(this::join);
     }
   }
 
-  /// Joins a room, or creates it. One that cannot be created although it is missing is private.
+  /// Joins a room, or creates it. A room that can be neither found nor created is private.
   private void join(String room) {
     try {
       if (enter(new ClientRequest.JoinRoom(client.newWrite(), room), room)
@@ -110,7 +111,7 @@ final class Rooms {
       }
     } catch (Refusal e) {
       switch (e.code()) {
-        // Strangers do not see private rooms.
+        // A private room is invisible to non-members, so a visible room implies a ban.
         case FORBIDDEN ->
             reply.numeric(about(room).isPresent() ? Numeric.BANNED : Numeric.INVITE_ONLY, room);
         case LIMIT -> reply.numeric(Numeric.TOO_MANY_CHANNELS, room, e.getMessage());
@@ -119,10 +120,12 @@ final class Rooms {
     }
   }
 
-  /// Returns false if the room to join is missing, or the one to create exists.
+  /// Joins or creates a room. Returns false if the room to join does not exist, or the room to
+  /// create already does.
   private boolean enter(ClientRequest.RoomWrite write, String room) throws Refusal {
     try {
-      // The OK comes before the event, which finds the room known and is not shown.
+      // The OK precedes the event. The event then finds the room in `client.rooms()` and is
+      // suppressed.
       reply.ask(
           write,
           () -> {
@@ -139,7 +142,7 @@ final class Rooms {
     }
   }
 
-  /// Tells the client of a room that it has entered.
+  /// Sends the topic and the members of a room that the client has joined.
   void topicAndNames(String room) {
     Optional<OkPayload.RoomInfo> info = about(room);
     info.map(OkPayload.RoomInfo::topic)
@@ -165,9 +168,10 @@ final class Rooms {
     }
   }
 
-  // ---- what is known of rooms
+  // ---- room information
 
-  /// What the client may know of a room; empty if it is not there, or private and not the client's.
+  /// Returns the information about a room, or empty if it does not exist or is hidden from the
+  /// client.
   private Optional<OkPayload.RoomInfo> about(String room) {
     return reply
         .tryAsk(
@@ -176,7 +180,7 @@ final class Rooms {
         .flatMap(page -> page.rooms().stream().findFirst());
   }
 
-  /// Passes the members of a room to `each`. A room that the client may not see has none.
+  /// Passes the members of a room to `each`. Passes none if the room is hidden from the client.
   void members(String room, Consumer<OkPayload.MemberInfo> each) {
     Optional<String> after = Optional.empty();
     do {
@@ -191,7 +195,7 @@ final class Rooms {
     } while (after.isPresent());
   }
 
-  /// The sign of a role: `@`, `%` or none.
+  /// Returns the prefix for a role: `@`, `%` or an empty string.
   static String prefix(String role) {
     return switch (role) {
       case "owner" -> "@";
@@ -221,7 +225,7 @@ final class Rooms {
     }
   }
 
-  /// Strangers see the members of a public room.
+  /// Handles NAMES. Non-members may list the members of a public room.
   void names(ClientLine line) {
     Optional<String> room = line.list(0, 1).stream().findFirst().flatMap(NameSyntax::room);
     if (room.isEmpty()) {
@@ -253,7 +257,7 @@ final class Rooms {
     reply.numeric(Numeric.END_OF_NAMES, room);
   }
 
-  /// What LIST asks for: names, a pattern, or bounds of the number of members.
+  /// The filter of a LIST command: names, a pattern, or bounds on the number of members.
   private record Wanted(List<String> names, String pattern, long above, long below) {
     static Wanted of(List<String> words) {
       long above = -1;
@@ -304,7 +308,7 @@ final class Rooms {
 
   // ---- members
 
-  /// One room for all names, or one for each.
+  /// Handles KICK, which names either one room for all users or one room per user.
   void kick(ClientLine line) {
     List<String> rooms = line.list(0, Messages.TARGETS_MAX);
     List<String> names = line.list(1, Messages.TARGETS_MAX);
@@ -336,7 +340,7 @@ final class Rooms {
 
   private void invite(String room, String who) {
     if (write(new ClientRequest.Invite(client.newWrite(), room, who), room, who)) {
-      // Inviting a member is no error here, and one on IRC.
+      // Inviting a member is allowed in Holdfast, but is an error on IRC.
       List<String> members = new ArrayList<>();
       members(room, member -> members.add(member.username()));
       reply.numeric(
@@ -346,7 +350,7 @@ final class Rooms {
 
   // ---- MODE
 
-  /// Nobody is listed to strangers, so every user is `+i`.
+  /// Handles MODE. Users are never listed to unauthenticated clients, so every user has mode `+i`.
   void mode(ClientLine line) {
     String target = line.params().getFirst();
     if (target.startsWith("#")) {
@@ -387,8 +391,8 @@ final class Rooms {
     }
   }
 
-  /// A member has one role, so `+o` makes an owner, `+h` a moderator, and taking away either makes
-  /// a plain member.
+  /// Applies one mode change. A member has exactly one role: `+o` makes an owner, `+h` makes a
+  /// moderator, and removing either makes a plain member.
   private void change(String room, boolean isAdded, char mode, Optional<String> about) {
     switch (mode) {
       case 'o', 'h' -> {
@@ -407,7 +411,7 @@ final class Rooms {
     }
   }
 
-  /// An account is banned, whatever the rest of the mask says.
+  /// Bans or unbans the account that the mask's nick names. The rest of the mask is ignored.
   private void ban(String room, boolean isAdded, String mask) {
     Optional<String> who = NameSyntax.account(mask.split("[!@]", 2)[0]);
     if (who.isEmpty()) {
@@ -435,7 +439,8 @@ final class Rooms {
         after = Reply.nextPage(page.more(), page.bans(), OkPayload.BanInfo::username);
       } while (after.isPresent());
     } catch (Refusal e) {
-      // Clients ask by themselves when they join, and would show FORBIDDEN as an error.
+      // Clients request the ban list automatically when they join, and would show FORBIDDEN as an
+      // error.
       if (e.code() != ErrorCode.FORBIDDEN) {
         refused(room, client.nick(), e);
         return;

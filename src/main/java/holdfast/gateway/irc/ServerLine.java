@@ -16,22 +16,23 @@ import java.util.Set;
 
 /// A line to a client.
 ///
-/// @param tags by name, not yet escaped; each client gets those that it asked for
-/// @param source who or what says it; empty: nobody
-/// @param params the last one may have spaces
+/// @param tags the unescaped tag values by name; each client gets only the tags that it has
+///   requested
+/// @param source the source prefix, or an empty string for none
+/// @param params the parameters; only the last may contain spaces
 record ServerLine(Map<String, String> tags, String source, String command, List<String> params) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
-  /// Commands whose last parameter is a text or a list, which always gets its colon.
+  /// Commands whose last parameter is text or a list, and is always sent with a leading colon.
   private static final Set<String> WITH_TEXT =
       Set.of(
           "PRIVMSG", "NOTICE", "TOPIC", "KICK", "ERROR", "PING", "PONG", "CAP", "302", "303", "322",
           "332", "353", "372", "730", "731", "732");
 
   ServerLine {
-    // In the order given, which is the same for all clients.
+    // Preserve the order of the tags, so that it is the same for all clients.
     tags = Collections.unmodifiableMap(new LinkedHashMap<>(tags));
     params = List.copyOf(params);
   }
@@ -40,17 +41,17 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
     this(Map.of(), source, command, List.of(params));
   }
 
-  /// The last line to a client.
+  /// Returns the ERROR line that ends a connection.
   static ServerLine closing(String why) {
     return new ServerLine("", "ERROR", "Closing link: " + why);
   }
 
-  /// The time as in `server-time`.
+  /// Formats a time for `server-time`.
   static String time(long epochMs) {
     return TIME.format(Instant.ofEpochMilli(epochMs));
   }
 
-  /// This line with one more tag, in front of the others.
+  /// Returns a copy of this line with an additional first tag.
   ServerLine with(String tag, String value) {
     Map<String, String> more = new LinkedHashMap<>();
     more.put(tag, value);
@@ -58,7 +59,7 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
     return new ServerLine(more, source, command, params);
   }
 
-  /// This line with these tags instead of its own.
+  /// Returns a copy of this line with its tags replaced.
   ServerLine tagged(Map<String, String> others) {
     return new ServerLine(others, source, command, params);
   }
@@ -69,7 +70,7 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
     return all.toByteArray();
   }
 
-  /// The line's bytes for a client with these capabilities.
+  /// Encodes the line for a client with these capabilities.
   byte[] encode(Set<Capability> capabilities) {
     StringBuilder line = new StringBuilder();
     tags.forEach((name, value) -> {
@@ -123,8 +124,8 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
     return line.toString().replace('\r', ' ').replace('\n', ' ').replace('\0', ' ');
   }
 
-  /// A parameter that another one follows, as a word: clients send anything, and get it back in
-  /// errors.
+  /// Makes a middle parameter a single valid word. Error replies echo client input, which may
+  /// contain anything.
   private static String inner(String param) {
     String word = param.replace(' ', '_');
     return word.isEmpty() ? "*" : word.startsWith(":") ? "_" + word.substring(1) : word;
@@ -142,15 +143,15 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
 
   // ---- texts that are longer than a line
 
-  /// The lines that show `text`, each of at most `bytesMax` bytes.
+  /// Splits `text` into lines of at most `bytesMax` bytes.
   ///
-  /// @param withBlank blank lines, too, which a PRIVMSG by itself cannot have
+  /// @param withBlank whether to keep blank lines, which are valid only in a multiline batch
   static List<String> wrap(String text, int bytesMax, boolean withBlank) {
     boolean isAction =
         text.startsWith(ClientLine.ME) && !text.substring(ClientLine.ME.length()).isBlank();
     List<String> lines = new ArrayList<>();
-    // Further lines are joined: a message may have thousands, and each costs much more than its
-    // text.
+    // Lines beyond the limit are joined: a message may have thousands, and each IRC line has a
+    // large overhead.
     for (String part : text.split("\n", Capability.MULTILINE_LINES_MAX)) {
       String line = part.replace('\n', ' ');
       if (!line.isBlank()) {
@@ -171,7 +172,7 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
     return lines;
   }
 
-  /// Cuts at spaces, or else between two characters.
+  /// Splits a line at spaces or, if there are none, between code points.
   private static List<String> split(String line, int bytesMax) {
     List<String> parts = new ArrayList<>();
     int from = 0;

@@ -9,39 +9,39 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Commands about the server and the connection: greeting, PING, QUIT, LUSERS, MOTD, VERSION, INFO
-/// and HELP.
+/// Handles the greeting and the commands about the server and the connection: PING, QUIT, LUSERS,
+/// MOTD, VERSION, INFO and HELP.
 final class ServerQueries {
   private static final List<String> SUPPORTED =
       List.of(
           "NETWORK=%s CASEMAPPING=ascii CHANTYPES=# PREFIX=(oh)@% CHANMODES=b,,,int CHANNELLEN=33 NICKLEN=32 NAMELEN=48 USERLEN=32 TOPICLEN=512 MODES=4",
           "TARGMAX=PRIVMSG:4,NOTICE:4,TAGMSG:1,JOIN:,PART:,KICK:4,NAMES:1,WHOIS:1 ELIST=MU SAFELIST WHOX UTF8ONLY MONITOR=100 CHATHISTORY=200 MSGREFTYPES=msgid,timestamp CLIENTTAGDENY=*,-reply,-draft/reply,-draft/react,-draft/unreact,-typing");
 
-  /// The commands that people type, with their parameters.
+  /// The help text: the commands that users type, with their parameters.
   private static final List<String> USAGES =
       List.of(
-          "JOIN #room: enters a room, or creates it",
-          "PART #room [:reason]: gives up the membership",
+          "JOIN #room: joins a room, or creates it",
+          "PART #room [:reason]: leaves a room",
           "PRIVMSG target :text: sends a message to a room or a user",
-          "NOTICE target :text: the same, and no program may answer it",
+          "NOTICE target :text: sends a message that bots must not reply to",
           "TOPIC #room [:text]: shows or sets the topic",
-          "INVITE name #room: lets somebody join a private room",
+          "INVITE name #room: lets a user join a private room",
           "KICK #room name [:reason]: removes a member",
-          "MODE #room +o|+h|-o|-h name: makes an owner, a moderator, or a plain member",
+          "MODE #room +o|+h|-o|-h name: makes a user an owner, a moderator, or a plain member",
           "MODE #room +i|-i: makes the room private or public",
-          "MODE #room +b|-b name!*@*: bans an account, or ends that; without a name, lists the bans",
+          "MODE #room +b|-b name!*@*: bans or unbans an account; without a name, lists the bans",
           "NAMES #room: lists the members",
           "LIST [pattern]: lists the rooms",
-          "WHOIS name: tells who somebody is",
-          "AWAY [:reason]: tells others that you are away, or back",
+          "WHOIS name: shows information about a user",
+          "AWAY [:reason]: marks you as away or, without a reason, as back",
           "SETNAME :name: sets your real name",
           "CHATHISTORY LATEST target * 50: shows earlier messages",
           "REDACT target msgid [:reason]: deletes a message",
-          "REGISTER * * password: makes an account");
+          "REGISTER * * password: creates an account");
 
   private ServerQueries() {}
 
-  /// 001 to 005, LUSERS and MOTD.
+  /// Sends numerics 001 to 005, LUSERS and MOTD.
   static void greet(Reply reply) {
     IrcClient client = reply.client();
     String server = client.server();
@@ -71,7 +71,7 @@ final class ServerQueries {
     reply.numeric(Numeric.LUSERS_OPERATORS, "0");
     reply.numeric(Numeric.LUSERS_UNKNOWN, "0");
     reply.numeric(Numeric.LUSERS_ME, "I have %d clients and %d servers".formatted(clients, up));
-    // How many there have ever been is not known.
+    // The peak user count is unknown, so it is omitted.
     reply.numeric(Numeric.LUSERS_LOCAL, "Current local users " + clients);
     reply.numeric(Numeric.LUSERS_GLOBAL, "Current global users " + clients);
   }
@@ -81,7 +81,7 @@ final class ServerQueries {
     reply.numeric(Numeric.MOTD_START, "- " + server + " Message of the day -");
     reply.numeric(
         Numeric.MOTD,
-        "- When this server ends, connect to another one of the cluster: you miss nothing.");
+        "- If this server goes down, connect to any other server in the cluster: you won't miss a message.");
     reply.numeric(Numeric.END_OF_MOTD);
   }
 
@@ -109,17 +109,19 @@ final class ServerQueries {
     }
     reply.numeric(Numeric.HELP_START, subject, "Commands of this server");
     found.forEach(usage -> reply.numeric(Numeric.HELP_TEXT, subject, usage));
-    reply.numeric(Numeric.END_OF_HELP, subject, "HELP COMMAND shows one");
+    reply.numeric(Numeric.END_OF_HELP, subject, "Use HELP COMMAND to show a single command");
   }
 
-  /// The client may be waiting for everything that it asked before to have its effect.
+  /// Responds to PING after all earlier commands have taken effect, because clients use PING as a
+  /// barrier.
   static void ping(ClientLine line, Reply reply) {
     reply.awaitEvents(() -> {});
     reply.client().runWaiting();
     reply.line("PONG", reply.client().server(), line.params().getFirst());
   }
 
-  /// The session closes the connection right after its OK.
+  /// Handles QUIT. The session closes the connection right after the OK, so the reply is sent from
+  /// the callback.
   static void quit(Reply reply) {
     try {
       reply.ask(

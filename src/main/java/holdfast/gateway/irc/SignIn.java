@@ -20,33 +20,35 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/// CAP, AUTHENTICATE, REGISTER, PASS, NICK and USER, and the welcome that follows them.
+/// Handles CAP, AUTHENTICATE, REGISTER, PASS, NICK and USER, and sends the welcome that follows
+/// them.
 final class SignIn {
-  /// The device of a client that names none.
+  /// The device name of a client that does not specify one.
   private static final String DEVICE = "irc";
 
-  /// Characters of one AUTHENTICATE line; one that has as many is followed by another.
+  /// Maximum length of one AUTHENTICATE chunk. A chunk of exactly this length is followed by
+  /// another.
   private static final int SASL_PART = 400;
 
-  /// Characters of a whole SASL message: name, password of 256 characters, in base64.
+  /// Maximum length of a whole SASL message: a name and a password of 256 characters, in Base64.
   private static final int SASL_MAX = 2_048;
 
-  /// Characters of PASS: an account, a device and a password.
+  /// Maximum length of PASS: an account, a device and a password.
   private static final int PASS_MAX = 400;
 
-  /// Characters of a nick that is worth a question; names have 32.
+  /// A longer nick is rejected immediately. Account names have at most 32 characters.
   private static final int NICK_MAX = 64;
 
-  /// The last number that is tried behind a name that is taken.
+  /// The highest number that is appended to a guest name that is taken.
   private static final int NUMBER_MAX = 9;
 
-  /// Characters that are kept of the user's name on their own machine.
+  /// The user name from USER is truncated to this length.
   private static final int USER_MAX = 32;
 
   /// Numbers the connections that sign in at this server.
   private static final AtomicLong connections = new AtomicLong(System.currentTimeMillis());
 
-  /// Unread messages of one conversation that a new device is shown.
+  /// Maximum number of unread messages per conversation that are sent to a new device.
   private static final int UNREAD_MAX = 50;
 
   private final IrcClient client;
@@ -56,7 +58,7 @@ final class SignIn {
   private Optional<String> nick = Optional.empty();
   private Optional<String> password = Optional.empty();
 
-  /// What has come of a SASL message; empty: no mechanism is chosen.
+  /// The SASL message received so far, or empty if no mechanism has been chosen.
   private Optional<StringBuilder> sasl = Optional.empty();
 
   SignIn(IrcClient client, EventStream events) {
@@ -87,7 +89,7 @@ final class SignIn {
     }
   }
 
-  /// All or nothing.
+  /// Handles CAP REQ, which applies either all requested changes or none.
   private void request(String words, Reply reply) {
     Set<Capability> wanted = EnumSet.noneOf(Capability.class);
     wanted.addAll(client.capabilities());
@@ -139,7 +141,7 @@ final class SignIn {
     reply.numeric(Numeric.SASL_FAILED, "SASL authentication failed: " + why);
   }
 
-  /// `[authorized] NUL name NUL password`.
+  /// Handles a SASL PLAIN message: `[authzid] NUL name NUL password`.
   private void plain(String base64, Reply reply) {
     String[] parts;
     try {
@@ -155,7 +157,8 @@ final class SignIn {
     }
   }
 
-  /// Signs in, and tells the result in the numerics of SASL. Returns false if it was refused.
+  /// Signs in, and reports the result with SASL numerics. Returns false if the sign-in was
+  /// rejected.
   private boolean logInAsSasl(Reply reply, String who, String secret) {
     Optional<String> refusal = logIn(reply, who, secret);
     refusal.ifPresentOrElse(why -> saslFailed(reply, why), () -> loggedIn(reply));
@@ -168,9 +171,9 @@ final class SignIn {
     reply.numeric(Numeric.LOGGED_IN, source, name, "You are now logged in as " + name);
   }
 
-  /// Signs in with a password. Returns the reason if it is refused.
+  /// Signs in with a password. Returns the reason if the sign-in is rejected.
   ///
-  /// @param who an account, perhaps with a device: `alice@laptop`
+  /// @param who an account name, optionally with a device: `alice@laptop`
   private Optional<String> logIn(Reply reply, String who, String secret) {
     String[] names = who.split("@", 2);
     String device = names.length < 2 ? DEVICE : NameSyntax.account(names[1]).orElse(DEVICE);
@@ -193,7 +196,7 @@ final class SignIn {
   }
 
   private void logIn(Reply reply, ClientRequest.Login login, String device) throws Refusal {
-    // The list of sessions shows where the account is signed in.
+    // This client name appears in the account's list of sessions.
     Optional<String> program = Optional.of(device.equals(DEVICE) ? "IRC" : "IRC, " + device);
     reply.ask(
         new ClientRequest.Hello(RequestHeader.PLAIN, program, Optional.empty()), OkPayload.class);
@@ -204,9 +207,9 @@ final class SignIn {
             ok.username(), device, connection, ok.token(), ok.cursor(), ok.guest()));
   }
 
-  /// `REGISTER <account> <email or *> <password>` (draft/account-registration); the account `*` is
-  /// the nick. Addresses are not kept. The new account is signed in at once; a guest keeps
-  /// everything.
+  /// Handles `REGISTER <account> <email or *> <password>` (`draft/account-registration`). The
+  /// account `*` stands for the nick, and the e-mail address is ignored. The new account is signed
+  /// in at once. A guest who registers keeps their rooms and messages.
   void register(ClientLine line, Reply reply) {
     if (line.params().size() < 3) {
       reply.numeric(Numeric.MORE_PARAMS, "REGISTER");
@@ -215,19 +218,16 @@ final class SignIn {
     String wanted = line.params().get(0).equals("*") ? client.nick() : line.params().get(0);
     Optional<String> name = NameSyntax.account(wanted);
     if (client.account().isPresent() && !client.isGuest()) {
-      reply.fail("REGISTER", "ALREADY_AUTHENTICATED", wanted, "You are signed in already");
+      reply.fail("REGISTER", "ALREADY_AUTHENTICATED", wanted, "You are already signed in");
     } else if (name.isEmpty()) {
       reply.fail(
           "REGISTER",
           "BAD_ACCOUNT_NAME",
           wanted,
-          "A name has letters from a to z, digits, '.', '_' and '-'");
+          "A name may contain only the letters a to z, digits, '.', '_' and '-'");
     } else if (client.isGuest() && !name.get().equals(client.nick())) {
       reply.fail(
-          "REGISTER",
-          "ACCOUNT_NAME_MUST_BE_NICK",
-          wanted,
-          "Your account has the name of your nick");
+          "REGISTER", "ACCOUNT_NAME_MUST_BE_NICK", wanted, "The account name must match your nick");
     } else {
       register(reply, name.get(), line.params().get(2));
     }
@@ -243,13 +243,13 @@ final class SignIn {
       return;
     } catch (Refusal e) {
       if (e.code() == ErrorCode.USERNAME_TAKEN) {
-        reply.fail("REGISTER", "ACCOUNT_EXISTS", name, "There is an account of this name");
+        reply.fail("REGISTER", "ACCOUNT_EXISTS", name, "An account with this name already exists");
       } else {
         reply.fail("REGISTER", "TEMPORARILY_UNAVAILABLE", name, e.getMessage());
       }
       return;
     }
-    reply.line("REGISTER", "SUCCESS", name, "Your account is made");
+    reply.line("REGISTER", "SUCCESS", name, "Your account has been created");
     if (client.isGuest()) {
       client.signIn(client.account().orElseThrow().registered());
       loggedIn(reply);
@@ -267,7 +267,7 @@ final class SignIn {
       reply.numeric(Numeric.MORE_PARAMS, "PASS");
     } else if (line.param(0).get().length() > PASS_MAX) {
       reply.numeric(Numeric.BAD_PASSWORD, "Not signed in: the password is too long");
-      reply.end("the password was refused");
+      reply.end("the password was rejected");
     } else {
       password = line.param(0);
     }
@@ -290,7 +290,7 @@ final class SignIn {
     }
   }
 
-  /// Refuses a nick that is not the account's name.
+  /// Rejects a nick that differs from the account's name.
   private void otherNick(String wanted, Reply reply) {
     boolean isTaken =
         NameSyntax.account(wanted)
@@ -302,7 +302,7 @@ final class SignIn {
     if (isTaken) {
       reply.numeric(Numeric.NICK_IN_USE, wanted);
     } else {
-      reply.numeric(Numeric.UNKNOWN_ERROR, "NICK", "Your nick is your account's name");
+      reply.numeric(Numeric.UNKNOWN_ERROR, "NICK", "Your nick must match your account name");
     }
   }
 
@@ -342,7 +342,8 @@ final class SignIn {
     }
   }
 
-  /// `NAME:PASSWORD`, or the password of the account that NICK names.
+  /// Signs in with the value of PASS: either `NAME:PASSWORD`, or the password of the account that
+  /// NICK names.
   private void enterWithPassword(Reply reply, String given) {
     String[] parts = given.split(":", 2);
     boolean hasName =
@@ -351,11 +352,11 @@ final class SignIn {
         hasName ? logIn(reply, parts[0], parts[1]) : logIn(reply, nick.orElseThrow(), given);
     if (refusal.isPresent()) {
       reply.numeric(Numeric.BAD_PASSWORD, "Not signed in: " + refusal.get());
-      reply.end("the password was refused");
+      reply.end("the password was rejected");
     }
   }
 
-  /// Enters under the nick, without a password. If it is taken, the client may send another one.
+  /// Signs in as a guest under the nick. If the nick is taken, the client may send another one.
   private void enterAsGuest(Reply reply, String wanted) {
     for (String name : guestNames(wanted)) {
       try {
@@ -366,7 +367,7 @@ final class SignIn {
           reply.numeric(
               Numeric.BAD_PASSWORD,
               "Sign in with SASL PLAIN, or with the server password NAME:PASSWORD of your account");
-          reply.end("no account is signed in");
+          reply.end("authentication is required");
           return;
         } else if (e.code() != ErrorCode.USERNAME_TAKEN) {
           reply.end(e.getMessage());
@@ -379,8 +380,8 @@ final class SignIn {
     reply.numeric(Numeric.NICK_IN_USE, wanted);
   }
 
-  /// The names to try for a nick: itself, or if it has other characters than a name, the nearest
-  /// ones: thor_away, thor_away2 and so on for `thor|away`.
+  /// Returns the account names to try for a nick: the nick itself if it is a valid name, and
+  /// otherwise sanitized variants, such as thor_away, thor_away2 and so on for `thor|away`.
   private static List<String> guestNames(String nick) {
     Optional<String> exact = NameSyntax.account(nick);
     if (exact.isPresent()) {
@@ -399,7 +400,8 @@ final class SignIn {
 
   // ---- the welcome
 
-  /// Sends the server's greeting, all rooms of the account, and what was missed. Then events begin.
+  /// Sends the greeting, the account's rooms and the missed messages, and then starts delivering
+  /// events.
   private void welcome(Reply reply, IrcClient.SignedIn own) throws Refusal {
     client.setNick(own.username());
     client.welcome();
@@ -430,7 +432,8 @@ final class SignIn {
       conversations.stream().filter(row -> row.unread() > 0).forEach(row -> unread(reply, row));
       events.place().onShown(own.cursor()).ifPresent(reply::line);
     }
-    // Events begin right behind this cursor. Those since the sign-in were not shown.
+    // Resume the events after this cursor. The events since the sign-in have not been delivered
+    // yet.
     String cursor = keepsOwnPlace ? own.cursor() : place.orElse(own.cursor());
     reply.ask(
         new ClientRequest.Login(
@@ -445,7 +448,8 @@ final class SignIn {
         });
   }
 
-  /// A device that was never here gets the newest unread messages of each conversation.
+  /// Sends the newest unread messages of a conversation to a device that has never connected
+  /// before.
   private void unread(Reply reply, OkPayload.Conversation row) {
     int count = (int) Math.min(row.unread(), UNREAD_MAX);
     ClientRequest newest =

@@ -14,9 +14,10 @@ import holdfast.wire.ClientCodec.RequestFrame;
 import holdfast.wire.FrameException;
 import java.util.Optional;
 
-/// The JSON protocol on one connection. Its thread waits while too many requests are unanswered.
+/// The JSON protocol on one connection. The connection's thread blocks while too many requests are
+/// in flight.
 public final class JsonConnection implements LineHandler, ClientProtocol {
-  /// End of the error message before the connection is closed for invalid lines.
+  /// The suffix of the error message when the connection is closed because of invalid lines.
   private static final String CLOSED =
       "; closing the connection. Send one JSON object per line, or PING, STATUS, HELP or QUIT";
 
@@ -25,7 +26,7 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   private final ChatSession session;
   private final InvalidLineLimit invalidLines = new InvalidLineLimit();
 
-  /// @param frameBytesMax the longest frame of a client
+  /// @param frameBytesMax the maximum length of a client's frame
   public JsonConnection(
       ChatService service, ClientChannel channel, JsonFormat format, int frameBytesMax) {
     this.format = format;
@@ -33,7 +34,7 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
     this.session = service.open(channel, this);
   }
 
-  // ---- what the client sends
+  // ---- input
 
   @Override
   public void onLine(byte[] line) {
@@ -75,7 +76,7 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   public void onPlainRefused() {
     endWith(
         ErrorCode.TLS_REQUIRED,
-        "this server accepts only encrypted connections from other machines: use a client that speaks TLS 1.3, or `openssl s_client -quiet -connect HOST:PORT`. An older Holdfast client needs an update; until then the operator can set client.plaintext=yes");
+        "this server accepts only encrypted connections from other machines: use a client that speaks TLS 1.3, or `openssl s_client -quiet -connect HOST:PORT`. An older Holdfast client must be upgraded; until then the operator can set client.plaintext=yes");
   }
 
   private void endWith(ErrorCode code, String message) {
@@ -88,7 +89,8 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
     session.end();
   }
 
-  /// `printf '{…}' | nc` sends none. Half an object is no valid one.
+  /// Returns true, because `printf '{…}' | nc` sends no final newline. A truncated JSON object is
+  /// never valid.
   @Override
   public boolean takesOpenLine() {
     return true;
@@ -104,7 +106,7 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
     session.onClosed(why);
   }
 
-  // ---- what the client is told
+  // ---- output
 
   @Override
   public byte[] event(SharedEvent event) {
@@ -132,8 +134,8 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
       inARow = 0;
     }
 
-    /// Records an invalid line. Returns true if the connection must be closed: at the first line,
-    /// or after `LINES_MAX`. Empty lines are ignored.
+    /// Records an invalid line. Returns true if the connection must be closed: if no valid frame
+    /// has arrived yet, or after `LINES_MAX` consecutive invalid lines. Blank lines are ignored.
     boolean endsWith(byte[] line) {
       if (isBlank(line)) {
         return false;

@@ -6,12 +6,12 @@ import holdfast.api.service.SharedEvent;
 import holdfast.wire.ClientCodec;
 import java.util.Optional;
 
-/// Encodes answers and events as JSON, each in a frame of its own.
+/// Encodes responses and events as JSON, one per frame.
 public interface JsonFormat extends SharedEvent.Format {
   /// One object per line.
   JsonFormat LINES = line -> line;
 
-  /// Makes the frame of a line, which ends with its newline.
+  /// Wraps a line, including its newline, in a frame.
   byte[] frame(byte[] line);
 
   @Override
@@ -19,7 +19,8 @@ public interface JsonFormat extends SharedEvent.Format {
     return frame(ClientCodec.event(event));
   }
 
-  /// Encodes the answer to the request `id`, or, without an id, what concerns no request.
+  /// Encodes the response to the request `id`. An empty `id` denotes a notice that belongs to no
+  /// request.
   default byte[] answer(Optional<String> id, Response answer) {
     return frame(
         switch (answer) {

@@ -3,8 +3,8 @@ package holdfast.gateway.web;
 import java.util.HashMap;
 import java.util.Map;
 
-/// A pool of concurrent downloads. An account's share shrinks with the free part of the pool, so
-/// the accounts that hold most are refused first, and the last slots go to those that hold none.
+/// Limits concurrent downloads. An account's quota shrinks as the pool fills, so the accounts that
+/// hold the most slots are rejected first, and the last slots go to accounts that hold none.
 /// Thread-safe.
 final class DownloadSlots {
   private static final int ACCOUNT_SLOTS_MAX = 24;
@@ -19,7 +19,7 @@ final class DownloadSlots {
     this.free = slots;
   }
 
-  /// Takes a slot. Returns false if the account has its share already.
+  /// Takes a slot. Returns false if the account has reached its quota.
   synchronized boolean tryAcquire(long account) {
     int share = Math.min(ACCOUNT_SLOTS_MAX, Math.ceilDiv(free, FREE_SHARE));
     if (held.getOrDefault(account, 0) >= share) {

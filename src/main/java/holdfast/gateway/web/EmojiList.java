@@ -23,7 +23,7 @@ final class EmojiList {
   private static final Pattern TONES_AND_SELECTORS =
       Pattern.compile("[\\x{1F3FB}-\\x{1F3FF}\\x{FE0F}]");
 
-  /// All skin tones but the lightest, from which the page derives them.
+  /// All skin tones except the lightest, from which the web client derives the others.
   private static final Pattern DARKER_TONES = Pattern.compile("[\\x{1F3FC}-\\x{1F3FF}]");
 
   private EmojiList() {}

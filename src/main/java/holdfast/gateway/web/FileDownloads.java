@@ -18,24 +18,26 @@ import java.util.Optional;
 import org.eclipse.jetty.http.ByteRange;
 import org.eclipse.jetty.http.DateGenerator;
 
-/// Answers `GET /f/…`: streams a message's file at the pace of the receiver. A request may name one
-/// range of bytes. Only pictures are shown inline, and no answer can run a script. Thread-safe.
+/// Serves `GET /f/…`: streams a message's file as fast as the client reads it. A request may
+/// specify one byte range. Only images are shown inline, and no response can run a script.
+/// Thread-safe.
 public final class FileDownloads {
   /// A download holds one chunk in memory.
   private static final int CHUNK_BYTES = 32 << 10;
 
-  /// Concurrent downloads in all, and of guests. Beyond: 503.
+  /// Maximum number of concurrent downloads, including those of guests. Further requests get status
+  /// 503.
   private static final int DOWNLOADS_MAX = 384;
 
   private static final int GUEST_DOWNLOADS_MAX = 128;
 
-  /// The time for a download is this, plus the time that its bytes take at the minimum rate.
+  /// The base timeout of a download. The transfer time at `BYTES_PER_SECOND_MIN` is added to it.
   private static final Duration DOWNLOAD_MAX = Duration.ofMinutes(2);
 
   /// 100 kbit/s.
   private static final long BYTES_PER_SECOND_MIN = 12_500;
 
-  /// A receiver that takes no chunk for this long is disconnected.
+  /// A client that accepts no chunk for this long is disconnected.
   private static final Duration STALLED_MAX = Duration.ofSeconds(30);
 
   private final FileLinks links;
@@ -48,7 +50,7 @@ public final class FileDownloads {
     this.files = files;
   }
 
-  /// Answers a request, and blocks until the receiver has taken the file.
+  /// Serves a request, blocking until the file has been sent.
   void serve(Exchange exchange) throws IOException, InterruptedException {
     Optional<FileLinks.Claims> claims = links.verify(exchange.path());
     if (claims.isEmpty()) {
@@ -66,13 +68,14 @@ public final class FileDownloads {
 
   private static void notFound(Exchange exchange) {
     exchange.respondText(
-        404, "this link has expired, or the file is gone; open the chat for a new one");
+        404, "this link has expired, or the file was deleted; open the chat to get a new link");
   }
 
   private static void unavailable(Exchange exchange) {
     exchange
         .with("Retry-After", "2")
-        .respondText(503, "this server cannot deliver the file now; try again, or try another");
+        .respondText(
+            503, "this server cannot deliver the file now; try again, or use another server");
   }
 
   private void download(Exchange exchange, FileLinks.Claims claims)
@@ -108,18 +111,19 @@ public final class FileDownloads {
     }
   }
 
-  /// Sends one range, or the whole file if the request names none or several (RFC 9110, section
-  /// 14).
+  /// Sends the requested range, or the whole file if the request specifies no range or several (RFC
+  /// 9110, section 14).
   private void send(Exchange exchange, long account, FileLinks.Granted granted)
       throws IOException, RequestRejectedException, InterruptedException {
     MediaType type = files.typeOf(account, granted.file());
-    // Release 1.0 called a file a picture whatever its size, and browsers ignore an image's type.
+    // Version 1.0 marked files as images regardless of their size, and browsers ignore an image's
+    // content type.
     if (!type.isImage() && exchange.header("Accept").orElse("").startsWith("image/")) {
-      exchange.respondText(406, "this file is not a picture, or is too large to display");
+      exchange.respondText(406, "this file is not an image, or is too large to display");
       return;
     }
     long size = granted.file().size();
-    // A file never changes, and every server knows the time of its message.
+    // Files are immutable, and the message's time is the same on every server.
     String modified = DateGenerator.formatDate(granted.time());
     if (exchange.header("If-Modified-Since").equals(Optional.of(modified))) {
       describe(exchange.with("Last-Modified", modified), granted, type);
@@ -160,7 +164,7 @@ public final class FileDownloads {
             "Content-Disposition",
             (type.isImage() ? "inline" : "attachment") + "; filename*=UTF-8''" + name)
         .with("Content-Security-Policy", "default-src 'none'; sandbox")
-        // Browsers revalidate their copy, so that it ends with the session, too.
+        // Make browsers revalidate their copy, so that access ends when the session does.
         .with("Cache-Control", "private, no-cache")
         .with("Accept-Ranges", "bytes");
   }

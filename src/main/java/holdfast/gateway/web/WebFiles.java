@@ -36,11 +36,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
-/// The web client's files, by their URL paths. Each is read from the program's jar and compressed
-/// when it is first requested, in a pool. Thread-safe.
+/// The web client's files, by URL path. On its first request, each file is read from the jar and
+/// compressed by a worker pool. Thread-safe.
 ///
 /// Scripts and styles are served only under `/assets/VERSION/`, where the version is a digest of
-/// all files. So browsers can cache them indefinitely, and no page loads files of two versions.
+/// all files. So browsers can cache them indefinitely, and a page never mixes files of two
+/// versions.
 final class WebFiles implements AutoCloseable {
   private static final String FOLDER = "holdfast/web/";
 
@@ -56,7 +57,8 @@ final class WebFiles implements AutoCloseable {
           "woff2", "font/woff2",
           "txt", "text/plain; charset=utf-8");
 
-  /// Older browsers cannot import JSON. They import `NAME.json.js` instead, which exports it.
+  /// Older browsers cannot import JSON. They import `NAME.json.js` instead, a module that exports
+  /// the JSON.
   private static final String JSON_IMPORT = ".json' with { type: 'json' }";
 
   private static final String JSON_MODULE = ".json.js";
@@ -64,29 +66,31 @@ final class WebFiles implements AutoCloseable {
   /// Sources import libraries by this absolute path, which lacks the version.
   private static final String LIBRARY_IMPORT = "'/lib/";
 
-  /// Stands for the version in the service worker's source.
+  /// The placeholder for the version in the service worker's source.
   private static final String VERSION_PLACEHOLDER = "%VERSION%";
 
-  /// A page's reference to a script or a style.
+  /// Matches an HTML page's reference to a script or a stylesheet.
   private static final Pattern ASSET_REFERENCE =
       Pattern.compile("(?<=(?:src|href)=\")/[^\"]+\\.(?:js|css)(?=\")");
 
-  /// A line of a page that loads a module.
+  /// Matches the line of an HTML page that loads a module.
   private static final Pattern ENTRY =
       Pattern.compile(
           "<(?:script type=\"module\" src|link rel=\"modulepreload\" href)=\"([^\"]+)\"");
 
-  /// A static import or re-export, as Prettier formats it.
+  /// Matches a static import or re-export, as Prettier formats it.
   private static final Pattern IMPORT =
       Pattern.compile("^(?:import|export) [^;'=]*?\\bfrom '([^']+)';$", Pattern.MULTILINE);
 
-  /// Hex digits of a content's digest.
+  /// The number of hex digits in a content digest.
   private static final int TAG_LENGTH = 16;
 
-  /// Two, so that the emoji list, which takes a second, does not delay the other files.
+  /// Two threads, so that building the emoji list, which takes a second, does not delay other
+  /// files.
   private static final int THREADS = 2;
 
-  /// Requests that may wait for a file's first use. A browser asks for about a hundred at once.
+  /// Maximum number of requests that wait for a file to be loaded. A browser requests about a
+  /// hundred files at once.
   private static final int WAITING_REQUESTS_MAX = 8_192;
 
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(30);
@@ -95,10 +99,10 @@ final class WebFiles implements AutoCloseable {
   private static final String EMOJI_LIST = "/emoji.json";
   private static final String WORKER = "/worker.js";
 
-  /// Is inlined into the pages, because it must run even if every other request fails.
+  /// This script is inlined into the pages, because it must run even if every other request fails.
   private static final String LOADER = "/loader.js";
 
-  /// The source of each page.
+  /// The source file of each HTML page, by URL path.
   private static final Map<String, String> PAGES =
       Map.of("/", "/index.html", "/cluster", "/cluster.html");
 
@@ -110,24 +114,24 @@ final class WebFiles implements AutoCloseable {
   private static final String CACHE_ONE_DAY = "max-age=86400";
   private static final String IMMUTABLE = "max-age=31536000, immutable";
 
-  /// One file.
+  /// One file, ready to be served.
   ///
-  /// @param tag changes with the content
-  /// @param compressed empty if that would not make it smaller
+  /// @param tag the ETag, which changes with the content
+  /// @param compressed the gzipped content, or empty if that is not smaller
   record WebFile(
       String type, String tag, String cacheControl, byte[] content, Optional<byte[]> compressed) {}
 
-  /// What this program serves.
+  /// The files that this version serves.
   ///
   /// @param version a digest of all files
-  /// @param loaderHash the inline script as a source of a Content-Security-Policy
+  /// @param loaderHash the hash of the inline script, for the Content-Security-Policy
   /// @param sources the source file for each URL path
   record Catalog(String version, String loaderHash, SortedMap<String, String> sources) {}
 
   private final Path program;
 
-  /// Stays open, so that files can be listed after another version has taken the place of this
-  /// program. Empty: the program is a folder.
+  /// The program's jar, or empty if the program runs from a directory. It stays open, so that its
+  /// files can still be listed after an upgrade has replaced it on disk.
   private final Optional<JarFile> jar;
 
   private final Map<String, WebFile> loaded = new ConcurrentHashMap<>();
@@ -138,7 +142,7 @@ final class WebFiles implements AutoCloseable {
   /// Empty until the first request. Written once.
   private volatile Optional<Catalog> catalog = Optional.empty();
 
-  /// @throws IOException if the program's own file cannot be opened
+  /// @throws IOException if the program's jar cannot be opened
   WebFiles() throws IOException {
     program = ProgramLocation.path();
     jar =
@@ -208,7 +212,8 @@ final class WebFiles implements AutoCloseable {
     return bytes(ASSET_REFERENCE.matcher(page).replaceAll(assetPath(served.version(), "$0")));
   }
 
-  /// Browsers normalize line ends before they hash an inline script.
+  /// Returns the loader with normalized line endings, because browsers normalize them before
+  /// hashing an inline script.
   private static String loader() throws IOException {
     return text(read(LOADER)).replace("\r\n", "\n");
   }
@@ -217,8 +222,9 @@ final class WebFiles implements AutoCloseable {
     return "/assets/" + version + source;
   }
 
-  /// Lists, after each module that a page names, the modules that it imports. A browser would
-  /// otherwise find them level by level, at a round trip each. `import()` is not followed.
+  /// Adds preload links for the transitive imports of each module that a page loads. A browser
+  /// would otherwise discover them level by level, at one round trip per level. Dynamic `import()`
+  /// is not followed.
   private static String withPreloads(String page) throws IOException {
     StringBuilder result = new StringBuilder();
     Set<String> listed = new HashSet<>();
@@ -298,7 +304,7 @@ final class WebFiles implements AutoCloseable {
     String name = FOLDER + path.substring(1);
     try (InputStream content = WebFiles.class.getClassLoader().getResourceAsStream(name)) {
       if (content == null) {
-        throw new IOException("the program has no file " + name);
+        throw new IOException("missing resource " + name);
       }
       return content.readAllBytes();
     }
@@ -332,7 +338,8 @@ final class WebFiles implements AutoCloseable {
     }
   }
 
-  /// Lists what the service worker caches when it is installed. Workers of version 1.1 read it too.
+  /// Lists the files that the service worker caches when it is installed. Workers of version 1.1
+  /// read this list too.
   private static byte[] list(Catalog served) {
     String files =
         served.sources().keySet().stream()

@@ -11,13 +11,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Where the page of this cluster may come from, and which servers it may connect to.
+/// The origins that this cluster's web client may be loaded from, and the servers that it may
+/// connect to.
 public final class WebOrigins {
-  /// The policy repeats the request's host only up to this length. nginx counts a server as failed
-  /// if the head of a response exceeds 4 KiB.
+  /// The policy includes the request's host only if it stays within this length. nginx considers a
+  /// server failed if its response headers exceed 4 KiB.
   private static final int POLICY_CHARACTERS_MAX = 3_000;
 
-  /// An `Origin` as browsers write it.
+  /// Matches an `Origin` header as browsers send it.
   private static final Pattern ORIGIN =
       Pattern.compile("null|[a-z-]{1,32}+://[\\w.:\\[\\]-]{0,260}+");
 
@@ -26,8 +27,8 @@ public final class WebOrigins {
   private final Supplier<Optional<String>> own;
 
   /// @param servers the web addresses of the cluster's servers, such as `http://127.0.0.1:8191`
-  /// @param others further ones that the page may come from
-  /// @param own that of this server
+  /// @param others additional origins that the web client may be loaded from
+  /// @param own this server's web address
   public WebOrigins(
       Supplier<List<String>> servers, List<String> others, Supplier<Optional<String>> own) {
     this.servers = servers;
@@ -39,8 +40,8 @@ public final class WebOrigins {
     return Stream.concat(servers.get().stream(), others.stream()).distinct();
   }
 
-  /// All addresses, for a browser that calls this server `host`. Servers that differ from this one
-  /// by their port only are at the same host for it, too.
+  /// Returns all addresses for a browser that reaches this server as `host`. Servers on the same
+  /// machine as this one are also reachable at that host, on their own ports.
   private Stream<String> all(String host) {
     Optional<String> asked = HostCheck.name(host);
     Optional<String> here = own.get().map(URI::create).map(URI::getHost);
@@ -57,9 +58,9 @@ public final class WebOrigins {
     return Stream.concat(all(), neighbours);
   }
 
-  /// Whether a page from `origin` may connect to this server.
+  /// Returns whether a page from `origin` may connect to this server.
   ///
-  /// @param host what the browser calls this server
+  /// @param host the request's `Host` header
   boolean allows(String origin, String host) {
     String asked = uniform(origin);
     return asked.equals("http://" + uniform(host))
@@ -67,7 +68,7 @@ public final class WebOrigins {
         || all(host).anyMatch(known -> uniform(known).equals(asked));
   }
 
-  /// Returns a request's `Origin` in a form that is safe to log and to repeat.
+  /// Returns a request's `Origin` in a form that is safe to log and to echo.
   static String printable(String origin) {
     return ORIGIN.matcher(origin).matches() ? origin : "an invalid origin";
   }
@@ -79,7 +80,8 @@ public final class WebOrigins {
         .replaceFirst("^localhost", "127.0.0.1");
   }
 
-  /// The Content-Security-Policy of the page. Some browsers do not count WebSockets as `'self'`.
+  /// Returns the web client's Content-Security-Policy. It lists WebSocket URLs explicitly, because
+  /// some browsers do not count them as `'self'`.
   ///
   /// @param inlineScript the hash of the only inline script that may run
   String policy(String host, String inlineScript) {

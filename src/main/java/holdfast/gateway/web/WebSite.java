@@ -19,21 +19,23 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Routes the requests at the web port: the page's files, health, WebSockets, downloads and
-/// webhooks. Each request has a virtual thread. Thread-safe.
+/// Routes the requests on the web port: the web client's files, health checks, WebSockets,
+/// downloads and webhooks. Each request runs on its own virtual thread. Thread-safe.
 public final class WebSite implements HttpServer.Handler, AutoCloseable {
-  /// The header that tells the page which certificate it came with. Scripts cannot see that.
+  /// The header that tells the web client which certificate the server uses. Scripts cannot inspect
+  /// certificates.
   private static final String CERTIFICATE = "Holdfast-Certificate";
 
   private static final Logger log = LoggerFactory.getLogger(WebSite.class);
 
-  /// At most one line about refused pages in this time.
+  /// Minimum interval between log lines about rejected WebSockets.
   private static final Duration REFUSAL_LOG_PAUSE = Duration.ofMinutes(1);
 
   /// The header with the version of the web client that this server has.
   private static final String WEB_VERSION = "Holdfast-Web-Version";
 
-  /// Files that a security policy applies to. Modules and styles follow that of their page.
+  /// The files that are served with a Content-Security-Policy. Modules and styles inherit their
+  /// page's policy.
   private static final Pattern WITH_POLICY =
       Pattern.compile("/|/cluster|.*\\.(?:html|svg)|/worker\\.js");
 
@@ -52,8 +54,9 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
 
   /// @param idleMax the time after which a silent WebSocket is closed
   /// @param ready whether the server can serve clients
-  /// @param showsOwnCertificate whether browsers get the cluster's certificate, not a public one
-  /// @throws IOException if the program's own file cannot be opened
+  /// @param showsOwnCertificate whether browsers get the cluster's certificate rather than a public
+  ///   one
+  /// @throws IOException if the program's jar cannot be opened
   public WebSite(
       ChatService chat,
       Optional<FileDownloads> downloads,
@@ -89,8 +92,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
     } else if (path.equals("/readyz")) {
       health(exchange);
     } else if (path.equals("/trusted")) {
-      exchange.respondText(
-          200, "This browser trusts the server now. Close this tab, and go on where you were.");
+      exchange.respondText(200, "This browser trusts the server now. Close this tab to continue.");
     } else {
       file(exchange, path);
     }
@@ -117,7 +119,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
       catalog = files.catalog(exchange.connection().origin());
       found = files.find(exchange.connection().origin(), path);
     } catch (IOException | RequestRejectedException e) {
-      exchange.respondText(503, "the page cannot be read: " + e.getMessage());
+      exchange.respondText(503, "cannot load the web client: " + e.getMessage());
       return;
     }
     if (found.isEmpty()) {
@@ -147,8 +149,8 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
     exchange.with("Content-Type", file.type()).respond(200, body);
   }
 
-  /// Opens a WebSocket, or says why not. Browsers hide that reason, so the page asks again with
-  /// POST.
+  /// Opens a WebSocket, or responds with the reason why it cannot. Browsers hide that response from
+  /// scripts, so the web client repeats the request as a POST to read it.
   private void upgrade(Exchange exchange) {
     String origin = exchange.header("Origin").orElse("");
     boolean isCut = !origin.isEmpty() && !exchange.has("Upgrade", "websocket");
@@ -156,22 +158,22 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
       refusePage(
           exchange,
           403,
-          "pages from %s may not connect to %s: set web.url to the first, or have the proxy pass on the host"
+          "pages from %s may not connect to %s: set web.url to the page's address, or make the proxy forward the Host header"
               .formatted(WebOrigins.printable(origin), exchange.host()));
     } else if (isCut) {
       refusePage(
           exchange.offeringUpgrade("websocket"),
           426,
-          "a proxy in between does not forward WebSockets: have it pass on the headers Upgrade and Connection at /ws");
+          "a proxy does not forward WebSockets: make it forward the Upgrade and Connection headers for /ws");
     } else if (!isHandshake(exchange)) {
       exchange
           .offeringUpgrade("websocket")
           .with("Sec-WebSocket-Version", "13")
-          .refuse(426, "this address is for WebSocket, version 13");
+          .refuse(426, "this endpoint requires WebSocket version 13");
     } else if (!WEBSOCKET_KEY.matcher(exchange.header("Sec-WebSocket-Key").orElse("")).matches()) {
       exchange.refuse(400, "Sec-WebSocket-Key is not 16 bytes in base64");
     } else if (origin.isEmpty()) {
-      exchange.refuse(403, "the header Origin is missing");
+      exchange.refuse(403, "the Origin header is missing");
     } else if (!exchange.refuseUnlessRead()) {
       exchange.upgrade(new WebSocketChannel(exchange.connection(), chat, idleMax));
     }
@@ -187,7 +189,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   private void refusePage(Exchange exchange, int status, String why) {
     refusalLog
         .next(System.nanoTime())
-        .ifPresent(more -> log.warn("a page was refused: {}{}", why, more));
+        .ifPresent(more -> log.warn("rejected a web client's connection: {}{}", why, more));
     exchange.refuse(status, why);
   }
 

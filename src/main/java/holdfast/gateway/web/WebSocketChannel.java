@@ -31,21 +31,21 @@ import org.slf4j.LoggerFactory;
 
 /// The JSON protocol on a WebSocket: each text message is one line, without its newline.
 ///
-/// A virtual thread handles each frame, and only then asks Jetty for the next. Jetty writes on the
-/// calling thread, so outgoing lines go through a [FrameWriter]. Thread-safe.
+/// A virtual thread handles each frame, and only then asks Jetty for the next one. Jetty writes on
+/// the calling thread, so outgoing lines go through a [FrameWriter]. Thread-safe.
 final class WebSocketChannel implements ClientChannel, FrameHandler {
   private static final Logger log = LoggerFactory.getLogger(WebSocketChannel.class);
 
-  /// Bytes that one client may leave unread; beyond: SLOW_CONSUMER.
+  /// Maximum bytes that one client may leave unread before it is disconnected with SLOW_CONSUMER.
   private static final int QUEUE_BYTES_MAX = 4 << 20;
 
-  /// Time for a stranger to complete a message.
+  /// Time allowed for an unauthenticated client to complete a message.
   private static final Duration STRANGER_MESSAGE_MAX = Duration.ofSeconds(60);
 
-  /// Time for the last message of an evicted connection.
+  /// Time allowed for delivering the last message of an evicted connection.
   private static final Duration EVICTED_DRAIN = Duration.ofSeconds(1);
 
-  /// Pause before asking again whether there is memory for the rest of a long message.
+  /// How often a blocked reader checks whether there is memory for the rest of a long message.
   private static final Duration STARVED_PAUSE = Duration.ofSeconds(1);
 
   private static final LinePacer PACER = new LinePacer();
@@ -66,20 +66,20 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   private volatile CoreSession socket;
   private volatile JsonConnection json;
 
-  /// Held for every call of `json`, and guards the pace and the unfinished message.
+  /// Held for every call to `json`. Also guards `pace` and the unfinished message.
   private final ReentrantLock reading = new ReentrantLock();
 
   private final LinePacer.Pace pace = PACER.newPace();
   private ByteArrayOutputStream message = new ByteArrayOutputStream(0);
   private long messageBegunNanos;
 
-  /// The client has broken a rule: further frames are dropped.
+  /// Whether the client has violated the protocol. Further frames are then dropped.
   private boolean isBroken;
 
-  /// The code of the close frame.
+  /// The status code for the close frame.
   private volatile int closeCode = CloseStatus.SHUTDOWN;
 
-  /// Answers the client's close frame, if it has sent one.
+  /// The callback that responds to the client's close frame, if the client has sent one.
   private volatile Optional<Callback> closeAnswer = Optional.empty();
 
   /// @param idleMax the time after which a silent connection is closed
@@ -135,7 +135,8 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     boolean isFinal = frame.isFin();
     byte[] payload = frame.hasPayload() ? BufferUtil.toArray(frame.getPayload()) : new byte[0];
     if (opcode == OpCode.CLOSE && !writer.isFinishing()) {
-      // Jetty answers when the callback completes: after the replies to open requests.
+      // Jetty echoes the close frame when the callback completes. Delay that until all responses
+      // are sent.
       closeAnswer = Optional.of(callback);
     } else {
       callback.succeeded();
@@ -159,7 +160,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     } catch (IOException | InterruptedException e) {
       close();
     } catch (RuntimeException e) {
-      log.error("the connection of {} ended by a bug", remote(), e);
+      log.error("internal error: closed the connection from {}", remote(), e);
       close();
     } finally {
       reading.unlock();
@@ -167,7 +168,8 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     }
   }
 
-  /// Lets other connections run after some frames. Closing the socket ends the wait.
+  /// Sleeps at the end of a turn, so that other connections can run. Closing the socket ends the
+  /// sleep.
   private void pace(int bytes, long workNanos) {
     pace.onWork(workNanos);
     pacedThread = Optional.of(Thread.currentThread());
@@ -201,7 +203,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
       messageBegunNanos = System.nanoTime();
     }
     message.writeBytes(part);
-    // The stream doubles its capacity.
+    // Charge twice the size, because the buffer grows by doubling.
     memory().add(2L * part.length);
     if (isFinal) {
       onMessage(message.toByteArray());
@@ -299,9 +301,10 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     return new Frame(OpCode.TEXT, ByteBuffer.wrap(line, 0, line.length - 1));
   }
 
-  /// Writes a frame, and waits until the socket has taken it.
+  /// Writes a frame, and waits until the socket has accepted it.
   ///
-  /// @param hasMore another frame follows at once, so Jetty may collect both into one write
+  /// @param hasMore whether another frame follows at once, so that Jetty may batch both into one
+  ///   write
   private void writeFrame(Frame frame, boolean hasMore) throws IOException {
     try (Blocker.Callback sent = Blocker.callback()) {
       socket.sendFrame(frame, sent, hasMore);
@@ -314,7 +317,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     return writer.awaitBelow(bytes, timeout);
   }
 
-  // ---- the end
+  // ---- closing
 
   @Override
   public boolean isClosed() {
@@ -337,9 +340,9 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     }
   }
 
-  /// Sends the close frame, and leaves the socket open for the client's. After an abnormal code
-  /// Jetty would close it at once, and unread input would make the kernel discard the last
-  /// messages.
+  /// Sends the close frame, and leaves the socket open for the client's close frame. After an
+  /// abnormal status code Jetty would close the socket at once, and unread input would make the
+  /// kernel discard the last messages.
   private void sendClose() {
     CloseStatus status =
         new CloseStatus(closeCode) {
@@ -357,7 +360,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     if (memory().isAuthenticated()) {
       discardAndClose(last, EVICTED_DRAIN);
     } else {
-      // There may be thousands: what the socket does not take at once is lost.
+      // Thousands may be evicted at once, so drop whatever the socket does not accept immediately.
       socket.sendFrame(textFrame(last), Callback.NOOP, false);
       sendClose();
       close();

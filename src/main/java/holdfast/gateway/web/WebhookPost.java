@@ -25,32 +25,34 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// One `POST /hooks/SECRET`: a session with a single request, no login and no events. The body is
-/// read only after the secret and the rate have been checked. Thread-safe.
+/// Handles one `POST /hooks/SECRET` as a session with a single request, no login and no events. The
+/// body is read only after the secret and the rate limit have been checked. Thread-safe.
 public final class WebhookPost implements ClientChannel, ClientProtocol {
-  /// Begins the path of a webhook; its secret follows.
+  /// The path prefix of a webhook. The secret follows it.
   static final String PREFIX = "/hooks/";
 
-  /// Bytes of a body.
+  /// Maximum size of a body.
   public static final int BODY_BYTES_MAX = 256 << 10;
 
-  /// Time for a body to arrive.
+  /// Time allowed for a body to arrive.
   private static final Duration BODY_TIME_MAX = Duration.ofSeconds(10);
 
-  /// Threads that parse bodies. They leave at least half of the processors to the chat.
+  /// The number of threads that parse bodies. They leave at least half of the CPUs to the chat.
   private static final int PARSER_THREADS =
       Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
-  /// Bodies that may wait to be parsed, and the time for that.
+  /// Maximum number of bodies that wait to be parsed.
   private static final int WAITING_BODIES_MAX = 256;
 
   private static final Duration PARSE_TIMEOUT = Duration.ofSeconds(10);
 
-  /// Headers with which senders name a delivery, the same in each repeat. The first one counts.
+  /// Headers that carry a delivery id, which stays the same when the sender retries. The first one
+  /// present is used.
   private static final List<String> DELIVERY_IDS =
       List.of("idempotency-key", "webhook-id", "x-github-delivery", "x-gitlab-event-uuid");
 
-  /// Exactly these bytes: Alertmanager and Grafana take anything else for a failure.
+  /// The success body must be exactly these bytes: Alertmanager and Grafana treat anything else as
+  /// a failure.
   private static final byte[] POSTED = "ok".getBytes(StandardCharsets.US_ASCII);
 
   private static final Response.Rejected CLOSED =
@@ -64,13 +66,13 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   private final RequestHeader header;
   private final CompletableFuture<Response> answer = new CompletableFuture<>();
 
-  /// The status of the response to BAD_REQUEST.
+  /// The HTTP status to send for BAD_REQUEST.
   private volatile int badRequestStatus = 400;
 
   /// The length of the body, once it has been read.
   private volatile int bodyBytes;
 
-  /// Creates the pool that the posts to one server share.
+  /// Creates the parser pool that all webhook requests to one server share.
   static WorkerPool newParsers() {
     return new WorkerPool("webhook-parser", PARSER_THREADS, WAITING_BODIES_MAX, PARSE_TIMEOUT);
   }
@@ -126,7 +128,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
     }
   }
 
-  /// Parses a body in the pool, where webhooks take turns.
+  /// Parses a body in the pool, which serves webhooks round-robin.
   private ClientRequest.PostWebhook parse(WebhookHeaders headers, byte[] body)
       throws RequestRejectedException, InterruptedException {
     memory().add(body.length);
@@ -142,7 +144,8 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
     return NOTHING;
   }
 
-  /// Never answers 429, after which Alertmanager gives up until its next interval.
+  /// Sends the HTTP response. Never uses status 429, after which Alertmanager gives up until its
+  /// next interval.
   private void respond(Response given) {
     if (!(given instanceof Response.Rejected refused)) {
       exchange.closing().with("Content-Type", "text/plain").respond(200, POSTED);
@@ -160,7 +163,8 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
 
   // ---- the session's view
 
-  /// Whether the sender has given up. Its next post with the same text is then a repeat.
+  /// Returns whether the sender has given up. Its next post with the same text is then treated as a
+  /// retry.
   @Override
   public boolean isClosed() {
     return bodyBytes > 0 ? exchange.isAbandoned() : !exchange.connection().isOpen();

@@ -1,3 +1,3 @@
-/// What the web port serves to browsers and senders of webhooks: the page's files, WebSockets,
-/// downloads and posts. Start with [WebSite].
+/// What the web port serves to browsers and webhook senders: the web client's files, WebSockets,
+/// downloads and webhooks. Start with [WebSite].
 package holdfast.gateway.web;

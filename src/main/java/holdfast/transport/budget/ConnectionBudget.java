@@ -17,50 +17,53 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// One budget for the memory that all connections of a port hold: begun lines, requests without a
-/// reply, TLS state, frames that wait to be sent. Each connection has a reservation in it, whatever
-/// its protocol. When the budget is used up, unauthenticated clients are evicted first, down to a
-/// reserve for signing in. Slow readers follow, then the connections of the user who holds most.
-/// Thread-safe.
+/// A shared memory budget for all connections of a port. It covers partial lines, requests in
+/// flight, TLS state and queued frames. Each connection has a reservation, whatever its protocol.
+/// When the budget is exhausted, unauthenticated clients are evicted first, down to a reserve that
+/// keeps signing in possible. Slow readers are next, then the connections of the user who holds the
+/// most memory. Thread-safe.
 public final class ConnectionBudget {
-  /// What each connection may hold, however short memory is.
+  /// The bytes that each connection may hold even when memory is low.
   public static final int SHARE_BYTES = 64 << 10;
 
   /// A client is stalled if one write to it takes this long.
   public static final long STALLED_WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// When the budget is used up, a client is a slow reader if one write to it takes this long.
+  /// When the budget is exhausted, a client counts as a slow reader if one write to it takes this
+  /// long.
   static final long SLOW_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// What a connection may hold without being counted, so that most requests change nothing here.
+  /// The bytes that a connection may hold without being charged, so that most requests do not touch
+  /// the shared counters.
   static final int FREE_BYTES = 2 << 10;
 
-  /// What a stranger may send of one line, however short memory is.
+  /// The bytes of one line that an unauthenticated client may send even when memory is low.
   static final int STRANGER_LINE_BYTES = 16 << 10;
 
   /// Reservations are counted in steps of this size.
   static final int STEP_BYTES = 4 << 10;
 
-  /// The memory of a connection on which nothing has come.
+  /// The memory of a connection that has sent nothing yet.
   static final int CONNECTION_BYTES = 2 << 10;
 
-  /// The memory of a queue's reference to a frame that other queues hold, too.
+  /// The memory of a queue's reference to a frame that is shared with other queues.
   private static final int REFERENCE_BYTES = 16;
 
-  /// Evictions free this fraction (1/n) at once, since each looks at all reservations.
+  /// Each round of evictions frees 1/n at once, because it has to scan all reservations.
   private static final int FREED = 8;
 
-  /// Unauthenticated clients keep this fraction (1/n) of their quota, however much users hold.
+  /// Unauthenticated clients keep 1/n of their quota, no matter how much signed-in users hold.
   private static final int RESERVED = 8;
 
-  /// Connections that are closed at once, at most, to make room for new ones. They take a moment to
-  /// end, and meanwhile the new ones need open files, too.
+  /// Maximum number of connections evicted at once to admit new ones. Evicted connections take a
+  /// moment to close, and meanwhile the new ones need file descriptors too.
   private static final int PLACES_MAX = 256;
 
-  /// Connections that one user may have even when there is no place for new ones.
+  /// The number of connections that one user may keep even when the connection limit is reached.
   static final int USER_CONNECTIONS = 64;
 
-  /// A stranger has at least this time to sign in before it gives way to another of its address.
+  /// The minimum time that an unauthenticated client has to sign in before a new connection from
+  /// the same address may evict it.
   private static final long STAY_MIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final long bytesMax;
@@ -68,18 +71,18 @@ public final class ConnectionBudget {
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong usedByStrangers = new AtomicLong();
 
-  /// The queues that hold a frame, by the frame's identity. Kept only while the budget is more than
-  /// half used, so that it usually costs nothing.
+  /// The number of queues that hold each frame, keyed by the frame's identity. Maintained only
+  /// while more than half of the budget is used, so that it usually costs nothing.
   @SuppressWarnings("ArrayAsKeyOfSetOrMap")
   private final Map<byte[], Integer> queuesByFrame = new ConcurrentHashMap<>();
 
   private final Set<Reservation> reservations = ConcurrentHashMap.newKeySet();
   private final ReentrantLock evicting = new ReentrantLock();
 
-  /// Places of closed connections that no new one has taken. Guarded by `evicting`.
+  /// Slots that evictions have freed and new connections have not taken yet. Guarded by `evicting`.
   private int places;
 
-  /// @param strangersBytesMax the part of it that strangers may have
+  /// @param unauthenticatedBytesMax the part of `bytesMax` that unauthenticated clients may use
   public ConnectionBudget(long bytesMax, long strangersBytesMax) {
     this.bytesMax = bytesMax;
     this.strangersBytesMax = strangersBytesMax;
@@ -94,7 +97,7 @@ public final class ConnectionBudget {
     return reservation;
   }
 
-  /// The counted bytes.
+  /// Returns the bytes charged to the budget.
   public long used() {
     return used.get();
   }
@@ -103,19 +106,20 @@ public final class ConnectionBudget {
     return used.get() > bytesMax - bytesMax / FREED;
   }
 
-  /// The bytes that unauthenticated clients hold beyond their reserve.
+  /// Returns the bytes that unauthenticated clients hold beyond their reserve.
   private long beyondReserve() {
     return Math.max(0, usedByStrangers.get() - strangersBytesMax / RESERVED);
   }
 
-  /// Whether memory would be short even after evicting unauthenticated clients.
+  /// Returns whether memory would be low even after evicting unauthenticated clients.
   private boolean isShortForUsers() {
     return used.get() - beyondReserve() > bytesMax - bytesMax / FREED;
   }
 
-  /// Makes room for a new connection of `origin`: closes an eighth of the strangers, or if all have
-  /// come only now, of the connections of the user who has most. Returns false if nobody has more
-  /// than `USER_CONNECTIONS`.
+  /// Makes room for a new connection from `origin` by evicting an eighth of the unauthenticated
+  /// connections. If none of those can be evicted yet, evicts an eighth of the connections of the
+  /// user who has the most. Returns false if that is impossible too, because no user has more than
+  /// `USER_CONNECTIONS`.
   public boolean makeRoom(String origin) {
     if (!evicting.tryLock()) {
       return true;
@@ -188,9 +192,10 @@ public final class ConnectionBudget {
     }
   }
 
-  /// A reservation as it was when an eviction began: sorting needs values that do not change.
+  /// A reservation's values at the start of an eviction. Sorting needs values that do not change.
   ///
-  /// @param ofOwner what all of this stranger's address, or of this user, hold
+  /// @param ownerBytes the total held by the same user or, for an unauthenticated client, by the
+  ///   same address
   private record Candidate(Reservation reservation, long bytes, long ofOwner) {
     static final Comparator<Candidate> ORDER =
         Comparator.comparingLong(Candidate::ofOwner)
@@ -209,12 +214,14 @@ public final class ConnectionBudget {
         reservation -> reservation.hasBacklog(SLOW_WRITE_NANOS), reservation -> reservation);
   }
 
-  /// Those of the address that holds most come first, and of these the largest, then the oldest.
+  /// Returns the unauthenticated connections, ordered by the total of their address, then largest
+  /// first, then oldest first.
   private List<Candidate> strangers() {
     return candidates(reservation -> !reservation.isTrusted, reservation -> reservation.origin);
   }
 
-  /// Those of the user who holds most come first, and of these the largest, then the oldest.
+  /// Returns the signed-in connections, ordered by the total of their user, then largest first,
+  /// then oldest first.
   private List<Candidate> members() {
     return candidates(reservation -> reservation.isTrusted, reservation -> reservation.user);
   }
@@ -240,7 +247,7 @@ public final class ConnectionBudget {
     private final String origin;
     private final long openedNanos = System.nanoTime();
 
-    /// Bytes that change with each request.
+    /// The bytes held for requests and frames, as opposed to the fixed `overhead`.
     private final AtomicLong held = new AtomicLong();
 
     /// The queued frames that count in `queuesByFrame`, oldest first. Guarded by this object's
@@ -262,8 +269,8 @@ public final class ConnectionBudget {
       this.origin = origin;
     }
 
-    /// Allows the budget to close the connection with `close`, which is called once at most, by any
-    /// thread, and must not block.
+    /// Allows the budget to evict the connection by calling `close`. The callback is called at most
+    /// once, on any thread, and must not block.
     public void onEvict(Runnable close) {
       evict = close;
       reservations.add(this);
@@ -271,17 +278,19 @@ public final class ConnectionBudget {
 
     /// Lets the budget recognize a slow reader.
     ///
-    /// @param writeNanos returns the duration of the write in progress, or 0; must not block
+    /// @param writeNanos returns the duration of the current write, or 0 if there is none; must not
+    ///   block
     public void watchWrites(LongSupplier writeNanos) {
       this.writeNanos = writeNanos;
     }
 
-    /// Whether the connection holds more than its share, and a write has taken `nanos` or longer.
+    /// Returns whether the connection holds more than `GUARANTEED_BYTES` and its current write has
+    /// taken at least `nanos`.
     private boolean hasBacklog(long nanos) {
       return held.get() > SHARE_BYTES && writeNanos.getAsLong() >= nanos;
     }
 
-    /// What is not counted any more is seen at `releaseUnused`.
+    /// Charges an increase at once. A decrease reaches the budget only at the next `releaseUnused`.
     @Override
     public void add(long bytes) {
       long now = held.addAndGet(bytes);
@@ -290,8 +299,8 @@ public final class ConnectionBudget {
       }
     }
 
-    /// Announces a frame that is about to be queued and added. An event for many receivers is one
-    /// array: it counts for each connection, but only once in the budget.
+    /// Registers a frame before it is queued and passed to `add`. All receivers of an event share
+    /// one array, which counts in each reservation but only once in the budget.
     public void onQueued(byte[] frame) {
       if (used.get() <= bytesMax / 2 || !isTrusted) {
         return;
@@ -306,8 +315,9 @@ public final class ConnectionBudget {
       }
     }
 
-    /// Ends `onQueued` for frames that have been written and taken off, in the order of the queue.
-    @SuppressWarnings("ReferenceEquality") // Only the same array is the same memory.
+    /// Unregisters frames that were written, in queue order. The caller must first subtract their
+    /// size with `add`.
+    @SuppressWarnings("ReferenceEquality") // Only identical arrays share memory.
     public synchronized void onWritten(List<byte[]> frames) {
       if (!trackedFrames.isEmpty()) {
         recount();
@@ -319,7 +329,8 @@ public final class ConnectionBudget {
       }
     }
 
-    /// Ends `onQueued` for all frames, after they have been discarded and taken off.
+    /// Unregisters all frames after they were discarded. The caller must first subtract their size
+    /// with `add`.
     public synchronized void onDiscarded() {
       recount();
       untrackAll();
@@ -338,7 +349,8 @@ public final class ConnectionBudget {
       }
     }
 
-    /// Sets what the connection holds as long as it exists, besides `CONNECTION_BYTES`: TLS state.
+    /// Sets the memory that the connection holds for its lifetime in addition to
+    /// `CONNECTION_BYTES`, such as TLS state.
     public void setOverhead(long bytes) {
       synchronized (this) {
         overhead = isClosed ? 0 : CONNECTION_BYTES + bytes;
@@ -346,7 +358,8 @@ public final class ConnectionBudget {
       count();
     }
 
-    /// Adds to what the connection holds as long as it exists: its thread, TLS state.
+    /// Adds to the memory that the connection holds for its lifetime, such as its thread or TLS
+    /// state.
     public void addOverhead(long bytes) {
       synchronized (this) {
         overhead += isClosed ? 0 : bytes;
@@ -385,16 +398,18 @@ public final class ConnectionBudget {
       return bytes <= SHARE_BYTES || !isShort();
     }
 
-    /// Whether the connection may receive more of a line of which it holds `bytes`. Strangers may
-    /// have long lines only while there are few.
+    /// Returns whether the connection may read more of a line of which it already holds `bytes`.
+    /// Unauthenticated clients may send long lines only while they use less than half of their
+    /// quota.
     public boolean allowsInput(long bytes) {
       return isTrusted
           ? allows(bytes)
           : bytes <= STRANGER_LINE_BYTES || usedByStrangers.get() < strangersBytesMax / 2;
     }
 
-    /// Counts what has become free. While memory is short, evicts the connection if it is stalled:
-    /// the others are limited to their share meanwhile. To be called about once a second.
+    /// Returns freed memory to the budget. While memory is low, also evicts this connection if it
+    /// is stalled, because all other connections are limited to `GUARANTEED_BYTES` meanwhile. Call
+    /// this about once a second.
     public void releaseUnused() {
       if (held.get() < steps) {
         count();
@@ -404,7 +419,8 @@ public final class ConnectionBudget {
       }
     }
 
-    /// The connection is closed. What it still holds stays counted until `add` has taken it off.
+    /// Marks the connection as closed. Bytes that it still holds stay charged until they are
+    /// subtracted with `add`.
     @Override
     public void close() {
       reservations.remove(this);

@@ -4,10 +4,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Limits the number of connections at all ports that share it. At the limit, strangers give way to
-/// new connections (`ConnectionBudget.makeRoom`). Thread-safe.
+/// Limits the total number of connections on the ports that share it. At the limit, unauthenticated
+/// connections are evicted to admit new ones (`ConnectionBudget.makeRoom`). Thread-safe.
 public final class ConnectionLimit {
-  /// Connections that are being told of their rejection. Further ones are closed without an answer.
+  /// Maximum number of connections that are being sent a rejection. Further ones are closed without
+  /// a response.
   private static final int REJECTIONS_MAX = 256;
 
   private final ConnectionBudget budget;
@@ -20,17 +21,17 @@ public final class ConnectionLimit {
     this.connectionsMax = connectionsMax;
   }
 
-  /// The memory of the same connections.
+  /// Returns the memory budget of these connections.
   public ConnectionBudget budget() {
     return budget;
   }
 
-  /// The number of admitted connections.
+  /// Returns the number of admitted connections.
   public int openConnections() {
     return open.get();
   }
 
-  /// Counts a new connection. Returns empty if the caller must close it without an answer.
+  /// Counts a new connection. Returns empty if the caller must close it without a response.
   ///
   /// @param origin see `Origin`
   public Optional<Ticket> admit(String origin) {
@@ -45,7 +46,7 @@ public final class ConnectionLimit {
     return Optional.empty();
   }
 
-  /// The place of one connection.
+  /// The slot of one connection.
   public static final class Ticket {
     private final AtomicInteger count;
     private final boolean isRejected;
@@ -56,12 +57,12 @@ public final class ConnectionLimit {
       this.isRejected = isRejected;
     }
 
-    /// Whether the connection exceeds the limit, and may only be told so.
+    /// Returns whether the connection exceeds the limit, and may only be sent a rejection.
     public boolean isRejected() {
       return isRejected;
     }
 
-    /// Frees the place. Further calls have no effect.
+    /// Frees the slot. Further calls have no effect.
     public void release() {
       if (isReleased.compareAndSet(false, true)) {
         count.decrementAndGet();

@@ -6,24 +6,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 
-/// A bounded queue in which addresses take turns, so that one that asks for much delays only
-/// itself. When it is full, the address with the most in it gives way. No two items are equal. Not
-/// thread-safe.
+/// A bounded queue that serves addresses round-robin, so that an address with many items delays
+/// only itself. When the queue is full, the address with the most items loses one. Items must be
+/// distinct. Not thread-safe.
 public final class FairQueue<T> {
   private final int sizeMax;
 
-  /// What waits, by origin; the first origin is next.
+  /// The waiting items by origin. The first origin is served next.
   private final Map<String, SequencedSet<T>> byOrigin = new LinkedHashMap<>();
 
   private int size;
 
-  /// @param sizeMax of all addresses together
+  /// @param sizeMax the maximum number of items of all addresses together
   public FairQueue(int sizeMax) {
     this.sizeMax = sizeMax;
   }
 
-  /// Adds `item`. Returns the item that has no place: none, `item` itself, or the last one of the
-  /// origin with the most.
+  /// Adds `item`. If the queue overflows, removes and returns the newest item of the origin with
+  /// the most items, which may be `item` itself.
   ///
   /// @param origin see `Origin`
   public Optional<T> add(String origin, T item) {
@@ -32,7 +32,7 @@ public final class FairQueue<T> {
     return size <= sizeMax ? Optional.empty() : Optional.of(removeFromLargest(origin));
   }
 
-  /// Removes an item that need not wait any longer. Returns false if it does not wait.
+  /// Removes an item. Returns false if it is not in the queue.
   public boolean remove(String origin, T item) {
     SequencedSet<T> items = byOrigin.get(origin);
     if (items == null || !items.remove(item)) {
@@ -45,7 +45,7 @@ public final class FairQueue<T> {
     return true;
   }
 
-  /// @param last goes first among equals
+  /// @param last the origin that loses an item in case of a tie
   private T removeFromLargest(String last) {
     String largest = last;
     for (Map.Entry<String, SequencedSet<T>> entry : byOrigin.entrySet()) {
@@ -62,7 +62,7 @@ public final class FairQueue<T> {
     return removed;
   }
 
-  /// Takes the oldest item of the origin whose turn it is.
+  /// Removes and returns the oldest item of the origin whose turn it is.
   public Optional<T> poll() {
     if (byOrigin.isEmpty()) {
       return Optional.empty();

@@ -3,34 +3,36 @@ package holdfast.transport.budget;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// Keeps connections that send without a pause from delaying the others. Virtual threads have no
-/// time slices, so a connection's thread sleeps after each turn of some lines. It sleeps instead of
-/// yielding, because threads that yield can keep a carrier among themselves. Strangers get their
-/// first turn at once, and share one rate for further ones. Thread-safe.
+/// Keeps connections that send continuously from starving the others. Virtual threads are not
+/// preempted, so a connection's thread sleeps after each turn, a fixed number of lines. It sleeps
+/// instead of yielding, because yielding threads can monopolize a carrier. Unauthenticated clients
+/// get their first turn at once, and share one rate limit for further turns. Thread-safe.
 public final class LinePacer {
-  /// Lines in a turn of a connection that has signed in, and of a stranger's.
+  /// The number of lines per turn of a signed-in connection.
   static final int TURN_LINES = 256;
 
   static final int STRANGER_TURN_LINES = 16;
 
-  /// A line counts as a further one for each of these bytes.
+  /// A line counts as one extra line per this many bytes.
   private static final int LINE_BYTES = 1 << 10;
 
-  /// Time that one line of a stranger takes of the shared rate: 20,000 lines per second.
+  /// The cost of one line under the rate limit that unauthenticated clients share: 20,000 lines per
+  /// second.
   private static final long STRANGER_LINE_NANOS = 50_000;
 
-  /// Time that handling lines may take before the thread lets others run, however few they are.
+  /// Maximum time that a thread spends handling lines before it lets others run, even in the middle
+  /// of a turn.
   static final long WORK_NANOS_MAX = 5_000_000;
 
-  /// The end of the last turn that strangers have reserved.
+  /// When the last turn reserved by an unauthenticated client ends.
   private final AtomicLong reservedNanos = new AtomicLong(System.nanoTime());
 
-  /// Creates the pace of a new connection.
+  /// Creates the pacing state for a new connection.
   public Pace newPace() {
     return new Pace();
   }
 
-  /// The pace of one connection. Owned by its thread.
+  /// The pacing state of one connection. Owned by the connection's thread.
   public final class Pace {
     private int lines;
 
@@ -41,7 +43,7 @@ public final class LinePacer {
 
     /// Counts a line, and sleeps if it ends a turn.
     ///
-    /// @param isTrusted the client has signed in or proved a secret
+    /// @param isTrusted whether the client is authenticated
     public void onLine(int bytes, boolean isTrusted) {
       long pauseNanos = pauseAfter(bytes, isTrusted, System.nanoTime());
       if (pauseNanos > 0) {
@@ -49,7 +51,8 @@ public final class LinePacer {
       }
     }
 
-    /// Counts the time that a line's handler took, and lets other threads run if it adds up.
+    /// Counts the time spent handling a line, and lets other threads run once the total reaches
+    /// `WORK_NANOS_MAX`.
     public void onWork(long nanos) {
       if (isDueAfter(nanos)) {
         LockSupport.parkNanos(1);

@@ -6,23 +6,23 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 
-/// The other side's address as far as a subscriber cannot change it at will: all of IPv4, the first
-/// 64 bits of IPv6.
+/// Computes the origin of a connection: the part of the remote address that a client cannot change
+/// at will. This is the whole IPv4 address, or the first 64 bits of an IPv6 address.
 public final class Origin {
-  /// 16-bit groups of an IPv6 address that a provider gives a subscriber; the rest is the
-  /// subscriber's.
+  /// The number of 16-bit groups in the IPv6 prefix that an ISP assigns. The subscriber chooses the
+  /// rest.
   private static final int NETWORK_GROUPS = 4;
 
   private Origin() {}
 
-  /// The origin of a connection; empty if it is closed.
+  /// Returns the origin of a connection, or an empty string if the socket is not connected.
   public static String of(Socket socket) {
     return socket.getRemoteSocketAddress() instanceof InetSocketAddress address
         ? of(address.getAddress())
         : "";
   }
 
-  /// The other side's address and port, for logs.
+  /// Returns the remote address and port, for logs.
   public static String address(Socket socket) {
     return socket.getRemoteSocketAddress() instanceof InetSocketAddress address
         ? address.getAddress().getHostAddress() + ":" + address.getPort()
@@ -34,7 +34,7 @@ public final class Origin {
     if (!(address instanceof Inet6Address)) {
       return text;
     }
-    // Java writes all eight groups.
+    // Java never abbreviates the eight groups.
     List<String> groups = List.of(text.split(":", -1));
     return String.join(":", groups.subList(0, NETWORK_GROUPS)) + "::/64";
   }

@@ -1,3 +1,3 @@
-/// What connections may take from each other: memory ([ConnectionBudget]) and turns ([FairQueue]),
-/// counted by address ([Origin]). For every port and protocol.
+/// Fair sharing of resources among connections, for all ports and protocols: memory
+/// ([ConnectionBudget]) and turns ([FairQueue]), accounted by address ([Origin]).
 package holdfast.transport.budget;

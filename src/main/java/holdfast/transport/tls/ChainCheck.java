@@ -6,9 +6,10 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Decides about a server by its chain of certificates alone. Clients have none.
+/// A trust manager that verifies a server by its certificate chain alone. Client certificates are
+/// not supported.
 final class ChainCheck extends X509ExtendedTrustManager {
-  /// Says no by throwing.
+  /// Verifies a chain, and throws to reject it.
   interface Rule {
     void check(X509Certificate[] chain) throws CertificateException;
   }
@@ -39,18 +40,18 @@ final class ChainCheck extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    throw new CertificateException("clients have no certificates");
+    throw new CertificateException("client certificates are not supported");
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    throw new CertificateException("clients have no certificates");
+    throw new CertificateException("client certificates are not supported");
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    throw new CertificateException("clients have no certificates");
+    throw new CertificateException("client certificates are not supported");
   }
 
   @Override

@@ -64,23 +64,23 @@ import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 import org.bouncycastle.util.IPAddress;
 
-/// The certificate authority of a cluster. Its key (P-256) is a function of `cluster.secret` and
-/// the cluster's salt, so that every server has the same authority without an exchange. Anybody who
-/// knows the secret can issue certificates in the cluster's name.
+/// The certificate authority of a cluster. Its P-256 key is derived from `cluster.secret` and the
+/// cluster's salt, so all servers have the same authority without exchanging keys. Anyone who knows
+/// the secret can issue certificates in the cluster's name.
 public final class ClusterAuthority {
   /// How long an issued certificate is valid.
   static final Duration LIFETIME = Duration.ofDays(90);
 
-  /// A server's certificate begins that long before it is issued. So a server with a wrong clock,
-  /// which `status` names, or a client with one bothers nobody.
+  /// How far a server's certificate is backdated, so that it works even if the server's or the
+  /// client's clock is wrong. `status` reports servers with a wrong clock.
   static final Duration CLOCK_SKEW = Duration.ofDays(30);
 
-  /// How long before its issue a certificate for browsers becomes valid. Must never change: all
-  /// servers must derive the same dates.
+  /// How far the certificate for browsers is backdated. Must never change: all servers must derive
+  /// the same dates.
   private static final Duration BROWSER_CLOCK_SKEW = Duration.ofDays(1);
 
-  /// How long browsers are shown the same certificate. Some refuse one that is valid for more than
-  /// 825 days.
+  /// How long browsers are served the same certificate. Some browsers reject a certificate that is
+  /// valid for more than 825 days.
   static final Duration BROWSER_PERIOD = Duration.ofDays(730);
 
   private static final Instant AUTHORITY_SINCE = Instant.parse("2020-01-01T00:00:00Z");
@@ -88,13 +88,14 @@ public final class ClusterAuthority {
 
   private static final String CURVE = "secp256r1";
 
-  /// The extension with the answer to a public authority (RFC 8737, id-pe-acmeIdentifier).
+  /// The extension that carries the response to an ACME challenge (RFC 8737, id-pe-acmeIdentifier).
   private static final ASN1ObjectIdentifier PROOF = new ASN1ObjectIdentifier("1.3.6.1.5.5.7.1.31");
 
   private static final int SERIAL_BITS = 127;
   private static final int PEM_COLUMNS = 64;
 
-  /// Certificates of a server's chain: its own, its authority's, and that of the one before.
+  /// Maximum length of a server's chain: its own certificate, the authority's, and the previous
+  /// authority's.
   private static final int CHAIN_MAX = 3;
 
   private final KeySalt salt;
@@ -102,15 +103,16 @@ public final class ClusterAuthority {
   private final BigInteger scalar;
   private final PublicKey publicKey;
 
-  /// Signed by itself.
+  /// The self-signed root certificate.
   private final X509Certificate root;
 
-  /// What is shown behind a server's certificate: this authority's, and what vouches for it.
+  /// The certificates that follow a server's own in its chain: this authority's, and the previous
+  /// authority's if it has cross-signed this one.
   private final List<X509Certificate> chain;
 
-  /// A certificate with its key, and the certificates that vouch for it.
+  /// A private key and its certificate chain.
   ///
-  /// @param chain the server's own first
+  /// @param chain the certificates, starting with the server's own
   public record Identity(PrivateKey key, List<X509Certificate> chain) {
     public Identity {
       chain = List.copyOf(chain);
@@ -138,7 +140,7 @@ public final class ClusterAuthority {
     chain = List.of(root);
   }
 
-  /// The key pair (P-256) that belongs to random bytes, which are longer than the curve's order.
+  /// Derives a P-256 key pair from random bytes, which must be longer than the curve's order.
   public static KeyPair keyPair(byte[] random) {
     try {
       return keys(scalar(random));
@@ -163,7 +165,7 @@ public final class ClusterAuthority {
         keys.generatePrivate(new ECPrivateKeySpec(scalar, curve)));
   }
 
-  /// The private key that belongs to random bytes, which are longer than the curve's order.
+  /// Derives a private key from random bytes, which must be longer than the curve's order.
   private static BigInteger scalar(byte[] random) throws GeneralSecurityException {
     BigInteger range = curve().getOrder().subtract(BigInteger.ONE);
     return new BigInteger(1, random).mod(range).add(BigInteger.ONE);
@@ -185,16 +187,17 @@ public final class ClusterAuthority {
     return extensions;
   }
 
-  /// The authority of the cluster of this name.
+  /// Derives the authority of the named cluster.
   ///
-  /// @param salt told to everybody who connects
-  /// @param secretKey derived from the cluster's secret and `salt` for this use; longer than the
-  ///   curve's order
+  /// @param salt a public value that every client receives
+  /// @param secretKey derived from the cluster secret and `salt` for this purpose only; must be
+  ///   longer than the curve's order
   public static ClusterAuthority of(String cluster, KeySalt salt, byte[] secretKey) {
     try {
       return new ClusterAuthority(cluster, salt, scalar(secretKey));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Java 25 has all that an authority is made with", e);
+      throw new IllegalStateException(
+          "Java 25 supports all algorithms that the authority needs", e);
     }
   }
 
@@ -202,7 +205,7 @@ public final class ClusterAuthority {
     return salt;
   }
 
-  /// The certificate by which other programs trust the servers.
+  /// Returns the root certificate, which other programs can use to trust the servers.
   X509Certificate certificate() {
     return root;
   }
@@ -215,11 +218,11 @@ public final class ClusterAuthority {
               Base64.getMimeEncoder(PEM_COLUMNS, new byte[] {'\n'})
                   .encodeToString(root.getEncoded()));
     } catch (CertificateEncodingException e) {
-      throw new IllegalStateException("it was made of its encoded form", e);
+      throw new IllegalStateException("cannot encode the root certificate", e);
     }
   }
 
-  /// What people compare: the hash of the authority's key, as ssh writes it.
+  /// Returns the SHA-256 fingerprint of the authority's public key, in the format of ssh.
   public String fingerprint() {
     return fingerprint(publicKey);
   }
@@ -233,9 +236,9 @@ public final class ClusterAuthority {
     }
   }
 
-  /// Issues a certificate with a new key, which is kept nowhere else.
+  /// Issues a certificate with a new key, which is never stored.
   ///
-  /// @param hosts names and addresses that the server is reached at
+  /// @param hosts the server's host names and IP addresses
   Identity issue(String server, List<String> hosts, Instant now) {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -256,15 +259,15 @@ public final class ClusterAuthority {
       return new Identity(
           pair.getPrivate(), Stream.concat(Stream.of(issued), chain.stream()).toList());
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("a certificate cannot be issued", e);
+      throw new IllegalStateException("cannot issue a certificate", e);
     }
   }
 
-  /// Issues the certificate that all servers show to browsers: key, dates and signature are a
-  /// function of the authority, `hosts` and the period that `now` is in. So an exception that
-  /// somebody has made in a browser holds for every server.
+  /// Issues the certificate that all servers present to browsers. Its key, dates and signature
+  /// depend only on the authority, `hosts` and the current period, so a security exception that a
+  /// user adds in a browser applies to every server.
   ///
-  /// @param hosts sorted names and addresses of all servers
+  /// @param hosts the sorted host names and IP addresses of all servers
   Identity issueForBrowsers(List<String> hosts, Instant now) {
     try {
       long period = browserPeriod(now);
@@ -292,14 +295,14 @@ public final class ClusterAuthority {
       return new Identity(
           pair.getPrivate(), Stream.concat(Stream.of(issued), chain.stream()).toList());
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("a certificate cannot be issued", e);
+      throw new IllegalStateException("cannot issue a certificate", e);
     }
   }
 
-  /// What a public authority is shown that asks whether `host` leads to this cluster (RFC 8737): a
-  /// certificate that is signed by itself.
+  /// Creates the self-signed certificate that responds to an ACME TLS-ALPN-01 challenge for `host`
+  /// (RFC 8737).
   ///
-  /// @param answer the digest that the authority expects
+  /// @param digest the digest that the ACME server expects
   public Identity proof(String host, byte[] answer) {
     try {
       ExtensionsGenerator extensions = new ExtensionsGenerator();
@@ -309,11 +312,11 @@ public final class ClusterAuthority {
           sign(name, publicKey, salt.serialNumber(), AUTHORITY_SINCE, AUTHORITY_UNTIL, extensions);
       return new Identity(keys(scalar).getPrivate(), List.of(signed));
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("a certificate cannot be issued", e);
+      throw new IllegalStateException("cannot issue a certificate", e);
     }
   }
 
-  /// The number of the period whose certificate browsers are shown.
+  /// Returns the number of the `BROWSER_PERIOD` that contains `now`.
   static long browserPeriod(Instant now) {
     return Duration.between(Instant.EPOCH, now).dividedBy(BROWSER_PERIOD);
   }
@@ -351,7 +354,7 @@ public final class ClusterAuthority {
     }
   }
 
-  /// Signs without a random number (RFC 6979), so that the same content has the same signature.
+  /// Signs deterministically (RFC 6979), so that the same content always has the same signature.
   private byte[] signature(byte[] content) throws GeneralSecurityException, IOException {
     ECDSASigner signer = new ECDSASigner(new HMacDSAKCalculator(new SHA256Digest()));
     ECDomainParameters curve = new ECDomainParameters(CustomNamedCurves.getByName(CURVE));
@@ -368,7 +371,7 @@ public final class ClusterAuthority {
     try {
       extensions.addExtension(type, true, value);
     } catch (IOException e) {
-      throw new IllegalStateException("an extension that has no bytes", e);
+      throw new IllegalStateException("cannot encode a certificate extension", e);
     }
   }
 
@@ -392,7 +395,7 @@ public final class ClusterAuthority {
     return parameters.getParameterSpec(ECParameterSpec.class);
   }
 
-  /// Whether `certificate` is signed with `issuer`, the key of an authority like this one.
+  /// Returns whether `issuer` is an EC key that has signed `certificate`.
   static boolean isSignedBy(X509Certificate certificate, PublicKey issuer) {
     try {
       certificate.verify(issuer);
@@ -402,8 +405,8 @@ public final class ClusterAuthority {
     }
   }
 
-  /// Returns this authority, cross-signed by the one that it replaces. A client that trusts the old
-  /// one then trusts this one, too, and may remember it.
+  /// Returns this authority, cross-signed by the authority that it replaces. A client that trusts
+  /// the old authority then trusts this one too, and can pin it.
   public ClusterAuthority replacing(ClusterAuthority before) {
     try {
       X509Certificate vouched =
@@ -416,13 +419,13 @@ public final class ClusterAuthority {
               authorityExtensions());
       return new ClusterAuthority(this, List.of(vouched, before.chain.getFirst()));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a certificate cannot be issued", e);
+      throw new IllegalStateException("cannot issue a certificate", e);
     }
   }
 
-  /// The fingerprints of the authorities that vouch for a server: the one that issued its
-  /// certificate, then the one that this replaces, if it does. Empty if there is none. Clocks play
-  /// no part.
+  /// Returns the fingerprints of the authorities that have validly signed a server's chain: the
+  /// issuer, followed by the previous authority if it has cross-signed the issuer. The list is
+  /// empty if the server's certificate has no valid signature. Validity dates are ignored.
   static List<String> of(List<X509Certificate> chain) {
     List<String> found = new ArrayList<>();
     for (int i = 1; i < Math.min(chain.size(), CHAIN_MAX); i++) {

@@ -3,24 +3,24 @@ package holdfast.transport.tls;
 import holdfast.transport.budget.FairQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Limits the TLS handshakes that are under way: each takes as much memory as a hundred requests.
-/// Further ones wait before they cost anything, and addresses take turns. For any number of
-/// threads.
+/// Limits the number of concurrent TLS handshakes, each of which needs as much memory as a hundred
+/// requests. Further handshakes wait before they allocate anything, and are served round-robin by
+/// address. Thread-safe.
 public final class HandshakeSlots {
-  /// As many as the processors can compute in a fraction of a second.
+  /// About as many handshakes as the CPUs can compute in a fraction of a second.
   static final int SLOTS = 256;
 
-  /// Time of a whole handshake.
+  /// The timeout of a whole handshake.
   private static final long HANDSHAKE_MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// Time for the other side's next message while others wait.
+  /// The timeout for the client's next message while other handshakes are waiting for a slot.
   private static final long AWAITED_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   // Guarded by this object's lock.
   private final FairQueue<Slot> waiting = new FairQueue<>(Integer.MAX_VALUE);
   private int taken;
 
-  /// The place of one handshake.
+  /// The slot of one handshake.
   public final class Slot {
     private final String origin;
     private final Runnable begin;
@@ -28,8 +28,8 @@ public final class HandshakeSlots {
     private boolean isReleased;
     private long sinceNanos;
 
-    /// When this server had last something to compute. What it takes for others does not count
-    /// against this handshake.
+    /// When the server started waiting for the client. The server's own computing time does not
+    /// count against the client.
     private long awaitedNanos;
 
     private Slot(String origin, Runnable begin) {
@@ -37,24 +37,24 @@ public final class HandshakeSlots {
       this.begin = begin;
     }
 
-    /// Whether the handshake may go on.
+    /// Returns whether the slot has been granted, so that the handshake may proceed.
     public boolean isTaken() {
       synchronized (HandshakeSlots.this) {
         return isTaken;
       }
     }
 
-    /// This server has computed its part: the other side's time begins.
+    /// Starts the client's timeout, once the server has computed its part.
     public void awaitOther(long nowNanos) {
       synchronized (HandshakeSlots.this) {
         awaitedNanos = nowNanos;
       }
     }
 
-    /// Whether the handshake has taken too long, or the other side does not go on while others
-    /// wait.
+    /// Returns whether the handshake has timed out, or the client is stalling while other
+    /// handshakes wait.
     ///
-    /// @param isAwaited whether the other side must act next, not this server
+    /// @param isAwaited whether the server is waiting for the client
     public boolean isOverdue(long nowNanos, boolean isAwaited) {
       synchronized (HandshakeSlots.this) {
         if (!isTaken || isReleased) {
@@ -68,7 +68,7 @@ public final class HandshakeSlots {
       }
     }
 
-    /// The handshake has ended, or will not begin.
+    /// Releases the slot, or stops waiting for it.
     public void release() {
       synchronized (HandshakeSlots.this) {
         if (isReleased) {
@@ -85,7 +85,7 @@ public final class HandshakeSlots {
     }
   }
 
-  /// Returns a slot. If it is not taken yet, `begin` runs when it is.
+  /// Requests a slot. If it cannot be granted at once, `onGranted` runs when it is.
   public Slot slot(String origin, Runnable begin) {
     Slot slot = new Slot(origin, begin);
     synchronized (this) {

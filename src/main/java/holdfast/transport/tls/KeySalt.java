@@ -4,12 +4,13 @@ import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 
-/// The random number from which, together with the cluster's secret, all keys are derived. Each
-/// cluster has one of its own, and so has each server that has no cluster yet. It is public: the
-/// serial number of the authority's certificate, and the first thing that a server tells.
+/// The random salt from which all keys are derived, together with the cluster secret. Each cluster
+/// has its own salt, and so does each server that has no cluster yet. The salt is public: it is the
+/// serial number of the authority's certificate, and a server sends it first in the handshake.
 ///
 /// @param text 32 hex digits
-/// @param isOfCluster whether it is for good; the certificate says so, too
+/// @param isOfCluster whether this is a cluster's permanent salt; the serial number encodes this
+///   too
 public record KeySalt(String text, boolean isOfCluster) {
   private static final int BITS = 128;
   private static final int HEX = 16;
@@ -18,14 +19,15 @@ public record KeySalt(String text, boolean isOfCluster) {
     this("%032x".formatted(number.clearBit(BITS)), isOfCluster);
   }
 
-  /// The salt of a cluster.
+  /// Returns the salt of a cluster.
   ///
-  /// @param number the random id that the cluster was founded with, in hex
+  /// @param number the random id that the cluster was bootstrapped with, in hex
   public static KeySalt ofCluster(String number) {
     return new KeySalt(new BigInteger(number, HEX), true);
   }
 
-  /// A new one for a server without a cluster. If it founds one, this becomes the cluster's.
+  /// Creates a random salt for a server without a cluster. If the server bootstraps a cluster, the
+  /// cluster keeps this salt.
   public static KeySalt ofServer() {
     return new KeySalt(new BigInteger(BITS, new SecureRandom()), false);
   }
@@ -36,7 +38,7 @@ public record KeySalt(String text, boolean isOfCluster) {
     return new KeySalt(number, !number.testBit(BITS));
   }
 
-  /// A bit more for a server without a cluster.
+  /// Returns the salt as a serial number. An extra high bit marks a server without a cluster.
   BigInteger serialNumber() {
     BigInteger number = new BigInteger(text, HEX);
     return isOfCluster ? number : number.setBit(BITS);

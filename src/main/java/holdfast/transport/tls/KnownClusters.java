@@ -10,9 +10,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 
-/// The file in which a user's clients remember the key of each cluster, like ssh's `known_hosts`:
-/// an address and a fingerprint or two a line; the last line for an address counts. For any number
-/// of threads.
+/// The file in which a user's clients pin the key of each cluster, like ssh's `known_hosts`. Each
+/// line has an address and one or two fingerprints. The last line for an address wins. Thread-safe.
 public final class KnownClusters {
   private static final String FILE = "known_clusters";
 
@@ -22,8 +21,8 @@ public final class KnownClusters {
     this.file = file;
   }
 
-  /// The file of the user who runs this: `$XDG_CONFIG_HOME/holdfast/known_clusters`, by default
-  /// below `~/.config`.
+  /// Returns the current user's file, `$XDG_CONFIG_HOME/holdfast/known_clusters`, which is under
+  /// `~/.config` by default.
   public static KnownClusters ofUser(Map<String, String> environment) {
     return new KnownClusters(UserDirectories.config(environment).resolve(FILE));
   }
@@ -32,8 +31,8 @@ public final class KnownClusters {
     return file;
   }
 
-  /// The keys that a server of the cluster at one of `addresses` showed last: two while the cluster
-  /// replaces its secret.
+  /// Returns the keys that were recorded last for any of `addresses`. There are two while the
+  /// cluster rotates its secret.
   synchronized List<String> keys(List<String> addresses) throws IOException {
     List<String> last = List.of();
     for (String line : lines()) {
@@ -45,14 +44,14 @@ public final class KnownClusters {
     return last;
   }
 
-  /// Adds a line, unless the last one for the address says the same.
+  /// Appends a line, unless the last line for the address has the same keys.
   synchronized void remember(String address, List<String> keys) throws IOException {
     if (keys(List.of(address)).equals(keys)) {
       return;
     }
     Files.createDirectories(file.toAbsolutePath().getParent());
     boolean isCut = Files.exists(file) && !TextFile.read(file).matches("(?s)(.*\\R)?");
-    // Appended, so that clients that start together keep each other's lines.
+    // Append, so that concurrent clients do not overwrite each other's lines.
     Files.writeString(
         file,
         (isCut ? "\n" : "") + address + " " + String.join(" ", keys) + "\n",

@@ -13,36 +13,37 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 
-/// TLS between servers. The dates of certificates play no part, so that no clock and no renewal can
-/// part them: each side proves the secret over keying material that only the two ends of the
-/// connection know, the dialler only to a server of the cluster's authority.
+/// TLS between servers. Certificate dates are ignored, so neither a wrong clock nor a renewal can
+/// break a link. Instead, each side proves that it knows the secret, bound to the TLS connection.
+/// The dialer sends its proof only to a server whose certificate is from the cluster's authority.
 ///
-/// @param certificates what this server shows; empty: it cannot be dialled from another machine
-/// @param isHere which addresses need none
+/// @param certificates this server's certificates, or empty if it cannot be dialed from another
+///   machine
+/// @param isLocal tests whether an address needs no encryption
 public record PeerEncryption(
     Optional<ServerCertificates> certificates, Predicate<InetAddress> isHere) {
-  /// The first byte of a connection that is encrypted.
+  /// The first byte of a TLS connection.
   public static final byte FIRST_BYTE = TlsSettings.FIRST_BYTE;
 
   public PeerEncryption(Optional<ServerCertificates> certificates) {
     this(certificates, ServerTrust::isHere);
   }
 
-  /// Performs the handshake as the side that dialled. Accepts any certificate; see `isVouchedFor`.
+  /// Performs the dialing side of the TLS handshake. Accepts any certificate; see `isIssuedBy`.
   public SecuredSocket dial(Socket socket) throws IOException {
     return SecuredSocket.handshake(socket, TlsSettings.client(socket, new ChainCheck(_ -> {})));
   }
 
-  /// Performs the handshake as the side that was dialled. Requires `certificates`.
+  /// Performs the accepting side of the TLS handshake. Requires `certificates`.
   ///
-  /// @param in all input of `socket`, including bytes that were read from it already
+  /// @param in the whole input of `socket`, including bytes that were already read
   public SecuredSocket accept(Socket socket, InputStream in) throws IOException {
     return SecuredSocket.handshake(socket, certificates.orElseThrow().socket(socket, in));
   }
 
-  /// Whether one of these authorities vouches for the server at the other end of `tls`.
+  /// Returns whether one of the given authorities has signed the peer's certificate chain.
   ///
-  /// @param fingerprints of the authorities with a salt
+  /// @param fingerprints returns the fingerprints of the trusted authorities for a salt
   public static boolean isVouchedFor(SSLSocket tls, Function<KeySalt, List<String>> fingerprints)
       throws IOException {
     List<X509Certificate> chain =
@@ -52,7 +53,7 @@ public record PeerEncryption(
         && !Collections.disjoint(shown, fingerprints.apply(KeySalt.of(chain.get(1))));
   }
 
-  /// Whether a handshake failed because the other side does not speak TLS.
+  /// Returns whether a handshake failed because the peer does not speak TLS.
   public static boolean isNotTls(IOException failure) {
     return TlsSettings.isNotTls(failure);
   }

@@ -32,23 +32,23 @@ import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 
-/// A certificate and its key in two PEM files, as certbot and others write them.
+/// A certificate and its private key in two PEM files, as written by certbot and similar tools.
 ///
-/// @param certificate the server's certificate first, then those that vouch for it
+/// @param certificate the file with the server's certificate, followed by the rest of its chain
 public record PublicCertificate(Path certificate, Path key) {
   /// The server warns this long before the certificate expires: it should have been renewed by
   /// then.
   private static final Duration END_IS_NEAR = Duration.ofDays(21);
 
-  /// For a short-lived certificate the warning begins in the last quarter of its life; renewal is
-  /// due in the last third.
+  /// A short-lived certificate causes a warning in the last quarter of its lifetime. Renewal is due
+  /// in the last third.
   private static final int LIFE_PARTS = 4;
 
   private static final Pattern KEY =
       Pattern.compile(
           "-----BEGIN (EC |RSA |ENCRYPTED )?PRIVATE KEY-----([^-]+)-----END \\1?PRIVATE KEY-----");
 
-  /// Why the files cannot be used, as a sentence for the operator.
+  /// Thrown if the files cannot be used. The message is meant for the operator.
   public static final class UnusableException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -57,7 +57,7 @@ public record PublicCertificate(Path certificate, Path key) {
     }
   }
 
-  /// When the files were written last.
+  /// The modification times of the two files.
   record Written(FileTime certificate, FileTime key) {}
 
   Optional<Written> written() {
@@ -69,9 +69,10 @@ public record PublicCertificate(Path certificate, Path key) {
     }
   }
 
-  /// Reads both files and tries whether they fit each other.
+  /// Reads both files, and checks that the key matches the certificate and that the certificate is
+  /// valid at `now`.
   ///
-  /// @throws UnusableException if a connection could not use them
+  /// @throws UnusableException if the files cannot be used for TLS
   ClusterAuthority.Identity read(Instant now) throws UnusableException {
     List<X509Certificate> chain = chain(text(certificate));
     X509Certificate own = chain.getFirst();
@@ -81,36 +82,37 @@ public record PublicCertificate(Path certificate, Path key) {
     }
     if (now.isAfter(own.getNotAfter().toInstant())) {
       throw new UnusableException(
-          "%s ended at %s: renew it".formatted(certificate, own.getNotAfter().toInstant()));
+          "%s expired at %s: renew it".formatted(certificate, own.getNotAfter().toInstant()));
     }
     if (now.isBefore(own.getNotBefore().toInstant())) {
       throw new UnusableException(
-          "%s begins at %s, which is yet to come: is this machine's clock right?"
+          "%s is not valid until %s: check this machine's clock"
               .formatted(certificate, own.getNotBefore().toInstant()));
     }
     return new ClusterAuthority.Identity(privateKey, chain);
   }
 
-  /// Whether a certificate should have been renewed by now.
+  /// Returns whether a certificate should have been renewed by now.
   public static boolean isEndNear(X509Certificate used, Instant now) {
     Instant end = used.getNotAfter().toInstant();
     Duration part = Duration.between(used.getNotBefore().toInstant(), end).dividedBy(LIFE_PARTS);
     return now.isAfter(end.minus(part.compareTo(END_IS_NEAR) < 0 ? part : END_IS_NEAR));
   }
 
-  /// What is to be mended although it works: a key that others can read, an end that is near.
+  /// Returns a warning if the certificate is about to expire or has expired, or if other users can
+  /// read the key.
   Optional<String> warning(X509Certificate used, Instant now) {
     Instant end = used.getNotAfter().toInstant();
     if (isEndNear(used, now)) {
       return Optional.of(
           now.isAfter(end)
-              ? "%s ended at %s: renew it".formatted(certificate, end)
-              : "%s ends at %s: renew it".formatted(certificate, end));
+              ? "%s expired at %s: renew it".formatted(certificate, end)
+              : "%s expires at %s: renew it".formatted(certificate, end));
     }
     try {
       return TextFile.exposureWarning(key);
     } catch (IOException e) {
-      return Optional.of(key + " cannot be read any more: " + e.getMessage());
+      return Optional.of(key + " can no longer be read: " + e.getMessage());
     }
   }
 
@@ -118,11 +120,11 @@ public record PublicCertificate(Path certificate, Path key) {
     try {
       return TextFile.read(file);
     } catch (NoSuchFileException e) {
-      throw new UnusableException(file + " is not there");
+      throw new UnusableException(file + " does not exist");
     } catch (AccessDeniedException e) {
       throw new UnusableException(
           file
-              + " is not readable for the user who runs this server: let its group read the file and enter each folder above it (docs/OPERATING.md)");
+              + " is not readable by the user that runs this server: give that user's group read access to the file and access to each parent directory (docs/OPERATING.md)");
     } catch (IOException e) {
       throw new UnusableException(file + " cannot be read: " + e.getMessage());
     }
@@ -141,21 +143,21 @@ public record PublicCertificate(Path certificate, Path key) {
         return chain;
       }
     } catch (CertificateException e) {
-      throw new UnusableException(certificate + " holds no certificate in PEM: " + e.getMessage());
+      throw new UnusableException(certificate + " contains no PEM certificate: " + e.getMessage());
     }
-    throw new UnusableException(certificate + " holds no certificate in PEM");
+    throw new UnusableException(certificate + " contains no PEM certificate");
   }
 
   private PrivateKey privateKey(String text) throws UnusableException {
     Matcher pem = KEY.matcher(text);
     if (!pem.find()) {
-      throw new UnusableException(key + " holds no private key in PEM");
+      throw new UnusableException(key + " contains no PEM private key");
     }
     String kind = Optional.ofNullable(pem.group(1)).orElse("");
     if (kind.equals("ENCRYPTED ")) {
       throw new UnusableException(
           key
-              + " is protected by a password, which nobody types at a start: store it without one"
+              + " is protected by a password, which the server cannot ask for at startup: store the key without a password"
               + " (openssl pkey -in OLD -out NEW)");
     }
     try {
@@ -183,7 +185,7 @@ public record PublicCertificate(Path certificate, Path key) {
       return KeyFactory.getInstance(name)
           .generatePrivate(new PKCS8EncodedKeySpec(info.getEncoded()));
     } catch (GeneralSecurityException | IOException | RuntimeException e) {
-      throw new UnusableException(key + " holds no key that can be used: " + e.getMessage());
+      throw new UnusableException(key + " contains no usable key: " + e.getMessage());
     }
   }
 

@@ -7,11 +7,11 @@ import java.net.Socket;
 import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 
-/// A connected socket, with TLS unless both ends have agreed on plain text.
+/// A connected socket that uses TLS unless both ends have agreed on plain text.
 ///
 /// @param socket the TCP socket. Closing it ends both streams at once, even if threads are blocked
-///   in them; closing an `SSLSocket` would wait for its writer
-/// @param tls empty: not encrypted
+///   in them, whereas closing an `SSLSocket` would wait for its writer.
+/// @param tls the TLS socket, or empty if the connection is not encrypted
 public record SecuredSocket(
     Socket socket, InputStream in, OutputStream out, Optional<SSLSocket> tls)
     implements AutoCloseable {
@@ -19,7 +19,7 @@ public record SecuredSocket(
     return plain(socket, socket.getInputStream());
   }
 
-  /// A plain socket whose first bytes were read already: `in` begins with them.
+  /// Wraps a plain socket whose first bytes were already read. `in` must start with those bytes.
   public static SecuredSocket plain(Socket socket, InputStream in) throws IOException {
     return new SecuredSocket(socket, in, socket.getOutputStream(), Optional.empty());
   }

@@ -24,13 +24,14 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificates that a server shows to new connections: its own, issued by the cluster's
-/// authority and renewed in time, and a public one if there is one, from files or from `show`.
-/// Where there is none, browsers are shown one that is the same on all servers. For any thread.
+/// The certificates that a server presents to new connections. Its own certificate is issued by the
+/// cluster's authority and renewed automatically. An optional public certificate comes from files
+/// or from `usePublic`. Without a public certificate, browsers get a certificate that is the same
+/// on all servers. Thread-safe.
 public final class ServerCertificates {
   private static final Logger log = LoggerFactory.getLogger(ServerCertificates.class);
 
-  /// Of a certificate's life, after which the next one is issued: 2/3.
+  /// A certificate is renewed this long after the start of its validity: two thirds of `LIFETIME`.
   private static final Duration RENEWED_AFTER =
       ClusterAuthority.LIFETIME.dividedBy(3).multipliedBy(2);
 
@@ -51,17 +52,16 @@ public final class ServerCertificates {
   private volatile SSLContext browserContext;
   private volatile Optional<String> warning = Optional.empty();
 
-  /// Makes what a public authority is shown that asks whether a name leads here (RFC 8737); empty:
-  /// none is to ask.
+  /// Supplies the certificate for a pending ACME challenge (RFC 8737), or empty if there is none.
   private volatile Supplier<Optional<ClusterAuthority.Identity>> proof = Optional::empty;
 
-  /// The certificate that browsers are shown, and what it was made of.
+  /// The certificate for browsers, with the inputs that it was derived from.
   private record ForBrowsers(
       KeySalt salt, List<String> hosts, long period, ClusterAuthority.Identity identity) {}
 
-  /// @param server this server's number
-  /// @param hosts names and addresses that it is reached at
-  /// @param files the public certificate, if there is to be one
+  /// @param server this server's id
+  /// @param hosts this server's host names and IP addresses
+  /// @param files the public certificate, if one is configured
   public ServerCertificates(
       ClusterAuthority authority,
       String server,
@@ -78,25 +78,25 @@ public final class ServerCertificates {
     refresh(now);
   }
 
-  /// Has new connections shown a certificate of another authority.
+  /// Issues a certificate from another authority, and presents it to new connections.
   public synchronized void issueFrom(ClusterAuthority next, Instant now) {
     authority = next;
     own = next.issue(server, hosts, now);
     context = context(own, shown);
   }
 
-  /// Has new connections shown this public certificate.
+  /// Presents this public certificate to new connections.
   public synchronized void show(ClusterAuthority.Identity identity) {
     if (!shown.equals(Optional.of(identity))) {
       shown = Optional.of(identity);
       renewContexts();
       log.info(
-          "the public certificate is used, valid until {}",
+          "using the public certificate, valid until {}",
           identity.certificate().getNotAfter().toInstant());
     }
   }
 
-  /// Sets what a public authority is shown that asks whether a name leads to this server.
+  /// Sets the supplier of the certificate that responds to ACME challenges.
   public void prove(Supplier<Optional<ClusterAuthority.Identity>> next) {
     proof = next;
   }
@@ -106,9 +106,9 @@ public final class ServerCertificates {
     browserContext = forBrowsers.map(last -> context(last.identity(), shown)).orElse(context);
   }
 
-  /// Keeps the certificate for browsers up to date, like `refresh`.
+  /// Issues a new certificate for browsers if the authority, the hosts or the period have changed.
   ///
-  /// @param servers names and addresses of all servers of the cluster
+  /// @param servers the host names and IP addresses of all servers in the cluster
   public synchronized void refreshForBrowsers(Collection<String> servers, Instant now) {
     List<String> names = servers.stream().distinct().sorted().toList();
     long period = ClusterAuthority.browserPeriod(now);
@@ -126,13 +126,13 @@ public final class ServerCertificates {
     }
   }
 
-  /// The salt of the authority in use.
+  /// Returns the salt of the current authority.
   public KeySalt salt() {
     return authority.salt();
   }
 
-  /// Looks whether a certificate is to be renewed or its files have changed. Connections that exist
-  /// keep what they have. To be called every few seconds.
+  /// Renews this server's certificate if it is due, and reloads the public certificate if its files
+  /// have changed. Existing connections are not affected. Call this every few seconds.
   public synchronized void refresh(Instant now) {
     boolean isDue =
         now.isAfter(own.certificate().getNotBefore().toInstant().plus(RENEWED_AFTER))
@@ -148,7 +148,7 @@ public final class ServerCertificates {
     }
   }
 
-  /// Whether there is another public certificate to be shown than before.
+  /// Reloads the public certificate if necessary. Returns true if a new one was loaded.
   private boolean read(PublicCertificate from, Instant now) {
     Optional<PublicCertificate.Written> latest = from.written();
     boolean isNew = false;
@@ -159,7 +159,7 @@ public final class ServerCertificates {
         written = latest;
         isNew = true;
         log.info(
-            "the public certificate in {} is used, valid until {}",
+            "using the public certificate in {}, valid until {}",
             from.certificate(),
             shown.get().certificate().getNotAfter().toInstant());
       } catch (PublicCertificate.UnusableException e) {
@@ -167,8 +167,8 @@ public final class ServerCertificates {
             Optional.of(
                 e.getMessage()
                     + (shown.isPresent()
-                        ? "; the certificate before it is still used"
-                        : "; clients are shown the cluster's own certificate"));
+                        ? "; the previous certificate is still in use"
+                        : "; using the cluster's own certificate instead"));
       }
     }
     Optional<String> next =
@@ -180,31 +180,31 @@ public final class ServerCertificates {
     return isNew;
   }
 
-  /// What an operator should know about the public certificate.
+  /// Returns the current warning about the public certificate, if any.
   public Optional<String> warning() {
     return warning;
   }
 
-  /// When this server's certificate ends, and the public one, if there is one.
+  /// Returns when the certificates in use expire.
   public Ends ends() {
     return new Ends(end(own), shown.map(ServerCertificates::end));
   }
 
-  /// The ends of the certificates in use.
+  /// The expiry times of this server's own certificate and of the public one, if any.
   public record Ends(Instant own, Optional<Instant> shown) {}
 
   private static Instant end(ClusterAuthority.Identity identity) {
     return identity.certificate().getNotAfter().toInstant();
   }
 
-  /// What clients compare with `--fingerprint` or remember.
+  /// Returns the fingerprint that clients pin, or compare with `--fingerprint`.
   public String fingerprint() {
     return authority.fingerprint();
   }
 
-  /// Layers the server's side of TLS on a new connection.
+  /// Layers the server side of TLS on a new connection.
   ///
-  /// @param in the input of `socket`, including bytes that were read from it already
+  /// @param in the whole input of `socket`, including bytes that were already read
   SSLSocket socket(Socket socket, InputStream in) throws IOException {
     SSLSocket tls =
         (SSLSocket) context.getSocketFactory().createSocket(socket, new EndlessInput(in), true);
@@ -241,8 +241,9 @@ public final class ServerCertificates {
     return TlsSettings.context(new KeyManager[] {new Keys(own, shown, () -> proof.get())});
   }
 
-  /// Reports the end of its stream by an exception, which `SSLSocket` takes for the end, too. At a
-  /// regular end it would close the socket, and a client that has half-closed would get no replies.
+  /// Reports the end of the stream with an `EOFException`, which `SSLSocket` also treats as end of
+  /// input. On a normal end of stream, `SSLSocket` would close the socket, and a client that has
+  /// half-closed would get no responses.
   private static final class EndlessInput extends FilterInputStream {
     EndlessInput(InputStream in) {
       super(in);
@@ -302,7 +303,7 @@ public final class ServerCertificates {
             case TlsSettings.PROOF_PROTOCOL -> PROOF;
             case null, default -> shown.isEmpty() ? OWN : PUBLIC;
           };
-      // The caller asks for one kind of key after the other until there is one.
+      // The JDK tries one key type after another until it gets an alias.
       return identity(alias).key().getAlgorithm().equals(keyType) ? alias : null;
     }
 

@@ -20,13 +20,13 @@ import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How a client knows that it talks to its cluster: by the key of the cluster's authority, given
-/// beforehand or remembered from the first visit. All servers of a cluster have the same one, so
-/// that a failover asks nothing. For any number of threads.
+/// Verifies that a client is talking to the right cluster, by the key of the cluster's authority.
+/// The key is either configured or pinned on first use. All servers of a cluster share the
+/// authority, so a failover needs no new confirmation. Thread-safe.
 public final class ServerTrust {
   private static final Logger log = LoggerFactory.getLogger(ServerTrust.class);
 
-  /// Where the key comes from, for the sentence about another one.
+  /// The source of the expected key, which also determines the error message for a mismatch.
   private sealed interface Source {
     record Unencrypted() implements Source {}
 
@@ -39,21 +39,21 @@ public final class ServerTrust {
 
   private final Source source;
 
-  /// The keys that the cluster showed to this client last: its authority's, and that of the one
-  /// before while servers vouch for the new one with it. Guarded by `this`.
+  /// The keys that the cluster presented last: its authority's key, followed by the previous
+  /// authority's key during a secret rotation. Guarded by `this`.
   private List<String> shown = List.of();
 
-  /// The key that each address showed last, that of its newest secret.
+  /// The newest key that each address has presented.
   private final Map<String, String> newest = new ConcurrentHashMap<>();
 
-  /// Keys that some server, or this client, has replaced by another one.
+  /// Keys that a server, or this client, is known to have replaced.
   private final Set<String> replaced = ConcurrentHashMap.newKeySet();
 
-  /// Addresses of this machine that lead to servers elsewhere, as published ports of containers and
-  /// `ssh -L` do: those refuse plain text.
+  /// Local addresses that are forwarded to a remote server, such as a container's published port or
+  /// `ssh -L`. These servers reject plain text.
   private final Set<String> forwarded = ConcurrentHashMap.newKeySet();
 
-  /// A server that cannot be trusted; the message says why and what to do.
+  /// Thrown if a server cannot be trusted. The message says why and what to do.
   public static class UntrustedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -62,7 +62,7 @@ public final class ServerTrust {
     }
   }
 
-  /// A server that answers TLS with plain text.
+  /// Thrown if a server responds to TLS with plain text.
   public static final class NotEncryptedException extends UntrustedException {
     private static final long serialVersionUID = 1L;
 
@@ -71,7 +71,7 @@ public final class ServerTrust {
     }
   }
 
-  /// A server of another cluster, or of this one with another secret.
+  /// Thrown if a server belongs to another cluster or has a different secret.
   public static final class OtherKeyException extends UntrustedException {
     private static final long serialVersionUID = 1L;
 
@@ -80,8 +80,8 @@ public final class ServerTrust {
     }
   }
 
-  /// A server that has no cluster yet. Its key is for the time until then, so only those who know
-  /// the secret can recognise it.
+  /// Thrown if a server has no cluster yet. Its key is temporary, so only a client that knows the
+  /// secret can verify it.
   public static final class NoClusterException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -94,53 +94,55 @@ public final class ServerTrust {
     this.source = source;
   }
 
-  /// Whichever server answers, without encryption.
+  /// Trusts any server, and never encrypts.
   public static ServerTrust unencrypted() {
     return new ServerTrust(new Source.Unencrypted());
   }
 
-  /// Only servers of the cluster whose authority has this fingerprint.
+  /// Trusts only the servers of the cluster whose authority has this fingerprint.
   public static ServerTrust of(String fingerprint) {
     return new ServerTrust(new Source.Given(fingerprint));
   }
 
-  /// Only servers that have the cluster's secret, with or without a cluster.
+  /// Trusts only servers that know the cluster secret, whether or not they have a cluster yet.
   ///
-  /// @param fingerprints of the authorities that valid secrets make with a salt; may take a while
+  /// @param fingerprints returns the fingerprints of the authorities that the valid secrets yield
+  ///   for a salt; may be slow
   public static ServerTrust derived(Function<KeySalt, List<String>> fingerprints) {
     return new ServerTrust(new Source.Derived(fingerprints));
   }
 
-  /// As `remembered`, in the file of the user who runs this.
+  /// Trusts on first use, like `pinned`, with the current user's file.
   public static ServerTrust ofUser(List<String> addresses) {
     return remembered(KnownClusters.ofUser(System.getenv()), addresses);
   }
 
-  /// The cluster that was found at one of `addresses` (`host:port`) at the first visit; at the
-  /// first visit, whichever answers.
+  /// Trusts on first use: accepts any cluster on the first connection to one of `addresses`
+  /// (`host:port`), and only that cluster afterwards.
   public static ServerTrust remembered(KnownClusters file, List<String> addresses) {
     return new ServerTrust(new Source.Remembered(file, List.copyOf(addresses)));
   }
 
-  /// Whether a connection to this address needs no encryption, since it does not leave the machine.
+  /// Returns whether a connection to this address stays on this machine, and so needs no
+  /// encryption.
   public static boolean isHere(InetAddress address) {
     return address.isLoopbackAddress();
   }
 
-  /// Encrypts the next connections to `address`, since the server refused plain text. False if this
-  /// client never encrypts.
+  /// Encrypts future connections to `address`, because its server rejected plain text. Returns
+  /// false if this client never encrypts.
   public boolean encryptFromNowOn(String address) {
     forwarded.add(address);
     return encrypts();
   }
 
-  /// Whether this client ever encrypts.
+  /// Returns whether this client ever encrypts.
   public boolean encrypts() {
     return !(source instanceof Source.Unencrypted);
   }
 
-  /// Whether to connect in plain text. A known key means TLS, even on this machine: its ports may
-  /// lead elsewhere, and another user may listen there while the server is down.
+  /// Returns whether to connect in plain text. If a key is known, TLS is used even on this machine:
+  /// a local port may be forwarded, or another user may listen on it while the server is down.
   private boolean isPlain(InetAddress remote, String address) throws UntrustedException {
     return switch (source) {
       case Source.Unencrypted() -> true;
@@ -156,7 +158,7 @@ public final class ServerTrust {
       return last.isEmpty() ? known.file().keys(known.addresses()) : last;
     } catch (IOException e) {
       throw new UntrustedException(
-          "%s cannot be read, so that it is unknown which key the cluster showed at the first visit: %s"
+          "cannot read %s, which holds the cluster's key from the first connection: %s"
               .formatted(known.file().file(), e));
     }
   }
@@ -165,23 +167,23 @@ public final class ServerTrust {
     return shown;
   }
 
-  /// The fingerprint of the key that the cluster has shown; empty if no server was reached with
-  /// TLS.
+  /// Returns the fingerprint of the cluster's key, or empty if no server has been reached over TLS.
   public Optional<String> clusterKey() {
     return shown().stream().findFirst();
   }
 
-  /// Whether the server at `address` knows only a secret that is being replaced, as far as the
-  /// servers that were reached tell. Those that know the new one vouch for it with the old one.
+  /// Returns whether the server at `address` knows only the old secret of a rotation, judging by
+  /// the servers reached so far. Servers that know the new secret present a key that is
+  /// cross-signed with the old one.
   public boolean isOutdated(String address) {
     return Optional.ofNullable(newest.get(address)).filter(replaced::contains).isPresent();
   }
 
-  /// Encrypts a connected socket, unless it leads to this machine and no key is known.
+  /// Starts TLS on a connected socket, unless the server is on this machine and no key is known.
   ///
   /// @param address `host:port` as the user knows it
-  /// @param within how long the server may take
-  /// @throws UntrustedException if another cluster answers, or somebody in between
+  /// @param timeout the read timeout during the handshake
+  /// @throws UntrustedException if another cluster or a man in the middle responds
   public SecuredSocket secure(Socket connected, String address, Duration within)
       throws IOException {
     return isPlain(connected.getInetAddress(), address)
@@ -204,7 +206,7 @@ public final class ServerTrust {
     }
   }
 
-  /// The fingerprints of which an authority must have one; empty: any will do.
+  /// Returns the acceptable fingerprints, or an empty list if any authority is acceptable.
   private List<String> expected(KeySalt salt) throws UntrustedException {
     return switch (source) {
       case Source.Unencrypted() -> List.of();
@@ -217,7 +219,9 @@ public final class ServerTrust {
     };
   }
 
-  /// @param keys of the authorities that vouch for the server, its own first
+  /// Checks a server's keys against the expected ones, and records them.
+  ///
+  /// @param keys the fingerprints of the authorities that signed the server's chain, issuer first
   private void judge(String address, KeySalt salt, List<String> keys) throws IOException {
     if (!salt.isOfCluster() && !(source instanceof Source.Derived)) {
       throw new NoClusterException(address + " has no cluster yet");
@@ -232,10 +236,10 @@ public final class ServerTrust {
       throw new OtherKeyException(
           switch (source) {
             case Source.Given _, Source.Derived _, Source.Unencrypted() ->
-                "%s shows the key %s and not %s, which was expected: it belongs to another cluster, or somebody in between reads along"
+                "%s presented the key %s instead of the expected %s: it belongs to another cluster, or the connection is being intercepted"
                     .formatted(address, keys.getFirst(), known.getFirst());
             case Source.Remembered(var file, _) ->
-                "%s shows the key %s; at the first visit it was %s. Either the cluster has a new cluster.secret, or somebody in between reads along. Ask its operator, whose `status` prints the key; if it is the new one, remove the old one from %s"
+                "%s presented the key %s, but on the first connection its key was %s. Either the cluster has a new cluster.secret, or the connection is being intercepted. Ask the operator for the key that `status` prints; if it matches the new key, remove the old key from %s"
                     .formatted(address, keys.getFirst(), known.getFirst(), file.file());
           });
     }
@@ -249,14 +253,14 @@ public final class ServerTrust {
         file.remember(address, keys);
       } catch (IOException e) {
         log.warn(
-            "cannot write {}, so the next start will trust any key; set HOME to a writable folder: {}",
+            "cannot write {}, so the next start will trust any key; set HOME to a writable directory: {}",
             file.file(),
             e.toString());
       }
     }
   }
 
-  /// Judges one server by its certificate.
+  /// Verifies the certificate of one server.
   private final class Check {
     private final String address;
     private Optional<IOException> refusal = Optional.empty();
@@ -265,31 +269,31 @@ public final class ServerTrust {
       this.address = address;
     }
 
-    /// What to tell about a handshake that failed.
+    /// Returns the exception to report for a failed handshake.
     IOException reason(SSLException e) {
       boolean isPlain = TlsSettings.isNotTls(e);
       return refusal.orElse(
           isPlain
-              ? new NotEncryptedException(address + " does not encrypt: " + reasonOfPlain())
+              ? new NotEncryptedException(address + " does not use TLS: " + reasonOfPlain())
               : e);
     }
 
     private String reasonOfPlain() {
       return source instanceof Source.Remembered(var file, _)
-          ? "if another cluster was there at the first visit, remove its line from " + file.file()
-          : "is it a Holdfast server, and one that other machines reach?";
+          ? "if this address used to belong to another cluster, remove its line from " + file.file()
+          : "check that it is a Holdfast server that accepts connections from other machines";
     }
 
     private void check(X509Certificate[] chain) throws CertificateException {
       try {
         if (chain.length < 2) {
           throw new UntrustedException(
-              address + " shows a certificate that no cluster's authority has issued");
+              address + " presented a certificate that was not issued by a Holdfast cluster");
         }
         List<String> keys = ClusterAuthority.of(List.of(chain));
         if (keys.isEmpty()) {
           throw new UntrustedException(
-              address + " shows a certificate that its authority has not signed");
+              address + " presented a certificate with an invalid signature");
         }
         Instant since = chain[0].getNotBefore().toInstant();
         Instant until = chain[0].getNotAfter().toInstant();
@@ -297,7 +301,7 @@ public final class ServerTrust {
         if (now.isBefore(since) || now.isAfter(until)) {
           // Clients report each message once, so it must not change with every attempt.
           throw new UntrustedException(
-              "%s shows a certificate valid from %s to %s, and here it is %s: is this machine's clock right, and that server's?"
+              "%s shows a certificate valid from %s to %s, but today is %s: check this machine's clock and the server's clock"
                   .formatted(address, since, until, LocalDate.ofInstant(now, ZoneOffset.UTC)));
         }
         judge(address, KeySalt.of(chain[1]), keys);

@@ -30,17 +30,18 @@ public final class TlsPort {
   /// The measured memory of an `SSLSocket`, with the buffers for `RECORD_BYTES`.
   private static final int SOCKET_BYTES = 20 << 10;
 
-  /// The largest record that is sent. An `SSLSocket` keeps buffers for the largest one for ever.
+  /// The size of the largest TLS record that is sent. An `SSLSocket` permanently keeps buffers for
+  /// its largest record.
   private static final int RECORD_BYTES = 4 << 10;
 
-  /// Interval at which a waiting handshake checks whether it is overdue or closed.
+  /// How often a waiting handshake checks whether it has timed out or its socket is closed.
   private static final int CHECK_MS = 500;
 
   /// Time after which an idle thread of `HANDSHAKES` ends.
   private static final int THREAD_IDLE_SECONDS = 5;
 
-  /// A handshake computes for milliseconds, too long for a virtual thread. It has a platform thread
-  /// while it has one of the `HandshakeSlots`, which bound the threads.
+  /// Runs handshakes on platform threads, because they need milliseconds of CPU time, which is too
+  /// long for a virtual thread. `HandshakeSlots` bounds the number of threads.
   private static final ExecutorService HANDSHAKES =
       new ThreadPoolExecutor(
           0,
@@ -55,12 +56,12 @@ public final class TlsPort {
   private final HandshakeSlots slots = new HandshakeSlots();
   private final LinePacer pacer = new LinePacer();
 
-  /// Limits the handshakes that compute at the same time. Thousands may connect at once, and those
-  /// who are connected need processors, too.
+  /// Limits the handshakes that use a CPU at the same time. Thousands of clients may connect at
+  /// once, and established connections need CPU time too.
   private final Semaphore processors =
       new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
-  /// @param allowsPlain which connections may do without TLS
+  /// @param allowsPlain tests whether a connection may use plain text
   public TlsPort(ServerCertificates certificates, Predicate<Socket> allowsPlain) {
     this.certificates = certificates;
     this.allowsPlain = allowsPlain;
@@ -73,15 +74,16 @@ public final class TlsPort {
         && (ServerTrust.isHere(remote) || remote.equals(socket.getLocalAddress()));
   }
 
-  /// Whether this connection may do without TLS.
+  /// Returns whether this connection may use plain text.
   public boolean allowsPlain(Socket socket) {
     return allowsPlain.test(socket);
   }
 
-  /// Waits for a connection's first byte, and performs the handshake if it begins one.
+  /// Waits for a connection's first byte, and performs the TLS handshake if that byte starts one.
   ///
-  /// @param reservation is charged the memory of TLS
-  /// @throws SocketTimeoutException if nothing came within `firstByteMax`; the socket stays usable
+  /// @param reservation is charged for the TLS buffers
+  /// @throws SocketTimeoutException if no byte arrives within `firstByteMax`; the socket stays
+  ///   usable
   public SecuredSocket accept(
       Socket socket, ConnectionBudget.Reservation reservation, Duration firstByteMax)
       throws IOException {
@@ -142,8 +144,9 @@ public final class TlsPort {
     }
   }
 
-  /// The encrypted input of a connection. Counts the buffers that its largest record needs. During
-  /// the handshake it gives up the processor while it waits, and enforces the deadlines.
+  /// The encrypted input of a connection. Charges the reservation for the buffers of the largest
+  /// record. During the handshake, it enforces the deadlines and releases its CPU permit while it
+  /// waits.
   private final class RecordInput extends FilterInputStream {
     private final ConnectionBudget.Reservation reservation;
 
@@ -192,14 +195,14 @@ public final class TlsPort {
         try {
           return in.read(bytes, offset, length);
         } catch (SocketTimeoutException _) {
-          // Others may have begun to wait.
+          // Check again: other handshakes may have started to wait for a slot.
         }
       }
-      throw new SocketException("the TLS handshake takes too long");
+      throw new SocketException("the TLS handshake timed out");
     }
   }
 
-  /// Cuts writes into records of at most `RECORD_BYTES`.
+  /// Splits writes into records of at most `RECORD_BYTES`.
   private static final class SmallRecords extends FilterOutputStream {
     SmallRecords(OutputStream out) {
       super(out);

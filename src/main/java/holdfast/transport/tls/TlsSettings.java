@@ -11,31 +11,31 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
-/// What both sides of a connection agree on: TLS 1.3, and how Holdfast's own clients name
-/// themselves.
+/// The TLS settings shared by clients and servers: TLS 1.3, its cipher suites, and the ALPN names.
 public final class TlsSettings {
   /// The first byte of a TLS connection: a handshake record. No line of text begins with it.
   public static final byte FIRST_BYTE = 0x16;
 
-  /// The application protocol (ALPN) of Holdfast's clients and servers. Who names it is shown the
-  /// certificate of the cluster's authority, who does not the public one, if there is one.
+  /// The ALPN name of Holdfast's own clients and servers. A client that offers it gets the
+  /// certificate issued by the cluster's authority. Other clients get the public certificate, if
+  /// there is one.
   static final String APPLICATION_PROTOCOL = "holdfast";
 
   /// The ALPN name of HTTP/2.
   public static final String HTTP_2 = "h2";
 
-  /// The ALPN protocol with which a public authority validates a domain name (RFC 8737).
+  /// The ALPN name with which an ACME server validates a domain name (RFC 8737).
   static final String PROOF_PROTOCOL = "acme-tls/1";
 
   private static final List<String> CIPHER_SUITES =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
-  /// Part of Java's error message when plain text comes.
+  /// Part of the JDK's error message when it receives plain text instead of TLS.
   private static final String NOT_TLS = "nrecognized SSL message";
 
   private TlsSettings() {}
 
-  /// Whether a handshake failed since the other side sent something else than TLS.
+  /// Returns whether a handshake failed because the peer does not speak TLS.
   static boolean isNotTls(IOException failure) {
     return failure instanceof SSLException
         && String.valueOf(failure.getMessage()).contains(NOT_TLS);

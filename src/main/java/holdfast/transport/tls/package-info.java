@@ -1,6 +1,6 @@
-/// TLS for both ports without configuration: the certificate authority that every server derives
-/// from `cluster.secret`, the certificates it issues, how clients verify a server, and the
-/// handshakes of `SSLSocket`. Has no knowledge of lines or protocols.
+/// Zero-configuration TLS for the client and peer ports: the certificate authority that every
+/// server derives from `cluster.secret`, the certificates that it issues, server verification by
+/// clients, and `SSLSocket` handshakes. Knows nothing about lines or protocols.
 ///
 /// Start with [ClusterAuthority] (servers) and [ServerTrust] (clients).
 package holdfast.transport.tls;

@@ -27,7 +27,7 @@ final class HostCheckTest {
     "node-1/, false",
     "':80', false",
   })
-  void onlyNamesThatNobodyElseCanPointHereAreAccepted(String host, boolean isAccepted) {
+  void onlyHostsThatAreSafeFromDnsRebindingAreAccepted(String host, boolean isAccepted) {
     assertEquals(isAccepted, hosts.accepts(host));
   }
 }

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What any stranger can send to a port, and what it may cost.
+/// Tests what an unauthenticated client can send to a port, and what that may cost the server.
 final class HttpServerTest {
   private static final String GET = "GET / HTTP/1.1\nHost: localhost\nConnection: close\n\n";
   private static final String POST = "POST / HTTP/1.1\nHost: localhost\n";
@@ -47,7 +47,7 @@ final class HttpServerTest {
   private static final int BODY_BYTES_MAX = 200_000;
   private static final int FRAMES = 20_000;
 
-  /// More than the buffers of two sockets hold.
+  /// Larger than the buffers of both sockets together.
   private static final int LARGE_BYTES = 32 << 20;
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -57,7 +57,7 @@ final class HttpServerTest {
   private volatile Duration bodyTimeMax = MINUTE;
   private TestHttpServer server;
 
-  /// Answers with the request's body.
+  /// Responds with the request's body.
   private void echo(Exchange exchange) throws InterruptedException {
     try {
       exchange.checkBodyLength(BODY_BYTES_MAX);
@@ -108,7 +108,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void withoutTlsOnlyOwnHostsAreAnswered() throws Exception {
+  void onlyKnownHostsAreServedWithoutTls() throws Exception {
     start(Limits.AMPLE);
     assertStatus(421, ask(connect(false), GET.replace("localhost", "evil.example")));
     assertStatus(200, ask(connect(false), GET.replace("localhost", "192.168.1.5:8191")));
@@ -126,13 +126,13 @@ final class HttpServerTest {
   }
 
   @Test
-  void aConnectionBeyondTheLimitIsToldSo() throws Exception {
+  void connectionBeyondTheLimitGetsARejection() throws Exception {
     CompletableFuture<Exchange> waiting = new CompletableFuture<>();
     server =
         new TestHttpServer(waiting::complete, new Limits(1, Limits.AMPLE.bytes(), MINUTE), true);
     Socket first = connect(false);
     send(first, GET);
-    // A stranger would give way to a new connection after some seconds.
+    // An unauthenticated connection could be evicted for a new one after a few seconds.
     waiting.get().connection().memory().markAuthenticated(1);
     // A rejected connection has two seconds, which a handshake on a busy machine may exceed.
     String answer =
@@ -143,7 +143,7 @@ final class HttpServerTest {
     assertStatus(200, ask(first, ""));
   }
 
-  /// Each short line would become several objects.
+  /// Each short header line would allocate several objects.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void tooManyHeadersAreRejectedBeforeTheHeadEnds(boolean isEncrypted) throws Exception {
@@ -169,9 +169,10 @@ final class HttpServerTest {
     await().until(() -> server.budget().used() >= 2 * ClientEndPoint.ACTIVE_BYTES);
   }
 
-  /// Otherwise the idle connections of a room that views an image could evict its WebSockets.
+  /// Otherwise, when a whole room views an image, the idle download connections could evict the
+  /// users' WebSockets.
   @Test
-  void aConnectionIsTrustedOnlyUntilItsRequestEnds() throws Exception {
+  void connectionIsAuthenticatedOnlyUntilItsRequestEnds() throws Exception {
     CompletableFuture<Exchange> waiting = new CompletableFuture<>();
     server = new TestHttpServer(waiting::complete, Limits.AMPLE, true);
     send(connect(false), "GET / HTTP/1.1\nHost: localhost\n\n");
@@ -184,7 +185,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void strangersWithLongHeadsGiveWayToOthers() throws Exception {
+  void unauthenticatedClientsWithLongHeadersAreEvicted() throws Exception {
     start(new Limits(1_000, 1 << 20, MINUTE));
     for (int i = 0; i < 100; i++) {
       send(connect(false), "GET / HTTP/1.1\nCookie: " + "x".repeat(16_000));
@@ -208,7 +209,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void refusalsDoNotRepeatTheRequest() throws Exception {
+  void errorResponsesDoNotEchoTheRequest() throws Exception {
     start(Limits.AMPLE);
     for (String head :
         List.of("GET /evil HTTP/1.1\nevil", "GET /evil evil", "GET / HTTP/1.1\nHost: evil:evil")) {
@@ -299,7 +300,8 @@ final class HttpServerTest {
     await().until(() -> server.budget().used() < FRAMES * 10);
   }
 
-  /// Their responses stay queued behind the write in progress, with the requests.
+  /// The responses of reset streams stay queued behind the current write, and keep their requests
+  /// in memory.
   @Tag("slow")
   @Test
   void http2StreamsThatWereResetCountWhileTheClientReadsNothing() throws Exception {
@@ -321,7 +323,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void theMemoryThatIsCountedGrowsWithTheBodyThatHasArrived() throws Exception {
+  void chargedMemoryGrowsWithTheReceivedBody() throws Exception {
     start(Limits.AMPLE);
     Socket socket = connect(false);
     send(socket, POST + "Content-Length: " + BODY_BYTES_MAX + "\n\nx");
@@ -333,14 +335,14 @@ final class HttpServerTest {
 
   @ParameterizedTest
   @CsvSource({"1|x|, 200001, 413", "-1|, 1, 400", "1|xy|, 1, 400"})
-  void endlessOrMalformedChunksAreRefused(String chunk, int count, int status) throws Exception {
+  void endlessOrMalformedChunksAreRejected(String chunk, int count, int status) throws Exception {
     start(Limits.AMPLE);
     String body = chunk.replace('|', '\n').repeat(count);
     assertStatus(status, ask(connect(false), POST + CHUNKED + "\n\n" + body));
   }
 
   @Test
-  void aBodyThatTakesTooLongIsRefused() throws Exception {
+  void slowBodyIsRejected() throws Exception {
     bodyTimeMax = Duration.ofMillis(100);
     start(Limits.AMPLE);
     assertStatus(408, ask(connect(false), POST + "Content-Length: 3\n\na"));
@@ -355,13 +357,14 @@ final class HttpServerTest {
     "Content-Length: 1|" + CHUNKED + ", 400",
     "Transfer-Encoding: gzip, 400"
   })
-  void aLengthThatIsTooLargeOrUnclearIsRefusedBeforeTheBody(String headers, int status)
+  void oversizedOrAmbiguousLengthIsRejectedBeforeTheBody(String headers, int status)
       throws Exception {
     start(Limits.AMPLE);
     assertStatus(status, ask(connect(false), POST + headers.replace('|', '\n') + "\n\n"));
   }
 
-  /// A webhook's sender that gives up repeats its post, which must not become a second message.
+  /// A webhook sender that gives up retries its post, and the retry must not create a second
+  /// message.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aHandlerSeesThatItsClientHasGivenUp(boolean isEncrypted) throws Exception {
@@ -390,7 +393,7 @@ final class HttpServerTest {
   /// Without a last write, a race in Jetty lost one request in several thousand.
   @Test
   @Tag("slow")
-  void everyRequestAfterAResponseWithoutABodyIsAnswered() throws Exception {
+  void everyRequestAfterAnEmptyResponseIsServed() throws Exception {
     HttpServer.Handler notModified =
         exchange -> {
           exchange.begin(304, 100);
@@ -473,7 +476,7 @@ final class HttpServerTest {
     assertStatus(200, ask(connect(false), GET));
     first.get().selectors().getFirst().getSelector().close();
     await().until(() -> server.failure().isPresent());
-    // More than Jetty is handed at a time.
+    // More connections than are handed to Jetty at a time.
     for (int i = 0; i < 66; i++) {
       connect(false);
     }

@@ -52,7 +52,7 @@ final class ReadSchedulerTest {
   }
 
   @Test
-  void newConnectionsWaitForStartedOnesButAreNotStarved() throws Exception {
+  void newConnectionsWaitForEstablishedOnesButAreNotStarved() throws Exception {
     submit("new", true);
     for (int i = 0; i < 100; i++) {
       submit("started", false);

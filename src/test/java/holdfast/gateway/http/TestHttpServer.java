@@ -35,7 +35,7 @@ public final class TestHttpServer implements AutoCloseable {
   private static final ClusterAuthority AUTHORITY =
       ClusterAuthority.of("test", KeySalt.ofServer(), "a secret of this test".getBytes(ISO_8859_1));
 
-  /// The bounds of the server.
+  /// The limits of the server.
   public record Limits(int connections, long bytes, Duration idle) {
     public static final Limits AMPLE = new Limits(1_000, 64 << 20, Duration.ofMinutes(1));
   }
@@ -46,7 +46,7 @@ public final class TestHttpServer implements AutoCloseable {
   private final HttpServer server;
   private Listener port;
 
-  /// @param isFromHere false: the server takes its clients for other machines
+  /// @param isLocal whether the server treats its clients as local
   public TestHttpServer(HttpServer.Handler handler, Limits limits, boolean isFromHere)
       throws IOException, GeneralSecurityException {
     Instant now = Instant.now();
@@ -111,7 +111,8 @@ public final class TestHttpServer implements AutoCloseable {
     return trusting.getSocketFactory().createSocket(connect(), HOST, port.port(), true);
   }
 
-  /// Connects with HTTP/2 and sends its preface. The first SETTINGS frame is left to the caller.
+  /// Connects with HTTP/2 and sends the connection preface. The caller must send the first SETTINGS
+  /// frame.
   Socket connectHttp2() throws IOException {
     SSLSocket socket = (SSLSocket) connectEncrypted();
     SSLParameters parameters = socket.getSSLParameters();
@@ -121,7 +122,7 @@ public final class TestHttpServer implements AutoCloseable {
     return socket;
   }
 
-  /// A client that offers HTTP/2.
+  /// Returns a client that offers HTTP/2.
   public HttpClient client() {
     return HttpClient.newBuilder().sslContext(trusting).build();
   }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
-/// The thread of an IRC client, with a session that never answers.
+/// Tests the task thread of an IRC client whose session never responds.
 class IrcClientTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -12,8 +12,8 @@ public final class IrcLineFuzzing {
 
   private IrcLineFuzzing() {}
 
-  /// Parses a line, and each parameter in every way in which a command may. Also wraps the input,
-  /// as for a message to an IRC client.
+  /// Parses a line, and then parses each parameter in every way that a command might. Also wraps
+  /// the input as if it were a message to an IRC client.
   public static void parse(byte[] input) {
     String text = new String(input, UTF_8);
     for (String part : ServerLine.wrap(text, WRAPPED_BYTES_MAX, /* withBlank= */ true)) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class LineFormatTest {
   @Test
-  void tagsSourceAndLastParameterAreRead() {
+  void tagsSourceAndLastParameterAreParsed() {
     ClientLine line =
         ClientLine.parse("@label=1;+reply=x\\:\\sy;batch;unknown=1 :me PrivMsg  #dev   :a  b :c");
     assertEquals(Map.of("label", "1", "+reply", "x; y", "batch", ""), line.tags());
@@ -24,7 +24,7 @@ class LineFormatTest {
   }
 
   @Test
-  void linesBeyondTheLimitsOrNotInUtf8HaveAFault() {
+  void oversizedAndNonUtf8LinesAreRejected() {
     assertEquals(Optional.empty(), fault("x".repeat(510)));
     assertEquals(Optional.of(ClientLine.Fault.TOO_LONG), fault("x".repeat(511)));
     assertEquals(Optional.empty(), fault("@a=" + "b".repeat(4_000) + " PING x"));
@@ -51,7 +51,7 @@ class LineFormatTest {
   }
 
   @Test
-  void aMessageOfThousandsOfLinesIsShownInFew() {
+  void messageWithThousandsOfLinesIsCollapsed() {
     List<String> lines = ServerLine.wrap("a\n".repeat(4_000) + "end", 400, false);
     assertTrue(lines.size() < 130, lines.size() + " lines");
     assertEquals("a", lines.getFirst());
@@ -59,7 +59,7 @@ class LineFormatTest {
   }
 
   @Test
-  void longTextsAreCutAtSpacesAndNeverInsideACharacter() {
+  void longTextsAreSplitAtSpacesAndNeverInsideACharacter() {
     assertEquals(List.of("one two", "three"), ServerLine.wrap("one two three", 10, false));
     assertEquals(List.of("a", "b"), ServerLine.wrap("a\n\n  \nb", 10, false));
     assertEquals(List.of("a", "", "b"), ServerLine.wrap("a\n\nb", 10, true));
@@ -85,7 +85,7 @@ class LineFormatTest {
   }
 
   @Test
-  void aProfileCannotControlTheTerminalOfOthers() {
+  void profileCannotControlOtherUsersTerminals() {
     Profiles.Profile profile =
         new Profiles.Profile("x", "re\u001b]0;pwn\u0007al", Optional.of("gone\u009b2J"));
     assertEquals("re]0;pwnal", profile.realName());
@@ -93,7 +93,7 @@ class LineFormatTest {
   }
 
   @Test
-  void aRoomWithTheChecksumOfOthersConversationLearnsNothingAboutIt() {
+  void roomWithACollidingChecksumLearnsNothingAboutAnotherConversation() {
     String room = "#defdggeedgffddddeddddddddddddddd";
     MessageId id = MessageId.of("@bob", "alice", 2, 1_000);
     assertEquals(id, MessageId.of(room, "mallory", 2, 1_000));

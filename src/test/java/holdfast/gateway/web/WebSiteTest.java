@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The web port as a phone in the same network sees it.
+/// Tests the web port from the point of view of a phone in the same network.
 final class WebSiteTest {
   private static final WebOrigins ORIGINS =
       new WebOrigins(
@@ -66,51 +66,52 @@ final class WebSiteTest {
   }
 
   @Test
-  void withTlsAnyHostIsAnswered() throws Exception {
+  void anyHostIsServedOverTls() throws Exception {
     assertTrue(encrypted("GET /readyz HTTP/1.1\nHost: chat.example.org").endsWith("ready\n"));
   }
 
   @Test
-  void aPhoneIsSentToTheEncryptedPageOfTheHostThatItAskedFor() throws Exception {
+  void phoneIsRedirectedToHttpsOnTheRequestedHost() throws Exception {
     String answer = plain("GET /cluster HTTP/1.1\nHost: 192.168.1.5:8190");
     assertTrue(answer.startsWith("HTTP/1.1 307 "), answer);
     assertTrue(answer.contains("\r\nLocation: https://192.168.1.5:8190/cluster\r\n"), answer);
   }
 
   @Test
-  void aLongPathIsNotRepeatedInARedirect() throws Exception {
+  void longPathIsNotEchoedInARedirect() throws Exception {
     String answer = plain("GET /%s HTTP/1.1\nHost: h".formatted("x".repeat(5_000)));
     assertTrue(answer.contains("\r\nLocation: https://h/\r\n"), answer);
   }
 
-  /// With TLS any valid name is answered, and each server of this machine repeats it six times.
+  /// Over TLS any valid host name is served, and the policy contains it six times per server on
+  /// this machine.
   @Test
   void theLongestHostNameKeepsThePolicyWithinAProxysBuffer() {
     assertTrue(ORIGINS.policy("a".repeat(253) + ":8191", "'sha256-'").length() <= 3_000);
   }
 
-  /// The servers know each other as 127.0.0.1, a phone does not.
+  /// The servers know each other as 127.0.0.1, but a phone uses the machine's network address.
   @ParameterizedTest
   @CsvSource({
     "https://192.168.1.5:8192, true",
     "https://192.168.1.5:8193, false",
     "https://192.168.1.6:8192, false",
   })
-  void pagesOfServersOfThisMachineAreKnownByTheHostThatWasAskedFor(String origin, boolean isKnown)
+  void originsOfLocalServersAreAllowedUnderTheRequestedHost(String origin, boolean isKnown)
       throws Exception {
     String answer = encrypted("GET /readyz HTTP/1.1\nHost: 192.168.1.5:8191\nOrigin: " + origin);
     assertEquals(isKnown, answer.contains("Access-Control-Allow-Origin: " + origin), answer);
   }
 
-  /// The page asks with POST why its WebSocket was refused.
+  /// The web client sends a POST to learn why its WebSocket was rejected.
   @ParameterizedTest
   @CsvSource({
     "GET, https://192.168.1.5:8191, 426, a proxy",
     "POST, https://192.168.1.5:8191, 426, a proxy",
     "POST, https://chat.example.org, 403, pages from https://chat.example.org may not connect",
   })
-  void theReasonForARefusedWebSocketIsTold(String method, String origin, int status, String reason)
-      throws Exception {
+  void reasonForARejectedWebSocketIsReported(
+      String method, String origin, int status, String reason) throws Exception {
     String answer =
         encrypted("%s /ws HTTP/1.1\nHost: 192.168.1.5:8191\nOrigin: %s".formatted(method, origin));
     assertTrue(answer.startsWith("HTTP/1.1 " + status + " "), answer);

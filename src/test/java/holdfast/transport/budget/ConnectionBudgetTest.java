@@ -32,7 +32,7 @@ final class ConnectionBudgetTest {
   }
 
   @Test
-  void strangersGiveWayBeforeAnybodyWhoHasSignedIn() {
+  void unauthenticatedClientsAreEvictedBeforeSignedInUsers() {
     member("a", "member").add(3 * MB);
     for (int i = 0; i < 10; i++) {
       open("a", "stranger").add(MB);
@@ -43,7 +43,7 @@ final class ConnectionBudgetTest {
   }
 
   @Test
-  void theAddressThatHoldsMostGivesWay() {
+  void addressThatHoldsTheMostIsEvictedFirst() {
     open("school", "pupil").add(500_000);
     for (int i = 0; i < 100; i++) {
       open("attacker", "attack").add(100_000);
@@ -62,7 +62,7 @@ final class ConnectionBudgetTest {
   }
 
   @Test
-  void tenThousandOfOneAddressMaySignInAtOnce() {
+  void tenThousandClientsOfOneAddressMaySignInAtOnce() {
     ConnectionBudget ofServer = new ConnectionBudget(90 * MB, 60 * MB);
     for (int i = 0; i < 10_000; i++) {
       ConnectionBudget.Reservation reservation = ofServer.open("school");
@@ -74,7 +74,7 @@ final class ConnectionBudgetTest {
   }
 
   @Test
-  void thoseWhoHaveSignedInAreBoundedTogetherAndTheLargestGivesWay() {
+  void signedInConnectionsShareTheLimitAndTheLargestIsEvicted() {
     for (int i = 0; i < 100; i++) {
       member("a", "small").add(50_000);
     }
@@ -83,7 +83,7 @@ final class ConnectionBudgetTest {
   }
 
   @Test
-  void whenMemoryIsShortEachHasASmallShare() {
+  void eachConnectionKeepsItsGuaranteedBytesWhileMemoryIsLow() {
     ConnectionBudget.Reservation one = member("a", "one");
     assertTrue(one.allows(MB));
     member("b", "other").add(7 * MB + MB / 2);
@@ -111,7 +111,7 @@ final class ConnectionBudgetTest {
   }
 
   @Test
-  void aNewConnectionGetsThePlaceOfAStrangerOfTheAddressWithMost() {
+  void newConnectionEvictsAnUnauthenticatedOneOfTheBusiestAddress() {
     open("school", "pupil");
     for (int i = 0; i < 6; i++) {
       open("attacker", "attack");
@@ -120,16 +120,16 @@ final class ConnectionBudgetTest {
     assertFalse(closed.isEmpty());
     assertFalse(closed.contains("pupil"));
     closed.clear();
-    assertFalse(budget.makeRoom("attacker"), "its own have only come");
+    assertFalse(budget.makeRoom("attacker"), "this address's connections are too young to evict");
     assertEquals(List.of(), closed);
   }
 
   @Test
-  void whereAllHaveSignedInTheUserWithMostConnectionsGivesWay() {
+  void userWithTheMostConnectionsIsEvictedIfAllAreSignedIn() {
     for (int i = 0; i < 500; i++) {
       member("school", "pupil");
     }
-    assertFalse(budget.makeRoom("home"), "nobody has many");
+    assertFalse(budget.makeRoom("home"), "no user has too many connections");
     for (int i = 0; i <= ConnectionBudget.USER_CONNECTIONS; i++) {
       open("school", "attack").markAuthenticated(7_000);
     }
@@ -139,7 +139,7 @@ final class ConnectionBudgetTest {
   }
 
   @Test
-  void theUserWhoHoldsMostGivesWay() {
+  void userWhoHoldsTheMostIsEvictedFirst() {
     member("school", "pupil").add(MB);
     for (int i = 0; i < 100; i++) {
       ConnectionBudget.Reservation reservation = open("school", "attack");

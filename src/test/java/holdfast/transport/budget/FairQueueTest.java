@@ -23,14 +23,14 @@ final class FairQueueTest {
   }
 
   @Test
-  void aFullQueueRefusesTheAddressThatFillsIt() {
+  void fullQueueRejectsTheAddressThatFillsIt() {
     for (int i = 1; i <= 4; i++) {
       assertEquals(Optional.empty(), queue.add("a", "a" + i));
     }
     assertEquals(Optional.of("a5"), queue.add("a", "a5"));
     assertEquals(Optional.of("a4"), queue.add("b", "b1"));
     assertEquals(Optional.of("a3"), queue.add("c", "c1"));
-    assertEquals(Optional.of("c2"), queue.add("c", "c2"), "none has more");
+    assertEquals(Optional.of("c2"), queue.add("c", "c2"), "no other address has more items");
     assertEquals(4, queue.size());
   }
 

@@ -11,25 +11,26 @@ final class LinePacerTest {
   private final LinePacer pacer = new LinePacer();
   private final long now = System.nanoTime();
 
-  /// The pauses of a new connection that sends this many short lines, in ns.
+  /// Returns the total sleep time in nanoseconds of a new connection that sends `lines` short
+  /// lines.
   private long pausesOf(int lines, boolean isTrusted) {
     LinePacer.Pace pace = pacer.newPace();
     return IntStream.range(0, lines).mapToLong(_ -> pace.pauseAfter(1, isTrusted, now)).sum();
   }
 
   @Test
-  void strangersThatKeepSendingShareOneRate() {
+  void unauthenticatedClientsShareOneRateLimit() {
     long first = pausesOf(LinePacer.STRANGER_TURN_LINES, false);
     assertTrue(first > 0);
     assertEquals(2 * first, pausesOf(LinePacer.STRANGER_TURN_LINES, false));
   }
 
   @Test
-  void floodingStrangersDelayNeitherANewcomerNorAMember() {
+  void unauthenticatedFloodDelaysNeitherNewNorSignedInClients() {
     IntStream.range(0, 10_000).forEach(_ -> pausesOf(LinePacer.STRANGER_TURN_LINES, false));
     assertEquals(0, pausesOf(LinePacer.STRANGER_TURN_LINES - 1, false));
     assertEquals(0, pausesOf(LinePacer.TURN_LINES - 1, true));
-    assertEquals(1, pausesOf(LinePacer.TURN_LINES, true), "only lets the others run");
+    assertEquals(1, pausesOf(LinePacer.TURN_LINES, true), "only yields to other threads");
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.util.Date;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The certificate that browsers are shown where there is no public one.
+/// Tests the certificate that browsers get if there is no public certificate.
 final class BrowserCertificateTest {
   private static final KeySalt SALT = KeySalt.ofCluster("0123456789abcdef0123456789abcdef");
   private static final List<String> HOSTS = List.of("10.0.0.1", "10.0.0.2", "localhost");
@@ -25,9 +25,9 @@ final class BrowserCertificateTest {
     return ClusterAuthority.of("test", SALT, (secret + SALT.text()).getBytes(UTF_8));
   }
 
-  /// An exception in a browser is for one certificate, byte for byte.
+  /// A browser's security exception applies to exactly one certificate, byte for byte.
   @Test
-  void everyServerMakesTheSameOne() {
+  void everyServerIssuesTheSameCertificate() {
     Identity one = authority("secret").issueForBrowsers(HOSTS, NOW);
     Identity other = authority("secret").issueForBrowsers(HOSTS, NOW.plus(Duration.ofDays(1)));
     assertEquals(one.certificate(), other.certificate());
@@ -36,9 +36,9 @@ final class BrowserCertificateTest {
         one.certificate(), authority("other secret").issueForBrowsers(HOSTS, NOW).certificate());
   }
 
-  /// Firefox refuses two certificates of one issuer with the same number.
+  /// Firefox rejects two certificates with the same issuer and serial number.
   @Test
-  void othersHaveAnotherNumber() {
+  void differentCertificatesHaveDifferentSerialNumbers() {
     ClusterAuthority authority = authority("secret");
     X509Certificate one = authority.issueForBrowsers(HOSTS, NOW).certificate();
     assertNotEquals(
@@ -52,7 +52,7 @@ final class BrowserCertificateTest {
             .getSerialNumber());
   }
 
-  /// Apple's devices ask for the extended key usage, and for at most 825 days.
+  /// Apple devices require the extended key usage, and a validity of at most 825 days.
   @Test
   void browsersThatTrustTheAuthorityAcceptIt() throws Exception {
     X509Certificate root = authority("secret").certificate();

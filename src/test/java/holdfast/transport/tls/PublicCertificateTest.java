@@ -22,8 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two PEM files, and all that can be wrong with them: each has its sentence, and none stops a
-/// server.
+/// Tests what can be wrong with the two PEM files. Each problem has its own message, and none stops
+/// the server.
 final class PublicCertificateTest {
   private static final ClusterAuthority PUBLIC =
       ClusterAuthority.of("public", KeySalt.ofCluster("1"), "an authority".getBytes(UTF_8));
@@ -48,7 +48,7 @@ final class PublicCertificateTest {
     }
     Files.writeString(certificate, chain);
     writeKey(issued.key());
-    // Two writes within a clock's tick look like one.
+    // Set the time explicitly, because two writes within one clock tick would look like one.
     Files.setLastModifiedTime(certificate, FileTime.from(at));
     return issued;
   }
@@ -79,30 +79,30 @@ final class PublicCertificateTest {
   }
 
   @Test
-  void aGoodPairIsTakenWithoutAWord() {
+  void validPairIsLoadedWithoutAWarning() {
     assertEquals(Optional.empty(), certificates(NOW).warning());
   }
 
   @Test
   void anUnusableCertificateIsReported() throws Exception {
-    assertWarns("ended at 2027-03-21T12:00:00Z", certificates(NOW.plus(Duration.ofDays(91))));
-    assertWarns("is yet to come", certificates(NOW.minus(Duration.ofDays(31))));
+    assertWarns("expired at 2027-03-21T12:00:00Z", certificates(NOW.plus(Duration.ofDays(91))));
+    assertWarns("is not valid until", certificates(NOW.minus(Duration.ofDays(31))));
     Files.writeString(certificate, "hello");
-    assertWarns("holds no certificate in PEM", certificates(NOW));
+    assertWarns("no PEM certificate", certificates(NOW));
     Files.delete(certificate);
-    assertWarns("fullchain.pem is not there", certificates(NOW));
+    assertWarns("fullchain.pem does not exist", certificates(NOW));
   }
 
   @Test
-  void aKeyThatCannotBeUsedIsNamed() throws Exception {
+  void unusableKeyIsReported() throws Exception {
     writeKey(otherKey());
     assertWarns("is not the key of the certificate", certificates(NOW));
     Files.writeString(key, "hello");
-    assertWarns("holds no private key in PEM", certificates(NOW));
+    assertWarns("no PEM private key", certificates(NOW));
     Files.writeString(key, pem("ENCRYPTED PRIVATE KEY", new byte[] {1, 2, 3}));
     assertWarns("is protected by a password", certificates(NOW));
     Files.writeString(key, pem("RSA PRIVATE KEY", new byte[] {1, 2, 3}));
-    assertWarns("holds no key that can be used", certificates(NOW));
+    assertWarns("no usable key", certificates(NOW));
   }
 
   private static PrivateKey otherKey() throws GeneralSecurityException {
@@ -110,19 +110,19 @@ final class PublicCertificateTest {
   }
 
   @Test
-  void aKeyThatEverybodyCanReadAndAnEndThatIsNearAreWarnedOf() throws Exception {
+  void worldReadableKeyAndImminentExpiryCauseWarnings() throws Exception {
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
     assertWarns("every user can read it", certificates(NOW));
-    assertWarns("ends at 2027-03-21T12:00:00Z", certificates(NOW.plus(Duration.ofDays(85))));
+    assertWarns("expires at 2027-03-21T12:00:00Z", certificates(NOW.plus(Duration.ofDays(85))));
   }
 
   @Test
-  void aNewPairIsTakenAndABadOneLeavesTheOldInUse() throws Exception {
+  void newPairIsLoadedAndAnInvalidOneLeavesTheOldInUse() throws Exception {
     ServerCertificates certificates = certificates(NOW);
     Instant later = NOW.plus(Duration.ofDays(60));
     Files.writeString(certificate, "half written");
     certificates.refresh(later);
-    assertWarns("the certificate before it is still used", certificates);
+    assertWarns("previous certificate", certificates);
     renew(later);
     certificates.refresh(later);
     assertEquals(Optional.empty(), certificates.warning());

@@ -37,7 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An echo server behind a port that tells TLS from plain text, and clients that trust it or not.
+/// Tests an echo server on a port that accepts both TLS and plain text, with clients that do or do
+/// not trust it.
 final class TlsPortTest {
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final KeySalt SALT = KeySalt.ofCluster("0123456789abcdef0123456789abcdef");
@@ -107,8 +108,8 @@ final class TlsPortTest {
     }
   }
 
-  /// Key updates never become a line. A thread that handled them without a pause would keep its
-  /// carrier from all other clients.
+  /// Key updates never produce a line. A thread that handled them without sleeping would monopolize
+  /// its carrier.
   @Test
   void aFloodOfKeyUpdatesIsPaced() throws IOException {
     try (SecuredSocket socket = encrypted(ServerTrust.of(AUTHORITY.fingerprint()))) {
@@ -159,7 +160,7 @@ final class TlsPortTest {
     public void onClosed(String why) {}
   }
 
-  /// @param plainAllowed whether the connection counts as one from this machine
+  /// @param plainAllowed whether the connection is treated as local
   private Socket connect(boolean plainAllowed) throws IOException {
     Socket socket = new Socket();
     socket.connect(listener.getLocalSocketAddress());
@@ -195,7 +196,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void plainTextFromThisMachineIsTakenAsEver() throws Exception {
+  void localPlainTextIsAccepted() throws Exception {
     try (Socket socket = connect(true)) {
       say(socket.getOutputStream(), "hello\n");
       assertEquals("hello\n", hear(socket.getInputStream(), 6));
@@ -205,16 +206,16 @@ final class TlsPortTest {
   }
 
   @Test
-  void plainTextFromElsewhereIsRefusedWithAWord() throws Exception {
+  void remotePlainTextIsRejectedWithAMessage() throws Exception {
     try (Socket socket = connect(false)) {
       say(socket.getOutputStream(), "{\"type\":\"LOGIN\",\"password\":\"x\"}\nmore\n");
       assertArrayEquals(REFUSAL, socket.getInputStream().readAllBytes());
     }
   }
 
-  /// As a server does that has too many connections.
+  /// A server speaks first when it rejects a connection beyond its limit.
   @Test
-  void aServerThatSpeaksFirstIsUnderstoodWithTlsAndWithout() throws Exception {
+  void serverThatSpeaksFirstIsUnderstoodWithAndWithoutTls() throws Exception {
     for (boolean encrypts : List.of(true, false)) {
       try (Socket socket = new Socket()) {
         socket.connect(listener.getLocalSocketAddress());
@@ -247,9 +248,9 @@ final class TlsPortTest {
         });
   }
 
-  /// As a container's does: plain text is refused first.
+  /// A container's published port behaves like this: the first attempt, in plain text, is rejected.
   @Test
-  void aServerBehindAPublishedPortOfThisMachineIsSpokenToWithTls() throws Exception {
+  void serverBehindAForwardedLocalPortIsReachedWithTls() throws Exception {
     serveInBackground(2);
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
     int address = listener.getLocalPort();
@@ -262,7 +263,7 @@ final class TlsPortTest {
     }
   }
 
-  /// Another user of this machine listens where a tunnel or a server should be.
+  /// Another local user listens on the port where a tunnel or a server should be.
   @Test
   void nothingIsSentInPlainTextWhereTheKeyIsKnown() throws Exception {
     int address = listener.getLocalPort();
@@ -292,7 +293,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void aFileOfKnownKeysThatCannotBeReadLetsNobodyIn() throws Exception {
+  void unreadableKnownKeysFileTrustsNoServer() throws Exception {
     KnownClusters file = new KnownClusters(Files.createDirectory(folder.resolve("known_clusters")));
     IOException refusal =
         assertThrows(
@@ -302,7 +303,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void aLineIsAddedToTheKnownKeysWhateverTheLastOneEndsWith() throws Exception {
+  void lineIsAppendedToTheKnownKeysEvenWithoutAFinalNewline() throws Exception {
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
     Files.writeString(file.file(), "a:1 x\nb:2 y");
     file.remember("c:3", List.of("z"));
@@ -332,7 +333,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void theKeyOfTheFirstVisitIsRememberedAndAnotherOneRefused() throws Exception {
+  void keyIsPinnedOnFirstUseAndAnotherKeyIsRejected() throws Exception {
     KnownClusters file = new KnownClusters(folder.resolve("a/known_clusters"));
     List<String> addresses = List.of("other.example:1", "chat.example:8091");
     encrypted(ServerTrust.remembered(file, addresses)).close();
@@ -344,10 +345,10 @@ final class TlsPortTest {
     ServerTrust again = ServerTrust.remembered(file, addresses);
     IOException refusal =
         assertThrows(ServerTrust.UntrustedException.class, () -> encrypted(again));
-    assertTrue(refusal.getMessage().contains("at the first visit"), refusal.getMessage());
+    assertTrue(refusal.getMessage().contains("first connection"), refusal.getMessage());
   }
 
-  /// Some servers have the new secret already, and vouch for its key with the old one.
+  /// Some servers already have the new secret, and cross-sign its key with the old one.
   @Test
   void clientsFollowTheClusterToItsNewSecretAndForgetTheOldOne() throws Exception {
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
@@ -372,7 +373,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void aClientWithTheSecretTrustsTheServerWithoutAsking() throws Exception {
+  void clientWithTheSecretTrustsTheServerWithoutPinning() throws Exception {
     ServerTrust trust =
         ServerTrust.derived(
             salt -> List.of(authority("a secret of this test", salt).fingerprint()));
@@ -386,7 +387,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void aServerWithoutAClusterIsKnownToItsOperatorsOnly() throws Exception {
+  void serverWithoutAClusterIsTrustedOnlyByClientsWithTheSecret() throws Exception {
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
     show(authority("a secret of this test", KeySalt.ofServer()));
     for (ServerTrust user :
@@ -411,7 +412,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void certificatesAreRenewedWhileConnectionsGoOn() throws Exception {
+  void certificateRenewalKeepsConnectionsOpen() throws Exception {
     ServerTrust trust = ServerTrust.of(AUTHORITY.fingerprint());
     try (SecuredSocket before = encrypted(trust)) {
       certificates.refresh(Instant.now().plus(Duration.ofDays(70)));
