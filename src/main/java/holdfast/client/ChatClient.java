@@ -43,14 +43,14 @@ public final class ChatClient implements AutoCloseable {
   private final Semaphore reads = new Semaphore(READS_MAX, true);
   private final AtomicLong numbers = new AtomicLong();
   private final String requestPrefix;
-  private final ClientTimeouts timing;
+  private final ClientTimeouts timeouts;
   private final ClientLoop loop;
 
   private ChatClient(ClientSettings settings, Listener listener) {
-    byte[] chance = new byte[CLIENT_BITS / Byte.SIZE];
-    new SecureRandom().nextBytes(chance);
-    this.requestPrefix = HexFormat.of().formatHex(chance) + "-";
-    this.timing = settings.timing();
+    byte[] random = new byte[CLIENT_BITS / Byte.SIZE];
+    new SecureRandom().nextBytes(random);
+    this.requestPrefix = HexFormat.of().formatHex(random) + "-";
+    this.timeouts = settings.timeouts();
     this.loop = new ClientLoop(settings, listener);
   }
 
@@ -106,20 +106,22 @@ public final class ChatClient implements AutoCloseable {
   /// case the token is rejected. Requests after a LOGIN or LOGOUT wait for its response.
   ///
   /// @param responseType the type of the request's OK payload; see docs/PROTOCOL.md
-  public <T extends OkPayload> CompletableFuture<T> ask(ClientRequest request, Class<T> answer) {
+  public <T extends OkPayload> CompletableFuture<T> ask(
+      ClientRequest request, Class<T> responseType) {
     long number = numbers.incrementAndGet();
     Semaphore permits =
         PendingRequest.Kind.of(request) == PendingRequest.Kind.WRITE ? writes : reads;
     Optional<String> applied = applied();
     permits.acquireUninterruptibly();
-    long deadline = System.nanoTime() + timing.repeatFor().toNanos();
+    long deadline = System.nanoTime() + timeouts.requestTimeout().toNanos();
     PendingRequest<T> pending =
-        new PendingRequest<>(number, request, requestPrefix + number, applied, answer, deadline);
+        new PendingRequest<>(
+            number, request, requestPrefix + number, applied, responseType, deadline);
     var _ =
         pending.future.whenComplete((_, failure) -> {
           permits.release();
           if (failure instanceof CancellationException) {
-            loop.post(new ClientLoop.Event.Withdrawn(pending));
+            loop.post(new ClientLoop.Event.Cancelled(pending));
           }
         });
     loop.post(new ClientLoop.Event.Submitted(pending));
@@ -129,12 +131,12 @@ public final class ChatClient implements AutoCloseable {
   /// Builds a request from unchecked input and sends it. Invalid input fails the future with
   /// BAD_REQUEST, as a server would.
   public <T extends OkPayload> CompletableFuture<T> ask(
-      Function<RequestHeader, ClientRequest> request, Class<T> answer) {
+      Function<RequestHeader, ClientRequest> request, Class<T> responseType) {
     try {
-      return ask(request.apply(RequestHeader.PLAIN), answer);
+      return ask(request.apply(RequestHeader.PLAIN), responseType);
     } catch (InvalidRequestException e) {
       return CompletableFuture.failedFuture(
-          new ChatException.Refused(ErrorCode.BAD_REQUEST, e.getMessage(), false, Duration.ZERO));
+          new ChatException.Rejected(ErrorCode.BAD_REQUEST, e.getMessage(), false, Duration.ZERO));
     }
   }
 
@@ -168,9 +170,9 @@ public final class ChatClient implements AutoCloseable {
   /// Waits for a response.
   ///
   /// @throws ChatException if the request fails
-  public static <T> T await(CompletableFuture<T> reply) {
+  public static <T> T await(CompletableFuture<T> response) {
     try {
-      return reply.join();
+      return response.join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof ChatException why) {
         throw why;

@@ -22,20 +22,20 @@ public abstract sealed class ChatException extends RuntimeException {
   }
 
   /// A request that a server rejected, or that the client rejected because every server would.
-  public static final class Refused extends ChatException {
+  public static final class Rejected extends ChatException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
 
     private final Duration retryAfter;
 
-    Refused(ErrorCode code, String message, boolean outcomeUnknown, Duration retryAfter) {
+    Rejected(ErrorCode code, String message, boolean outcomeUnknown, Duration retryAfter) {
       super(message, outcomeUnknown);
       this.code = code;
       this.retryAfter = retryAfter;
     }
 
-    Refused(ServerFrame.Error error, boolean outcomeUnknown) {
+    Rejected(ServerFrame.Error error, boolean outcomeUnknown) {
       this(
           error.code().orElse(ErrorCode.INTERNAL),
           error.message(),

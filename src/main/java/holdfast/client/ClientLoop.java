@@ -31,10 +31,10 @@ final class ClientLoop {
   private static final int IN_FLIGHT_MAX = 1_000;
 
   /// A login is not retried if the server asks for a longer delay than this.
-  private static final Duration LOGIN_PAUSE_MAX = Duration.ofSeconds(3);
+  private static final Duration LOGIN_DELAY_MAX = Duration.ofSeconds(3);
 
   /// Errors that may not occur on another server, and so cause a failover.
-  private static final Set<ErrorCode> ELSEWHERE =
+  private static final Set<ErrorCode> FAILOVER_ERRORS =
       Set.of(ErrorCode.NO_PRIMARY, ErrorCode.BEHIND, ErrorCode.DISK_FULL, ErrorCode.SHUTTING_DOWN);
 
   /// Maximum number of queued events. `post` blocks when the queue is full.
@@ -57,7 +57,7 @@ final class ClientLoop {
 
   private final BlockingQueue<Event> inbox = new ArrayBlockingQueue<>(INBOX_MAX);
   private final Thread thread = Thread.ofVirtual().name("client-loop").unstarted(this::run);
-  private final ClientTimeouts timing;
+  private final ClientTimeouts timeouts;
   private final Dispatcher dispatcher;
   private final KnownServers knownServers;
   private final PendingRequests requests;
@@ -75,14 +75,14 @@ final class ClientLoop {
   private volatile boolean ended;
 
   /// When `applied` was last requested.
-  private long appliedAskedAt;
+  private long appliedRequestedAt;
 
   ClientLoop(ClientSettings settings, ChatClient.Listener listener) {
-    this.timing = settings.timing();
+    this.timeouts = settings.timeouts();
     this.dispatcher = new Dispatcher(listener);
     this.knownServers =
-        new KnownServers(settings.servers(), timing, new Random(), System.nanoTime());
-    this.requests = new PendingRequests(timing);
+        new KnownServers(settings.servers(), timeouts, new Random(), System.nanoTime());
+    this.requests = new PendingRequests(timeouts);
     this.finder = new ServerFinder(settings, knownServers, session, dispatcher, this::post);
   }
 
@@ -119,12 +119,12 @@ final class ClientLoop {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      refuse(event);
+      discard(event);
       return;
     }
     if (ended) {
-      refuse(event);
-      refuseAll();
+      discard(event);
+      discardAll();
     }
   }
 
@@ -142,9 +142,9 @@ final class ClientLoop {
     try {
       dispatcher.deliver(new Notice.Connecting(Duration.ZERO));
       finder.begin(ServerFinder.Reason.UNCONNECTED, System.nanoTime());
-      boolean going = true;
-      while (going) {
-        going = runOnce();
+      boolean running = true;
+      while (running) {
+        running = runOnce();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -154,7 +154,7 @@ final class ClientLoop {
       ended = true;
       shutDown();
       dispatcher.close();
-      refuseAll();
+      discardAll();
     }
   }
 
@@ -162,10 +162,10 @@ final class ClientLoop {
   private boolean runOnce() throws InterruptedException {
     long before = System.nanoTime();
     onTime(before);
-    long nap = untilDue(before, SLEEP_MAX);
-    Event event = inbox.poll(nap, TimeUnit.NANOSECONDS);
+    long sleepNanos = untilDue(before, SLEEP_MAX);
+    Event event = inbox.poll(sleepNanos, TimeUnit.NANOSECONDS);
     long now = System.nanoTime();
-    if (event == null && now - before - nap > PAUSE_MIN) {
+    if (event == null && now - before - sleepNanos > PAUSE_MIN) {
       resetTimeouts(now);
     }
     for (int handled = 0; event != null; handled++) {
@@ -178,17 +178,17 @@ final class ClientLoop {
     return true;
   }
 
-  private void refuseAll() {
+  private void discardAll() {
     for (Event event = inbox.poll(); event != null; event = inbox.poll()) {
-      refuse(event);
+      discard(event);
     }
   }
 
-  private static void refuse(Event event) {
+  private static void discard(Event event) {
     switch (event) {
       case Event.Submitted(var request) -> request.expire("the client is closed").complete();
       case Event.Connected(var link) -> link.close();
-      case Event.Withdrawn _,
+      case Event.Cancelled _,
           Event.ConnectFailed _,
           Event.FrameReceived _,
           Event.Disconnected _,
@@ -201,19 +201,19 @@ final class ClientLoop {
   private void on(Event event, long now) {
     switch (event) {
       case Event.Submitted(var request) -> requests.add(request);
-      case Event.Withdrawn(var request) -> {
+      case Event.Cancelled(var request) -> {
         if (requests.find(request.number).isPresent()) {
-          complete(request, request.expire("withdrawn"), now);
+          complete(request, request.expire("the request was cancelled"), now);
           onExpired(request, now);
         }
       }
       case Event.Connected(var link) -> finder.onOpened(link, now);
       case Event.ConnectFailed(var target, var untrusted) ->
           finder.onNotOpened(target, untrusted, now);
-      case Event.FrameReceived(var link, var frame) -> onHeard(link, frame, now);
+      case Event.FrameReceived(var link, var frame) -> onFrame(link, frame, now);
       case Event.Disconnected(var link, var why) -> {
         if (isCurrent(link)) {
-          lost(link, why, now);
+          onConnectionLost(link, why, now);
         } else if (finder.has(link)) {
           finder.drop(link, now);
         }
@@ -223,7 +223,7 @@ final class ClientLoop {
     afterSearching(now);
   }
 
-  private void onHeard(ServerConnection link, ServerFrame frame, long now) {
+  private void onFrame(ServerConnection link, ServerFrame frame, long now) {
     link.markAlive(now);
     if (isCurrent(link)) {
       onCurrent(link, frame, now);
@@ -253,11 +253,11 @@ final class ClientLoop {
     current = Optional.of(link);
     connectedServer = Optional.of(link.server());
     applied = link.applied();
-    appliedAskedAt = now;
+    appliedRequestedAt = now;
     dropHeld();
-    int repeated = requests.repeatAll();
+    int retried = requests.retryAll();
     dispatcher.deliver(new Notice.Connected(link.server()));
-    outage.ifPresent(o -> o.recovered(link.server(), repeated));
+    outage.ifPresent(o -> o.recovered(link.server(), retried));
     endOutage(now);
   }
 
@@ -269,7 +269,7 @@ final class ClientLoop {
     }
     switch (frame) {
       case ServerFrame.Ok(_, var payload) -> {
-        long id = link.answered(frame);
+        long id = link.onResponse(frame);
         if (id == ServerConnection.PING_ID) {
           onPong(link, payload, now);
         }
@@ -278,7 +278,7 @@ final class ClientLoop {
             .ifPresent(request -> onOk(link, request, request.accept(payload), now));
       }
       case ServerFrame.Error error -> {
-        long id = link.answered(frame);
+        long id = link.onResponse(frame);
         if (error.id().isEmpty()) {
           onConnectionError(link, error, now);
         } else {
@@ -296,7 +296,7 @@ final class ClientLoop {
     try {
       applied = ClientCodec.payload(OkPayload.Pong.class, payload).index();
     } catch (FrameException e) {
-      lost(link, "invalid response from the server: " + e.getMessage(), now);
+      onConnectionLost(link, "invalid response from the server: " + e.getMessage(), now);
     }
   }
 
@@ -306,16 +306,16 @@ final class ClientLoop {
     switch (request.kind) {
       case READ -> {}
       case WRITE -> {
-        payload.ifPresent(reply -> onWritten(link, request, reply));
+        payload.ifPresent(response -> onWritten(link, request, response));
         requests.resetBackoff();
         link.target().resetFailures();
       }
       case LOGIN -> {
         if (payload.isPresent()
-            && payload.get() instanceof OkPayload.LoggedIn reply
+            && payload.get() instanceof OkPayload.LoggedIn response
             && request.request() instanceof ClientRequest.Login asked) {
           dropHeld();
-          session.loggedIn(asked.password().orElse(""), reply);
+          session.loggedIn(asked.password().orElse(""), response);
         }
       }
       case LOGOUT -> {
@@ -326,11 +326,11 @@ final class ClientLoop {
     complete(request, outcome, now);
   }
 
-  private void onWritten(ServerConnection link, PendingRequest<?> request, OkPayload reply) {
-    session.wrote(request.number, reply, link);
+  private void onWritten(ServerConnection link, PendingRequest<?> request, OkPayload response) {
+    session.wrote(request.number, response, link);
     if (request.request() instanceof ClientRequest.SetPassword asked
         && asked.username().isEmpty()
-        && reply instanceof OkPayload.PasswordSet set) {
+        && response instanceof OkPayload.PasswordSet set) {
       session.passwordSet(asked.password(), set.token());
     } else if (request.request() instanceof ClientRequest.DeleteAccount) {
       dropHeld();
@@ -354,27 +354,26 @@ final class ClientLoop {
       if (request.request() instanceof ClientRequest.SetPassword) {
         session.passwordKept();
       }
-      boolean unknown =
-          (isCode(error, ErrorCode.FORGOTTEN) || notLoggedIn) && request.wasRepeated();
-      complete(request, request.refuse(error, unknown), now);
+      boolean unknown = (isCode(error, ErrorCode.FORGOTTEN) || notLoggedIn) && request.wasRetried();
+      complete(request, request.reject(error, unknown), now);
     } else if (id == request.id()) { // otherwise the error belongs to an earlier attempt
-      onTemporaryRefusal(link, request, error, now);
+      onTemporaryRejection(link, request, error, now);
     }
   }
 
-  private void onTemporaryRefusal(
+  private void onTemporaryRejection(
       ServerConnection link, PendingRequest<?> request, ServerFrame.Error error, long now) {
     long wait = error.retryDelay(Duration.ZERO).toNanos();
     // Report a long wait to the user instead of letting the login appear to hang.
-    boolean tooLong = request.kind == PendingRequest.Kind.LOGIN && wait > LOGIN_PAUSE_MAX.toNanos();
+    boolean tooLong = request.kind == PendingRequest.Kind.LOGIN && wait > LOGIN_DELAY_MAX.toNanos();
     if (tooLong || now + wait - request.deadline >= 0) {
-      boolean unknown = request.wasRepeated() || isCode(error, ErrorCode.TIMEOUT);
-      complete(request, request.refuse(error, unknown), now);
+      boolean unknown = request.wasRetried() || isCode(error, ErrorCode.TIMEOUT);
+      complete(request, request.reject(error, unknown), now);
       onExpired(request, now);
       return;
     }
     requests.failed(request, wait, now);
-    if (error.code().isPresent() && ELSEWHERE.contains(error.code().get())) {
+    if (error.code().isPresent() && FAILOVER_ERRORS.contains(error.code().get())) {
       move(link, error.message(), now);
     } else if (requests.failsRepeatedly() && !isCode(error, ErrorCode.RATE_LIMITED)) {
       move(link, "it keeps rejecting requests: " + error.message(), now);
@@ -410,8 +409,8 @@ final class ClientLoop {
 
   private void complete(PendingRequest<?> request, PendingRequest.Outcome outcome, long now) {
     requests.remove(request);
-    if (request.repeated && outage.isPresent()) {
-      outage.get().answered(outcome.isUnknown());
+    if (request.retriedAfterFailover && outage.isPresent()) {
+      outage.get().onCompleted(outcome.isUnknown());
     }
     outcome.complete();
     endOutage(now);
@@ -453,7 +452,7 @@ final class ClientLoop {
 
   // ---- loss of a server
 
-  private void lost(ServerConnection link, String why, long now) {
+  private void onConnectionLost(ServerConnection link, String why, long now) {
     link.close();
     current = Optional.empty();
     connectedServer = Optional.empty();
@@ -491,7 +490,7 @@ final class ClientLoop {
       return true;
     }
     boolean done = current.map(link -> link.outstanding() == 0).orElse(true);
-    if (done || ready.getAsLong() >= timing.replyPatience().toNanos()) {
+    if (done || ready.getAsLong() >= timeouts.pingAfter().toNanos()) {
       finder.setReason(ServerFinder.Reason.MOVE);
     }
     return false;
@@ -499,7 +498,7 @@ final class ClientLoop {
 
   private void leave(
       ServerConnection link, String why, ServerFinder.Reason reason, long since, long now) {
-    if (link.olderThan(timing.provenAfter().toNanos(), now)) {
+    if (link.olderThan(timeouts.stableAfter().toNanos(), now)) {
       link.target().resetFailures();
     }
     knownServers.failed(link.target(), now);
@@ -535,12 +534,13 @@ final class ClientLoop {
     for (PendingRequest<?> request : requests.expired(now)) {
       complete(
           request,
-          request.expire("no server responded within " + timing.repeatFor().toSeconds() + " s"),
+          request.expire(
+              "no server responded within " + timeouts.requestTimeout().toSeconds() + " s"),
           now);
       onExpired(request, now);
     }
-    List<Long> withdrawn = requests.repair(now);
-    current.ifPresent(link -> withdrawn.forEach(link::forget));
+    List<Long> superseded = requests.retryFailed(now);
+    current.ifPresent(link -> superseded.forEach(link::forget));
     if (!finder.searching() && current.isPresent()) {
       checkConnection(current.get(), now);
     }
@@ -553,17 +553,17 @@ final class ClientLoop {
   }
 
   private void checkConnection(ServerConnection link, long now) {
-    switch (link.verdict(timing, now)) {
+    switch (link.verdict(timeouts, now)) {
       case FINE -> {
-        if (now - appliedAskedAt >= timing.idlePing().toNanos()) {
-          appliedAskedAt = now;
+        if (now - appliedRequestedAt >= timeouts.idlePing().toNanos()) {
+          appliedRequestedAt = now;
           link.send(ServerConnection.PING_ID, ClientRequest.Ping::new, now);
         }
       }
       case PING -> {
-        appliedAskedAt = now;
+        appliedRequestedAt = now;
         if (!link.ping(now)) {
-          lost(link, "its send queue is full or closed", now);
+          onConnectionLost(link, "its send queue is full or closed", now);
         }
       }
       case SILENT ->
@@ -591,11 +591,11 @@ final class ClientLoop {
       PendingRequest<?> request = next.get();
       if (request.request() instanceof ClientRequest.SetPassword asked
           && asked.username().isEmpty()) {
-        session.passwordAsked(asked.password());
+        session.passwordRequested(asked.password());
       }
       byte[] line = request.nextLine(session.minIndex(request, link), applied);
       if (!link.send(request.id(), line, now)) {
-        lost(link, "its send queue is full or closed", now);
+        onConnectionLost(link, "its send queue is full or closed", now);
       }
     }
   }
@@ -610,10 +610,10 @@ final class ClientLoop {
   /// Returns the nanoseconds until the next timer expires, from 0 to `limit`.
   private long untilDue(long now, long limit) {
     long next = requests.untilExpiry(now, limit);
-    next = requests.untilRepair(now, next);
+    next = requests.untilRetry(now, next);
     next = finder.untilDue(now, next);
     if (!finder.searching() && current.isPresent()) {
-      next = Math.min(next, current.get().untilVerdict(timing, now));
+      next = Math.min(next, current.get().untilVerdict(timeouts, now));
     }
     return next;
   }
@@ -636,8 +636,8 @@ final class ClientLoop {
     private final ServerAddress from;
     private final long since;
     private Optional<ServerAddress> to = Optional.empty();
-    private int unanswered;
-    private int repeated;
+    private int pending;
+    private int retried;
     private int unknown;
 
     Outage(ServerAddress from, long since) {
@@ -646,10 +646,10 @@ final class ClientLoop {
     }
 
     /// Records the new connection, on which `newlyRetried` requests are sent again.
-    void recovered(ServerAddress server, int newlyRepeated) {
+    void recovered(ServerAddress server, int newlyRetried) {
       to = Optional.of(server);
-      unanswered += newlyRepeated;
-      repeated += newlyRepeated;
+      pending += newlyRetried;
+      retried += newlyRetried;
     }
 
     /// Records that the new connection was lost as well.
@@ -658,8 +658,8 @@ final class ClientLoop {
     }
 
     /// Records that a retried request has completed or expired.
-    void answered(boolean gaveUp) {
-      unanswered--;
+    void onCompleted(boolean gaveUp) {
+      pending--;
       if (gaveUp) {
         unknown++;
       }
@@ -667,11 +667,11 @@ final class ClientLoop {
 
     /// Returns the notice for the user once the outage is over.
     Optional<Notice> over(long now) {
-      if (unanswered > 0) {
+      if (pending > 0) {
         return Optional.empty();
       }
       return to.map(server ->
-          new Notice.FailedOver(from, server, Duration.ofNanos(now - since), repeated, unknown));
+          new Notice.FailedOver(from, server, Duration.ofNanos(now - since), retried, unknown));
     }
   }
 
@@ -680,7 +680,7 @@ final class ClientLoop {
     record Submitted(PendingRequest<?> pending) implements Event {}
 
     /// The caller has cancelled the request.
-    record Withdrawn(PendingRequest<?> pending) implements Event {}
+    record Cancelled(PendingRequest<?> pending) implements Event {}
 
     record Connected(ServerConnection link) implements Event {}
 

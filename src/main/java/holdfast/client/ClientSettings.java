@@ -10,24 +10,24 @@ import java.util.List;
 /// @param trust authenticates servers on other machines
 /// @param name the client name that is reported to the servers, such as `Console on Linux`
 public record ClientSettings(
-    List<HostPort> servers, ServerTrust trust, String name, ClientTimeouts timing) {
+    List<HostPort> servers, ServerTrust trust, String name, ClientTimeouts timeouts) {
   public ClientSettings {
     servers = List.copyOf(servers);
     Check.that(!servers.isEmpty(), "a client needs at least one server address");
   }
 
   /// Creates settings that trust the cluster's key on first use.
-  public ClientSettings(List<HostPort> servers, String name, ClientTimeouts timing) {
+  public ClientSettings(List<HostPort> servers, String name, ClientTimeouts timeouts) {
     this(
         servers,
         ServerTrust.ofUser(servers.stream().map(HostPort::toString).toList()),
         name,
-        timing);
+        timeouts);
   }
 
   /// Returns a copy of these settings with a different `ServerTrust`.
   public ClientSettings trusting(ServerTrust other) {
-    return new ClientSettings(servers, other, name, timing);
+    return new ClientSettings(servers, other, name, timeouts);
   }
 
   /// Creates settings with the standard timeouts.

@@ -24,19 +24,19 @@ import java.time.Duration;
 /// @param searchNotice how long to search for a server before notifying the user
 /// @param requestTimeout how long a request is retried before it fails
 public record ClientTimeouts(
-    Duration replyPatience,
-    Duration pingPatience,
-    Duration helloPatience,
+    Duration pingAfter,
+    Duration pingTimeout,
+    Duration helloTimeout,
     Duration idlePing,
-    Duration replyMax,
+    Duration responseTimeout,
     Duration connectTimeout,
     Duration stagger,
     Duration grace,
     Duration backoffMin,
     Duration backoffMax,
-    Duration provenAfter,
+    Duration stableAfter,
     Duration searchNotice,
-    Duration repeatFor) {
+    Duration requestTimeout) {
 
   /// The number of PINGs that may be late or lost before a server considers the client gone.
   private static final int PINGS_LOST_MAX = 4;
@@ -81,19 +81,19 @@ public record ClientTimeouts(
   }
 
   /// Returns a copy of these timeouts with a different `requestTimeout`.
-  public ClientTimeouts repeatingFor(Duration time) {
+  public ClientTimeouts withRequestTimeout(Duration time) {
     return new ClientTimeouts(
-        replyPatience,
-        pingPatience,
-        helloPatience,
+        pingAfter,
+        pingTimeout,
+        helloTimeout,
         idlePing,
-        replyMax,
+        responseTimeout,
         connectTimeout,
         stagger,
         grace,
         backoffMin,
         backoffMax,
-        provenAfter,
+        stableAfter,
         searchNotice,
         time);
   }

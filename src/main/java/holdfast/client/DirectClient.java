@@ -30,7 +30,7 @@ public final class DirectClient implements Closeable {
 
   /// The interval between PINGs while a response is pending. It is shorter than any server's idle
   /// timeout.
-  private static final Duration PING_EVERY = Duration.ofMillis(500);
+  private static final Duration PING_INTERVAL = Duration.ofMillis(500);
 
   private final HostPort address;
   private final ServerTrust trust;
@@ -41,9 +41,9 @@ public final class DirectClient implements Closeable {
 
   /// The bytes sent before the first line arrived. They are sent again if the connection is
   /// replaced.
-  private final ByteArrayOutputStream unanswered = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream sentBeforeFirstLine = new ByteArrayOutputStream();
 
-  private boolean isAnswered;
+  private boolean hasReceivedLine;
   private long lastId;
 
   /// Holds the received bytes that have not been returned yet, in the range [from, to).
@@ -95,10 +95,10 @@ public final class DirectClient implements Closeable {
   ///
   /// @throws ChatException.Rejected if the server rejects the request
   /// @throws IOException if the connection fails, or no response arrives within `responseTimeout`
-  public <T extends OkPayload> T ask(ClientRequest request, Class<T> answer, Duration patience)
-      throws IOException {
+  public <T extends OkPayload> T ask(
+      ClientRequest request, Class<T> responseType, Duration responseTimeout) throws IOException {
     try {
-      return ClientCodec.payload(answer, askJson(request, patience));
+      return ClientCodec.payload(responseType, askJson(request, responseTimeout));
     } catch (FrameException e) {
       throw invalid(e);
     }
@@ -106,14 +106,14 @@ public final class DirectClient implements Closeable {
 
   /// Sends a request, and retries it for up to `responseTimeout` while the server rejects it
   /// temporarily.
-  public <T extends OkPayload> T askRepeatedly(
-      ClientRequest request, Class<T> answer, Duration patience)
+  public <T extends OkPayload> T askWithRetries(
+      ClientRequest request, Class<T> responseType, Duration responseTimeout)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + responseTimeout.toNanos();
     while (true) {
       try {
-        return ask(request, answer, patience);
-      } catch (ChatException.Refused e) {
+        return ask(request, responseType, responseTimeout);
+      } catch (ChatException.Rejected e) {
         if (!e.code().retry() || System.nanoTime() - deadline >= 0) {
           throw e;
         }
@@ -123,24 +123,26 @@ public final class DirectClient implements Closeable {
   }
 
   /// Sends a request, and returns the raw JSON payload of its response.
-  public byte[] askJson(ClientRequest request, Duration patience) throws IOException {
+  public byte[] askJson(ClientRequest request, Duration responseTimeout) throws IOException {
     Optional<String> id = Optional.of(Long.toString(++lastId));
     send(ClientCodec.request(id, request));
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + responseTimeout.toNanos();
     while (true) {
       long left = deadline - System.nanoTime();
       try {
-        ServerFrame frame = parse(receive(Duration.ofNanos(Math.min(left, PING_EVERY.toNanos()))));
+        ServerFrame frame =
+            parse(receive(Duration.ofNanos(Math.min(left, PING_INTERVAL.toNanos()))));
         if (frame instanceof ServerFrame.Ok ok && ok.id().equals(id)) {
           return ok.payload();
         }
         if (frame instanceof ServerFrame.Error error && error.id().equals(id)) {
-          throw new ChatException.Refused(
+          throw new ChatException.Rejected(
               error, error.code().equals(Optional.of(ErrorCode.TIMEOUT)));
         }
       } catch (SocketTimeoutException e) {
-        if (left <= PING_EVERY.toNanos()) {
-          throw new SocketTimeoutException("no response within " + patience.toSeconds() + " s");
+        if (left <= PING_INTERVAL.toNanos()) {
+          throw new SocketTimeoutException(
+              "no response within " + responseTimeout.toSeconds() + " s");
         }
         send(ClientCodec.request(Optional.empty(), new ClientRequest.Ping(RequestHeader.PLAIN)));
       }
@@ -162,8 +164,8 @@ public final class DirectClient implements Closeable {
 
   /// Sends a frame, which must end with a newline.
   public void send(byte[] frame) throws IOException {
-    if (!isAnswered) {
-      unanswered.writeBytes(frame);
+    if (!hasReceivedLine) {
+      sentBeforeFirstLine.writeBytes(frame);
     }
     connection.out().write(frame);
     connection.out().flush();
@@ -192,13 +194,13 @@ public final class DirectClient implements Closeable {
     }
     byte[] line = partial.toByteArray();
     partial.reset();
-    if (!isAnswered) {
-      isAnswered = true;
-      if (refusesPlain(line) && trust.encryptFromNowOn(address.toString())) {
+    if (!hasReceivedLine) {
+      hasReceivedLine = true;
+      if (rejectsPlain(line) && trust.encryptFromNowOn(address.toString())) {
         encrypt();
         return receive(timeout);
       }
-      unanswered.reset();
+      sentBeforeFirstLine.reset();
     }
     return line;
   }
@@ -208,7 +210,7 @@ public final class DirectClient implements Closeable {
     return from < to;
   }
 
-  private static boolean refusesPlain(byte[] line) {
+  private static boolean rejectsPlain(byte[] line) {
     try {
       return ClientCodec.parseServer(line) instanceof ServerFrame.Error error
           && error.code().equals(Optional.of(ErrorCode.TLS_REQUIRED));
@@ -223,9 +225,9 @@ public final class DirectClient implements Closeable {
     connection.close();
     connection = connect(address, trust, timeout);
     from = to;
-    connection.out().write(unanswered.toByteArray());
+    connection.out().write(sentBeforeFirstLine.toByteArray());
     connection.out().flush();
-    unanswered.reset();
+    sentBeforeFirstLine.reset();
   }
 
   /// Moves buffered bytes up to the next newline to `partial`. Returns true if there was a newline.

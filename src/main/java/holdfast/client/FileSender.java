@@ -69,7 +69,7 @@ public final class FileSender {
       upload();
       try {
         return ChatClient.await(client.ask(message, OkPayload.Sent.class));
-      } catch (ChatException.Refused e) {
+      } catch (ChatException.Rejected e) {
         if (e.code() != ErrorCode.FILE_MISSING || uploads == UPLOADS_MAX) {
           throw e;
         }

@@ -18,15 +18,15 @@ final class KnownServers {
   static final int ATTEMPTS_MAX = 16;
 
   private final Map<HostPort, KnownServer> targets = new LinkedHashMap<>();
-  private final List<HostPort> given;
-  private final ClientTimeouts timing;
+  private final List<HostPort> configured;
+  private final ClientTimeouts timeouts;
   private final Random random;
 
-  KnownServers(List<HostPort> given, ClientTimeouts timing, Random random, long now) {
-    this.given = given;
-    this.timing = timing;
+  KnownServers(List<HostPort> configured, ClientTimeouts timeouts, Random random, long now) {
+    this.configured = configured;
+    this.timeouts = timeouts;
     this.random = random;
-    given.forEach(address -> targets.put(address, new KnownServer(address, now)));
+    configured.forEach(address -> targets.put(address, new KnownServer(address, now)));
   }
 
   /// Replaces the reported members.
@@ -40,7 +40,7 @@ final class KnownServers {
         .values()
         .removeIf(target ->
             !target.attempting()
-                && !given.contains(target.address())
+                && !configured.contains(target.address())
                 && !known.contains(target.address()));
     for (HostPort address : known) {
       if (targets.size() < TARGETS_MAX) {
@@ -53,7 +53,7 @@ final class KnownServers {
   void spread(long now) {
     List<KnownServer> order = new ArrayList<>(targets.values());
     Collections.shuffle(order, random);
-    long step = timing.stagger().toNanos();
+    long step = timeouts.stagger().toNanos();
     for (int rank = 0; rank < order.size(); rank++) {
       long offset = rank == 0 ? 0 : (rank - 1) * step + (long) (step * (1 + random.nextDouble()));
       order.get(rank).notBefore(now + offset);
@@ -70,8 +70,8 @@ final class KnownServers {
   }
 
   /// Returns the nanoseconds until the next attempt is due, from 0 to `limit`.
-  long untilDue(long now, long otherwise) {
-    long soonest = otherwise;
+  long untilDue(long now, long limit) {
+    long soonest = limit;
     int attempting = 0;
     for (KnownServer target : targets.values()) {
       if (target.attempting()) {
@@ -80,10 +80,10 @@ final class KnownServers {
         soonest = Math.min(soonest, Math.max(0, target.nextAttemptAt() - now));
       }
     }
-    return attempting >= ATTEMPTS_MAX ? otherwise : soonest;
+    return attempting >= ATTEMPTS_MAX ? limit : soonest;
   }
 
   void failed(KnownServer target, long now) {
-    target.failed(now, timing, random.nextDouble());
+    target.failed(now, timeouts, random.nextDouble());
   }
 }

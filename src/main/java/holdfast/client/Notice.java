@@ -23,9 +23,9 @@ public sealed interface Notice {
   /// completed, on another server or on the same one after its return.
   ///
   /// @param took the time from the loss until the last of them completed
-  /// @param repeated the number of retried requests
+  /// @param retried the number of retried requests
   /// @param unknown the number of retried requests that expired with an unknown outcome
-  record FailedOver(ServerAddress from, ServerAddress to, Duration took, int repeated, int unknown)
+  record FailedOver(ServerAddress from, ServerAddress to, Duration took, int retried, int unknown)
       implements Notice {}
 
   /// The client has missed events that no server can send any longer. Reload with CONVERSATIONS and

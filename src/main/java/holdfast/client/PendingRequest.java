@@ -59,7 +59,7 @@ final class PendingRequest<T extends OkPayload> {
 
   /// Whether the request was retried after the loss of a server. The outage ends when all such
   /// requests have completed.
-  boolean repeated;
+  boolean retriedAfterFailover;
 
   private final Optional<String> requestId;
   private final ClientRequest request;
@@ -107,7 +107,7 @@ final class PendingRequest<T extends OkPayload> {
 
   /// Returns true if the request was sent more than once. An error for the last attempt then says
   /// nothing about the earlier ones.
-  boolean wasRepeated() {
+  boolean wasRetried() {
     return attempts > 1;
   }
 
@@ -162,8 +162,8 @@ final class PendingRequest<T extends OkPayload> {
     return new Outcome(Optional.of(value), false, () -> future.complete(value));
   }
 
-  Outcome refuse(ServerFrame.Error error, boolean unknown) {
-    return failed(new ChatException.Refused(error, unknown));
+  Outcome reject(ServerFrame.Error error, boolean unknown) {
+    return failed(new ChatException.Rejected(error, unknown));
   }
 
   Outcome expire(String why) {

@@ -16,24 +16,24 @@ import java.util.Optional;
 /// writes are sent again, oldest first, followed by newer requests.
 final class PendingRequests {
   /// Number of consecutive failures after which another server is tried.
-  private static final int REPAIRS_MAX = 8;
+  private static final int FAILURES_MAX = 8;
 
   private final Map<Long, PendingRequest<?>> pending = new LinkedHashMap<>();
   private final Deque<PendingRequest<?>> waiting = new ArrayDeque<>();
-  private final ClientTimeouts timing;
+  private final ClientTimeouts timeouts;
 
   /// The login or logout that is waiting for its response. Later requests are held back.
   private Optional<PendingRequest<?>> barrier = Optional.empty();
 
-  private boolean repairing;
+  private boolean backingOff;
 
   /// The `System.nanoTime` at which the current or last back-off ends.
-  private long repairAt = System.nanoTime();
+  private long retryAt = System.nanoTime();
 
-  private int repairsInARow;
+  private int consecutiveFailures;
 
-  PendingRequests(ClientTimeouts timing) {
-    this.timing = timing;
+  PendingRequests(ClientTimeouts timeouts) {
+    this.timeouts = timeouts;
   }
 
   void add(PendingRequest<?> request) {
@@ -52,7 +52,7 @@ final class PendingRequests {
 
   /// Takes the next request to send, and marks it as sent.
   Optional<PendingRequest<?>> takeNext() {
-    if (repairing || barrier.isPresent() || waiting.isEmpty()) {
+    if (backingOff || barrier.isPresent() || waiting.isEmpty()) {
       return Optional.empty();
     }
     PendingRequest<?> next = waiting.remove();
@@ -74,7 +74,7 @@ final class PendingRequests {
 
   /// Resets the back-off after a successful write.
   void resetBackoff() {
-    repairsInARow = 0;
+    consecutiveFailures = 0;
   }
 
   private void clearBarrier(PendingRequest<?> request) {
@@ -88,42 +88,42 @@ final class PendingRequests {
   void failed(PendingRequest<?> request, long wait, long now) {
     request.state = PendingRequest.State.FAILED;
     clearBarrier(request);
-    if (!repairing) {
-      if (now - repairAt > 2 * timing.backoffMax().toNanos()) {
-        repairsInARow = 0;
+    if (!backingOff) {
+      if (now - retryAt > 2 * timeouts.backoffMax().toNanos()) {
+        consecutiveFailures = 0;
       }
-      repairing = true;
-      repairsInARow++;
-      repairAt = now + timing.backoff(repairsInARow).toNanos();
+      backingOff = true;
+      consecutiveFailures++;
+      retryAt = now + timeouts.backoff(consecutiveFailures).toNanos();
     }
-    if (now + wait - repairAt > 0) {
-      repairAt = now + wait;
+    if (now + wait - retryAt > 0) {
+      retryAt = now + wait;
     }
   }
 
   /// Returns true if the server has rejected too many requests in a row.
   boolean failsRepeatedly() {
-    return repairsInARow >= REPAIRS_MAX;
+    return consecutiveFailures >= FAILURES_MAX;
   }
 
   /// Returns the nanoseconds until the back-off ends, from 0 to `limit`, or `limit` if there is no
   /// back-off.
-  long untilRepair(long now, long otherwise) {
-    return repairing ? Math.min(otherwise, Math.max(0, repairAt - now)) : otherwise;
+  long untilRetry(long now, long limit) {
+    return backingOff ? Math.min(limit, Math.max(0, retryAt - now)) : limit;
   }
 
   /// Reschedules the failed requests once the back-off has ended. If a write has failed,
   /// reschedules all writes in flight too. Returns the ids of the superseded attempts, whose
   /// responses no longer count.
-  List<Long> repair(long now) {
-    if (!repairing || repairAt - now > 0) {
+  List<Long> retryFailed(long now) {
+    if (!backingOff || retryAt - now > 0) {
       return List.of();
     }
     boolean writeFailed =
         pending.values().stream()
             .anyMatch(
                 r -> r.kind == PendingRequest.Kind.WRITE && r.state == PendingRequest.State.FAILED);
-    List<Long> withdrawn = new ArrayList<>();
+    List<Long> superseded = new ArrayList<>();
     for (PendingRequest<?> request : pending.values()) {
       boolean again =
           request.state == PendingRequest.State.FAILED
@@ -131,33 +131,33 @@ final class PendingRequests {
                   && request.kind == PendingRequest.Kind.WRITE
                   && request.state == PendingRequest.State.SENT);
       if (again) {
-        withdrawn.add(request.id());
+        superseded.add(request.id());
         request.state = PendingRequest.State.WAITING;
       }
     }
     collectWaiting();
-    return withdrawn;
+    return superseded;
   }
 
   /// Schedules all pending requests for a new connection. Returns how many of them are retried for
   /// the first time.
-  int repeatAll() {
+  int retryAll() {
     int marked = 0;
     for (PendingRequest<?> request : pending.values()) {
-      if (request.wasSent() && !request.repeated) {
-        request.repeated = true;
+      if (request.wasSent() && !request.retriedAfterFailover) {
+        request.retriedAfterFailover = true;
         marked++;
       }
       request.state = PendingRequest.State.WAITING;
     }
     barrier = Optional.empty();
-    repairsInARow = 0;
+    consecutiveFailures = 0;
     collectWaiting();
     return marked;
   }
 
   private void collectWaiting() {
-    repairing = false;
+    backingOff = false;
     waiting.clear();
     for (PendingRequest<?> request : pending.values()) {
       if (request.state == PendingRequest.State.WAITING) {
@@ -180,12 +180,12 @@ final class PendingRequests {
 
   /// Returns the nanoseconds until the oldest request expires, from 0 to `limit`, or `limit` if
   /// there is no request.
-  long untilExpiry(long now, long otherwise) {
+  long untilExpiry(long now, long limit) {
     if (pending.isEmpty()) {
-      return otherwise;
+      return limit;
     }
     PendingRequest<?> oldest = pending.values().iterator().next();
-    return Math.min(otherwise, Math.max(0, oldest.deadline - now));
+    return Math.min(limit, Math.max(0, oldest.deadline - now));
   }
 
   List<PendingRequest<?>> all() {

@@ -59,7 +59,7 @@ final class ServerConnection {
   /// The send times of the PINGs in flight, oldest first. With a distant server there may be
   /// several, and matching the first response to the last PING would underestimate the round-trip
   /// time.
-  private final Deque<Long> openPings = new ArrayDeque<>();
+  private final Deque<Long> pingsInFlight = new ArrayDeque<>();
 
   private Optional<ServerAddress> server = Optional.empty();
   private boolean knowsPrimary;
@@ -67,7 +67,7 @@ final class ServerConnection {
   private Optional<Thread> reader = Optional.empty();
   private boolean pinged;
   private long pingedAt;
-  private long lastHeard;
+  private long lastFrameAt;
 
   /// The shortest measured round-trip time in nanoseconds, or 0 before the first response. Longer
   /// samples are caused by load.
@@ -89,7 +89,7 @@ final class ServerConnection {
         new FrameWriter(socket, QUEUE_BYTES_MAX, Thread.ofVirtual().name("client-writer")::start);
     this.eventPermits = eventPermits;
     this.openedAt = System.nanoTime();
-    this.lastHeard = openedAt;
+    this.lastFrameAt = openedAt;
     this.readAt = openedAt;
   }
 
@@ -203,13 +203,13 @@ final class ServerConnection {
   boolean ping(long now) {
     pinged = !outstanding.isEmpty();
     pingedAt = now;
-    openPings.add(now);
+    pingsInFlight.add(now);
     return send(PING_ID, ClientRequest.Ping::new, now);
   }
 
   /// Marks the request that `frame` responds to as no longer in flight. Returns the request's `id`,
   /// or 0 if the frame is not a response.
-  long answered(ServerFrame frame) {
+  long onResponse(ServerFrame frame) {
     Optional<String> id =
         switch (frame) {
           case ServerFrame.Ok ok -> ok.id();
@@ -230,64 +230,67 @@ final class ServerConnection {
     Long sentAt = outstanding.remove(id);
     // Servers respond to PING and HELLO immediately and in order, so these measure the round-trip
     // time.
-    Long answeredAtOnce = id == PING_ID ? openPings.poll() : id == HELLO_ID ? sentAt : null;
-    if (answeredAtOnce != null) {
-      long took = System.nanoTime() - answeredAtOnce;
+    Long sampleStart = id == PING_ID ? pingsInFlight.poll() : id == HELLO_ID ? sentAt : null;
+    if (sampleStart != null) {
+      long took = System.nanoTime() - sampleStart;
       roundTrip = roundTrip == 0 ? took : Math.min(roundTrip, took);
     }
   }
 
   /// Returns the timeout in nanoseconds for a request that needs no processing time: `minimum`, or
   /// longer if the round-trip time requires it.
-  long patience(Duration least) {
-    return Math.max(least.toNanos(), ROUND_TRIPS_MAX * roundTrip);
+  long timeoutNanos(Duration minimum) {
+    return Math.max(minimum.toNanos(), ROUND_TRIPS_MAX * roundTrip);
   }
 
   void markAlive(long now) {
-    lastHeard = now;
+    lastFrameAt = now;
     pinged = false;
   }
 
   /// Returns when the oldest request in flight was sent or, if there is none, when the last frame
   /// arrived.
   long waitingSince() {
-    return outstanding.isEmpty() ? lastHeard : outstanding.values().iterator().next();
+    return outstanding.isEmpty() ? lastFrameAt : outstanding.values().iterator().next();
   }
 
   /// Assesses the connection by how long it has been silent.
-  Verdict verdict(ClientTimeouts timing, long now) {
+  Verdict verdict(ClientTimeouts timeouts, long now) {
     if (stalled) {
       markAlive(now);
       return Verdict.FINE;
     }
-    if (readAt - lastHeard > 0) {
+    if (readAt - lastFrameAt > 0) {
       markAlive(readAt);
     }
-    if (untilVerdict(timing, now) > 0) {
+    if (untilVerdict(timeouts, now) > 0) {
       return Verdict.FINE;
     }
     if (pinged) {
       return Verdict.SILENT;
     }
-    boolean stuck = !outstanding.isEmpty() && now - waitingSince() >= timing.replyMax().toNanos();
+    boolean stuck =
+        !outstanding.isEmpty() && now - waitingSince() >= timeouts.responseTimeout().toNanos();
     return stuck ? Verdict.STUCK : Verdict.PING;
   }
 
   /// Returns the nanoseconds until the verdict can change, at least 0.
-  long untilVerdict(ClientTimeouts timing, long now) {
+  long untilVerdict(ClientTimeouts timeouts, long now) {
     if (stalled) {
-      return timing.replyPatience().toNanos();
+      return timeouts.pingAfter().toNanos();
     }
     long due;
     if (pinged) {
-      due = pingedAt + patience(roundTrip == 0 ? timing.helloPatience() : timing.pingPatience());
+      due =
+          pingedAt
+              + timeoutNanos(roundTrip == 0 ? timeouts.helloTimeout() : timeouts.pingTimeout());
     } else if (outstanding.isEmpty()) {
-      due = lastHeard + timing.idlePing().toNanos();
+      due = lastFrameAt + timeouts.idlePing().toNanos();
     } else {
       long oldest = waitingSince();
-      long quietSince = oldest - lastHeard > 0 ? oldest : lastHeard;
-      due = quietSince + timing.replyPatience().toNanos();
-      long stuck = oldest + timing.replyMax().toNanos();
+      long quietSince = oldest - lastFrameAt > 0 ? oldest : lastFrameAt;
+      due = quietSince + timeouts.pingAfter().toNanos();
+      long stuck = oldest + timeouts.responseTimeout().toNanos();
       due = stuck - due < 0 ? stuck : due;
     }
     return Math.max(0, due - now);

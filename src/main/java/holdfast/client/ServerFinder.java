@@ -44,11 +44,11 @@ final class ServerFinder {
   }
 
   /// The factor by which the first search extends `searchNotice`.
-  private static final int FIRST_NOTICES = 5;
+  private static final int FIRST_SEARCH_FACTOR = 5;
 
   private static final Logger log = LoggerFactory.getLogger(ServerFinder.class);
 
-  private final ClientTimeouts timing;
+  private final ClientTimeouts timeouts;
   private final KnownServers knownServers;
   private final Session session;
   private final Dispatcher dispatcher;
@@ -60,7 +60,7 @@ final class ServerFinder {
   private Optional<Reason> reason = Optional.empty();
 
   /// The trust errors that have been reported to the user, one per address.
-  private final Set<String> reportedRefusals = new HashSet<>();
+  private final Set<String> reportedTrustErrors = new HashSet<>();
 
   /// Name of the first cluster found. Servers of other clusters are ignored.
   private Optional<String> cluster = Optional.empty();
@@ -77,10 +77,10 @@ final class ServerFinder {
   ///
   /// @param login the login that is being resumed
   /// @param since the `System.nanoTime` at which the LOGIN was sent
-  private record Attempt(Session.Login as, int passwordsTried, long since) {
+  private record Attempt(Session.Login login, int passwordsTried, long since) {
     /// Returns the password of this attempt, or the current one if the token is used.
     String password() {
-      return passwordsTried == 0 ? as.password() : as.passwords().get(passwordsTried - 1);
+      return passwordsTried == 0 ? login.password() : login.passwords().get(passwordsTried - 1);
     }
   }
 
@@ -90,7 +90,7 @@ final class ServerFinder {
       Session session,
       Dispatcher dispatcher,
       Consumer<ClientLoop.Event> loop) {
-    this.timing = settings.timing();
+    this.timeouts = settings.timeouts();
     this.clientName = settings.name();
     this.knownServers = knownServers;
     this.session = session;
@@ -104,7 +104,7 @@ final class ServerFinder {
     startedAt = now;
     // The first search gets more time, because the round-trip times are still unknown.
     noticeAfter =
-        timing.searchNotice().multipliedBy(cluster.isEmpty() ? FIRST_NOTICES : 1).toNanos();
+        timeouts.searchNotice().multipliedBy(cluster.isEmpty() ? FIRST_SEARCH_FACTOR : 1).toNanos();
     knownServers.spread(now);
   }
 
@@ -164,7 +164,8 @@ final class ServerFinder {
   /// Opens a connection. Blocks, so it runs on a thread of its own.
   private ClientLoop.Event dial(KnownServer target) {
     try {
-      SecuredSocket socket = DirectClient.connect(target.address(), trust, timing.connectTimeout());
+      SecuredSocket socket =
+          DirectClient.connect(target.address(), trust, timeouts.connectTimeout());
       return new ClientLoop.Event.Connected(
           new ServerConnection(target, socket, dispatcher.eventPermits()));
     } catch (ServerTrust.UntrustedException e) {
@@ -188,7 +189,7 @@ final class ServerFinder {
             ServerConnection.HELLO_ID,
             header ->
                 new ClientRequest.Hello(
-                    header, Optional.of(clientName), Optional.of(timing.silenceMaxMs())),
+                    header, Optional.of(clientName), Optional.of(timeouts.silenceMaxMs())),
             now);
     if (!sent) {
       drop(link, now);
@@ -196,13 +197,13 @@ final class ServerFinder {
   }
 
   void onNotOpened(KnownServer target, Optional<String> untrusted, long now) {
-    untrusted.ifPresent(this::reportRefusal);
+    untrusted.ifPresent(this::reportUntrusted);
     target.attemptEnded();
     knownServers.failed(target, now);
   }
 
-  private void reportRefusal(String why) {
-    if (reportedRefusals.add(why)) {
+  private void reportUntrusted(String why) {
+    if (reportedTrustErrors.add(why)) {
       dispatcher.deliver(new Notice.Untrusted(why));
     }
   }
@@ -224,7 +225,7 @@ final class ServerFinder {
   void onFrame(ServerConnection link, ServerFrame frame, boolean mayUsePassword, long now) {
     switch (frame) {
       case ServerFrame.Ok(_, var payload) -> {
-        long id = link.answered(frame);
+        long id = link.onResponse(frame);
         Attempt attempt = logins.get(link);
         if (id == ServerConnection.HELLO_ID) {
           onHello(link, payload, now);
@@ -233,16 +234,16 @@ final class ServerFinder {
         }
       }
       case ServerFrame.Error error -> {
-        boolean login = link.answered(frame) == ServerConnection.LOGIN_ID && !error.retry();
+        boolean login = link.onResponse(frame) == ServerConnection.LOGIN_ID && !error.retry();
         Attempt attempt = logins.get(link);
         if (login && attempt != null) {
-          onLoginRefused(link, attempt, error.message(), mayUsePassword, now);
+          onLoginRejected(link, attempt, error.message(), mayUsePassword, now);
         } else {
           drop(link, now);
           link.target().notBefore(now + error.retryDelay(Duration.ZERO).toNanos());
-          boolean refusesPlain = error.code().equals(Optional.of(ErrorCode.TLS_REQUIRED));
-          if (refusesPlain && !trust.encryptFromNowOn(link.target().address().toString())) {
-            reportRefusal(error.message());
+          boolean rejectsPlain = error.code().equals(Optional.of(ErrorCode.TLS_REQUIRED));
+          if (rejectsPlain && !trust.encryptFromNowOn(link.target().address().toString())) {
+            reportUntrusted(error.message());
           }
         }
       }
@@ -289,10 +290,10 @@ final class ServerFinder {
     if (candidates.isEmpty() || searchingBecause(Reason.LEAVE) || untilChoice(now) > 0) {
       return;
     }
-    boolean patient = now - candidateSince < timing.grace().toNanos();
+    boolean withinGrace = now - candidateSince < timeouts.grace().toNanos();
     Optional<ServerConnection> best =
         candidates.stream().filter(ServerConnection::knowsPrimary).findFirst();
-    if (best.isEmpty() && !patient) {
+    if (best.isEmpty() && !withinGrace) {
       best = Optional.of(candidates.getFirst());
     }
     best.ifPresent(link -> logIn(link, now));
@@ -303,7 +304,7 @@ final class ServerFinder {
   private long untilChoice(long now) {
     return logins.entrySet().stream()
         .mapToLong(login ->
-            login.getValue().since() + login.getKey().patience(timing.replyPatience()) - now)
+            login.getValue().since() + login.getKey().timeoutNanos(timeouts.pingAfter()) - now)
         .max()
         .orElse(0);
   }
@@ -322,13 +323,13 @@ final class ServerFinder {
   }
 
   private void onLoggedIn(ServerConnection link, Attempt attempt, byte[] payload, long now) {
-    if (!session.login().equals(Optional.of(attempt.as()))) {
+    if (!session.login().equals(Optional.of(attempt.login()))) {
       drop(link, now); // the user has signed in or out on the current connection meanwhile
       return;
     }
     try {
       OkPayload.LoggedIn reply = ClientCodec.payload(OkPayload.LoggedIn.class, payload);
-      session.resumed(attempt.as(), attempt.password(), reply);
+      session.resumed(attempt.login(), attempt.password(), reply);
       if (reply.reset()) {
         dispatcher.deliver(new Notice.Reset());
       }
@@ -338,9 +339,9 @@ final class ServerFinder {
     }
   }
 
-  private void onLoginRefused(
+  private void onLoginRejected(
       ServerConnection link, Attempt attempt, String why, boolean mayUsePassword, long now) {
-    Session.Login login = attempt.as();
+    Session.Login login = attempt.login();
     if (!session.login().equals(Optional.of(login))) {
       drop(link, now);
     } else if (mayUsePassword && attempt.passwordsTried() < login.passwords().size()) {
@@ -371,7 +372,7 @@ final class ServerFinder {
       return;
     }
     for (ServerConnection link : links()) {
-      switch (link.verdict(timing, now)) {
+      switch (link.verdict(timeouts, now)) {
         case FINE -> {}
         case PING -> {
           if (!link.ping(now)) {
@@ -410,12 +411,12 @@ final class ServerFinder {
     next = knownServers.untilDue(now, next);
     if (!candidates.isEmpty()) {
       boolean leaving = searchingBecause(Reason.LEAVE);
-      long patience = (leaving ? timing.replyPatience() : timing.grace()).toNanos();
-      long grace = candidateSince + patience - now;
+      long waitNanos = (leaving ? timeouts.pingAfter() : timeouts.grace()).toNanos();
+      long grace = candidateSince + waitNanos - now;
       next = Math.min(next, Math.max(0, Math.max(grace, untilChoice(now))));
     }
     for (ServerConnection link : links()) {
-      next = Math.min(next, link.untilVerdict(timing, now));
+      next = Math.min(next, link.untilVerdict(timeouts, now));
     }
     return next;
   }

@@ -50,7 +50,7 @@ final class Session {
   }
 
   /// Records that SET_PASSWORD was sent.
-  void passwordAsked(String password) {
+  void passwordRequested(String password) {
     login = login.map(l -> new Login(l.username(), l.password(), l.token(), Optional.of(password)));
   }
 

@@ -169,7 +169,7 @@ final class BackupCommand extends ConfiguredCommand {
           new UserAdmin.SetReadOnly(OperatorClient.repeatable(), true),
           OkPayload.Written.class,
           PART_MAX);
-    } catch (ChatException.Refused | IOException e) {
+    } catch (ChatException.Rejected | IOException e) {
       say("no backup: repeat the command. Writes may be stopped: `backup --resume` allows them");
       throw e;
     }

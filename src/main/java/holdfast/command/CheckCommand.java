@@ -176,7 +176,7 @@ final class CheckCommand extends ConfiguredCommand {
       throws ConfigException {
     try (DirectClient link = OperatorClient.connect(config, member)) {
       comparison.ask(link, member.id(), logIndex).forEach(this::say);
-    } catch (ChatException.Refused | IOException e) {
+    } catch (ChatException.Rejected | IOException e) {
       failures.add(e.getMessage());
       say("server " + member.id() + ": check failed: " + e.getMessage());
     }
@@ -255,7 +255,7 @@ final class CheckCommand extends ConfiguredCommand {
         say(
             "server %s: %s"
                 .formatted(member.id(), isReplaced ? "gets a copy" : "keeps its database"));
-      } catch (ChatException.Refused e) {
+      } catch (ChatException.Rejected e) {
         // A server without a database has nothing to give up.
         if (member.id().equals(chosen) || e.code() != ErrorCode.SHUTTING_DOWN) {
           throw e;

@@ -279,11 +279,11 @@ public final class HoldfastCommand implements Runnable {
         command.getErr().println("holdfast: " + e.getMessage());
         yield ExitStatus.USAGE_ERROR;
       }
-      case ChatException.Refused e when REFUSALS.contains(e.code()) -> {
+      case ChatException.Rejected e when REFUSALS.contains(e.code()) -> {
         say(command, "refused: " + OperatorClient.reason(e));
         yield ExitStatus.REFUSED;
       }
-      case ChatException.Refused e -> {
+      case ChatException.Rejected e -> {
         say(command, e.getMessage() + " (" + e.code() + ")");
         yield ExitStatus.FAILED;
       }

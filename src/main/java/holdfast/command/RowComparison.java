@@ -212,10 +212,10 @@ final class RowComparison {
             .filter(next -> next > from && (end.isEmpty() || next < end.get()))
             .ifPresent(next -> end = Optional.of(next));
         return Optional.of(slice);
-      } catch (ChatException.Refused | IOException e) {
+      } catch (ChatException.Rejected | IOException e) {
         servers.remove(server);
         String reason =
-            e instanceof ChatException.Refused refused
+            e instanceof ChatException.Rejected refused
                 ? OperatorClient.reason(refused)
                 : e.getMessage();
         failures.accept(

@@ -107,7 +107,7 @@ final class WriteLoad {
   private static void signIn(DirectClient socket, String name)
       throws IOException, InterruptedException {
     register(socket, name);
-    socket.askRepeatedly(
+    socket.askWithRetries(
         ClientRequest.Login.byPassword(RequestHeader.PLAIN, name, PASSWORD),
         OkPayload.LoggedIn.class,
         SIGN_IN_MAX);
@@ -117,11 +117,11 @@ final class WriteLoad {
       throws IOException, InterruptedException {
     RequestHeader header = RequestHeader.of("register-" + name);
     try {
-      socket.askRepeatedly(
+      socket.askWithRetries(
           new ClientRequest.Register(header, name, PASSWORD, Optional.empty()),
           OkPayload.Registered.class,
           SIGN_IN_MAX);
-    } catch (ChatException.Refused e) {
+    } catch (ChatException.Rejected e) {
       // An earlier run may have taken the name.
       if (e.code() != ErrorCode.USERNAME_TAKEN) {
         throw e;

@@ -144,7 +144,7 @@ public final class Console {
                           Optional.of(session.token()),
                           Optional.empty()),
                   OkPayload.LoggedIn.class)));
-    } catch (ChatException.Refused e) {
+    } catch (ChatException.Rejected e) {
       output.info("You are not signed in any more, " + session.username() + ".");
     } catch (ChatException e) {
       output.error(ConsoleTexts.failure(e));

@@ -16,7 +16,7 @@ public final class ConsoleTexts {
 
   /// Explains why a request failed, and what to do about it if known.
   public static String failure(ChatException why) {
-    if (!(why instanceof ChatException.Refused error)) {
+    if (!(why instanceof ChatException.Rejected error)) {
       return why.outcomeUnknown()
           ? "No server answered; the request may or may not have been carried out."
           : "No server answered; the request was not carried out.";

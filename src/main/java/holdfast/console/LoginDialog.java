@@ -195,7 +195,7 @@ final class LoginDialog {
   private Optional<Result> login(String password, boolean isNew) {
     try {
       return Optional.of(new Result.In(ChatClient.await(client.login(name, password)), isNew));
-    } catch (ChatException.Refused e) {
+    } catch (ChatException.Rejected e) {
       if (e.code() == ErrorCode.BAD_CREDENTIALS) {
         output.error(
             (e.getMessage().contains("one-time")
@@ -409,7 +409,9 @@ final class LoginDialog {
       } catch (ChatException e) {
         output.error(ConsoleTexts.failure(e));
         Optional<ErrorCode> why =
-            e instanceof ChatException.Refused error ? Optional.of(error.code()) : Optional.empty();
+            e instanceof ChatException.Rejected error
+                ? Optional.of(error.code())
+                : Optional.empty();
         if (why.equals(Optional.of(ErrorCode.USERNAME_TAKEN)) && screen.echoes()) {
           return register(account + given.map(word -> " " + word).orElse(""));
         }

@@ -204,7 +204,7 @@ final class Outbox {
 
   private void onNotSent(Unsent message, ChatException why) {
     boolean forgotten =
-        why instanceof ChatException.Refused refused && refused.code() == ErrorCode.FORGOTTEN;
+        why instanceof ChatException.Rejected refused && refused.code() == ErrorCode.FORGOTTEN;
     boolean unknown = why.outcomeUnknown() && !forgotten;
     String to = message.conversation();
     failed.add(unknown ? message : message.under("", ""));

@@ -52,7 +52,7 @@ final class RoomCommands {
         },
         why -> {
           boolean missing =
-              why instanceof ChatException.Refused refused
+              why instanceof ChatException.Rejected refused
                   && refused.code() == ErrorCode.NO_SUCH_ROOM;
           chat.notOpened(
               room,

@@ -64,7 +64,7 @@ record Script(
     } catch (ChatException e) {
       err.println(ConsoleTexts.failure(e));
       boolean refused =
-          e instanceof ChatException.Refused error && LOGIN_REFUSALS.contains(error.code());
+          e instanceof ChatException.Rejected error && LOGIN_REFUSALS.contains(error.code());
       return refused ? Console.LOGIN_FAILED : Console.NOT_CONNECTED;
     }
   }

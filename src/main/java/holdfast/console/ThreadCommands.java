@@ -168,7 +168,7 @@ final class ThreadCommands {
         done,
         why ->
             chat.error(
-                why instanceof ChatException.Refused refused
+                why instanceof ChatException.Rejected refused
                         && refused.code() == ErrorCode.UNKNOWN_TYPE
                     ? "This command works once all servers run version 1.1."
                     : ConsoleTexts.failure(why)));

@@ -30,7 +30,7 @@ public final class SteadyLoad implements AutoCloseable {
 
   /// Clients outlast any outage that a viewer of `demo --web` may cause.
   private static final ClientTimeouts TIMEOUTS =
-      ClientTimeouts.STANDARD.repeatingFor(Duration.ofDays(1));
+      ClientTimeouts.STANDARD.withRequestTimeout(Duration.ofDays(1));
 
   private static final String READER = "reader";
 

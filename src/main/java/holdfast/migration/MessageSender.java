@@ -88,7 +88,7 @@ final class MessageSender implements MessagePass.Visitor {
         }
         cluster.write(new ImportAdmin.ImportMessages(PLAIN, List.copyOf(batch.keySet())));
         batch.clear();
-      } catch (ChatException.Refused e) {
+      } catch (ChatException.Rejected e) {
         if (attempt == ATTEMPTS_MAX) {
           throw e;
         }

@@ -69,11 +69,11 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   }
 
   @Override
-  public Optional<PeerLinks.Refusal> admit(int peer, PeerIdentity other) {
+  public Optional<PeerLinks.Rejection> admit(int peer, PeerIdentity other) {
     if (other.hasCluster() && views.current().clusterId().isEmpty()) {
       post(() -> driver.founding().onSeen(new ServerId(peer), other));
     }
-    Optional<PeerLinks.Refusal> refusal =
+    Optional<PeerLinks.Rejection> refusal =
         strangerRefusal(peer, other).or(() -> versionRefusal(peer, other));
     refusal.ifPresent(
         why -> post(() -> driver.peerConditions().onRefusal(new ServerId(peer), why.sentence())));
@@ -81,7 +81,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   }
 
   /// Refuses a server that cannot read this cluster's log. It would stop at the first new command.
-  private Optional<PeerLinks.Refusal> versionRefusal(int peer, PeerIdentity shown) {
+  private Optional<PeerLinks.Rejection> versionRefusal(int peer, PeerIdentity shown) {
     Versions own = views.commandVersions();
     Versions other = shown.commandVersions();
     if (own.overlaps(other)) {
@@ -93,7 +93,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
             .formatted(other.max() < own.min() ? Integer.toString(peer) : self.toString()));
   }
 
-  private Optional<PeerLinks.Refusal> strangerRefusal(int peer, PeerIdentity other) {
+  private Optional<PeerLinks.Rejection> strangerRefusal(int peer, PeerIdentity other) {
     ServerId id = new ServerId(peer);
     ClusterView view = views.current();
     Optional<String> clusterId = other.clusterId();
@@ -109,7 +109,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     }
     if (view.retired().contains(id)) {
       return refusal(
-          PeerLinks.Refusal.REMOVED,
+          PeerLinks.Rejection.REMOVED,
           "server %d was removed from the cluster, and its id cannot be used again. Start a new server with an empty data directory and an id never used before"
               .formatted(peer));
     }
@@ -120,7 +120,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
       return clusterId.isPresent()
           ? Optional.empty()
           : refusal(
-              PeerLinks.Refusal.NOT_A_MEMBER,
+              PeerLinks.Rejection.NOT_A_MEMBER,
               view.clusterId().isPresent()
                   ? "server %d is not a member of the cluster of server %s; to add it: `holdfast add`"
                       .formatted(peer, self)
@@ -163,8 +163,8 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
             .formatted(unmounted, restored);
   }
 
-  private static Optional<PeerLinks.Refusal> refusal(String code, String sentence) {
-    return Optional.of(new PeerLinks.Refusal(code, sentence));
+  private static Optional<PeerLinks.Rejection> refusal(String code, String sentence) {
+    return Optional.of(new PeerLinks.Rejection(code, sentence));
   }
 
   /// Passes the frames on as one task, so that they share a step of the core and a sync.
@@ -243,12 +243,12 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   }
 
   @Override
-  public void onRefused(int peer, PeerLinks.Refusal refusal, Optional<PeerIdentity> by) {
+  public void onRejected(int peer, PeerLinks.Rejection refusal, Optional<PeerIdentity> by) {
     ServerId id = new ServerId(peer);
     by.ifPresent(other -> post(() -> driver.founding().onRefused(id, other, refusal)));
     switch (refusal.code()) {
       // Sent repeatedly until this server stops, which `MembershipManager` decides.
-      case PeerLinks.Refusal.REMOVED, LOST_DISK, PeerLinks.Refusal.COPY ->
+      case PeerLinks.Rejection.REMOVED, LOST_DISK, PeerLinks.Rejection.COPY ->
           post(() -> driver.members().onRefusedBy(id, refusal));
       case OTHER_CLUSTER -> by.ifPresent(other -> onStranger(id, other));
       // The link has logged the reason and tries again. A server with an outdated membership
@@ -282,7 +282,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
               "this data directory belongs to %s, but server %s to %s"
                   .formatted(join.identity().clusterText(), self, identity.get().clusterText())));
     }
-    Optional<PeerLinks.Refusal> tooOld = versionRefusal(newcomer, join.identity());
+    Optional<PeerLinks.Rejection> tooOld = versionRefusal(newcomer, join.identity());
     if (tooOld.isPresent()) {
       return CompletableFuture.completedFuture(
           new HandshakeFrame.JoinRejected(VERSION, tooOld.get().sentence()));

@@ -200,7 +200,7 @@ public record ClusterStatus(
               member,
               ClientCodec.payload(OkPayload.Status.class, json),
               new String(json, StandardCharsets.UTF_8)));
-    } catch (ChatException.Refused e) {
+    } catch (ChatException.Rejected e) {
       return Optional.empty();
     } catch (ServerTrust.OtherKeyException e) {
       silence.strangers.add(member.id());

@@ -114,7 +114,7 @@ public final class OperatorClient implements Closeable {
           new ClientRequest.Admin(RequestHeader.PLAIN, Optional.of(proof)),
           OkPayload.Empty.class,
           PROOF_MAX);
-    } catch (ChatException.Refused e) {
+    } catch (ChatException.Rejected e) {
       if (secrets.size() == 1) {
         throw e;
       }
@@ -123,7 +123,7 @@ public final class OperatorClient implements Closeable {
   }
 
   /// Returns the reason of a refusal, for an operator.
-  public static String reason(ChatException.Refused refusal) {
+  public static String reason(ChatException.Rejected refusal) {
     // A server of an older version knows nothing of the request, not even why it is refused.
     return refusal.code() == ErrorCode.UNKNOWN_TYPE
         ? "a server runs an older version; upgrade all servers first (`status` shows their versions)"
@@ -154,7 +154,7 @@ public final class OperatorClient implements Closeable {
           link = Optional.of(connect(config, servers.removeFirst()));
         }
         return link.get().ask(request, type, ANSWER_MAX);
-      } catch (ChatException.Refused e) {
+      } catch (ChatException.Rejected e) {
         if (!mayRepeat(request, e.code())) {
           throw e;
         }

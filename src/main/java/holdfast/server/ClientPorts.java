@@ -75,7 +75,7 @@ final class ClientPorts implements AutoCloseable {
     boolean takesPlain = config.encryption().plainClients();
     tls =
         certificates.map(
-            shown -> new TlsPort(shown, socket -> takesPlain || TlsPort.isFromHere(socket)));
+            shown -> new TlsPort(shown, socket -> takesPlain || TlsPort.isLocal(socket)));
     long heapBytes = Runtime.getRuntime().maxMemory();
     ConnectionBudget budget =
         new ConnectionBudget(heapBytes / 8 * EIGHTHS_OF_HEAP, heapBytes / 8 * EIGHTHS_OF_STRANGERS);
@@ -129,7 +129,7 @@ final class ClientPorts implements AutoCloseable {
 
   /// Whether browsers get the cluster's own certificate, because there is no public one.
   boolean showsOwnCertificate() {
-    return certificates.filter(all -> all.ends().shown().isEmpty()).isPresent();
+    return certificates.filter(all -> all.expiry().publicCertificate().isEmpty()).isPresent();
   }
 
   /// Logs and counts a connection beyond the limit, and returns its refusal.

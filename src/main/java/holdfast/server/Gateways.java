@@ -63,7 +63,7 @@ final class Gateways {
             ClientCodec.LINE_BYTES_MAX,
             channel ->
                 new JsonConnection(chat, channel, JsonFormat.LINES, ClientCodec.LINE_BYTES_MAX),
-            refusal -> JsonFormat.LINES.answer(Optional.empty(), refusal)));
+            refusal -> JsonFormat.LINES.response(Optional.empty(), refusal)));
   }
 
   /// Opens the port for browsers.

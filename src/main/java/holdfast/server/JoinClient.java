@@ -112,7 +112,7 @@ public final class JoinClient {
       ServerConfig config, ClusterSecret secret, SqliteStore store, int attempt)
       throws StartException {
     try {
-      return PeerJoin.ask(
+      return PeerJoin.request(
           links(config, own.id(), secret),
           new PeerIdentity(
               store.clusterId(),
@@ -121,7 +121,7 @@ public final class JoinClient {
               PeerIdentity.ALL_COMMANDS,
               new DirectoryContent(store.lastIndex(), store.reads().accounts(), Optional.empty())),
           new PeerLinks.PeerAddress(0, seedHost, seedPort),
-          new PeerJoin.Own(own.host(), own.clientPort(), own.peerPort()));
+          new PeerJoin.OwnAddress(own.host(), own.clientPort(), own.peerPort()));
     } catch (IOException e) {
       if (attempt < ATTEMPTS_MAX) {
         return reply(config, secret, store, attempt + 1);
@@ -140,7 +140,7 @@ public final class JoinClient {
   /// secret: its version, for example. Empty if nothing does, or it does not answer.
   public static Optional<String> difference(ServerConfig config, Member member) {
     try {
-      return PeerJoin.difference(
+      return PeerJoin.findIncompatibility(
           links(config, member.id(), LocalSecret.forCommand(config)),
           new PeerLinks.PeerAddress(member.id().value(), member.host(), member.peerPort()));
     } catch (ConfigException | IOException e) {

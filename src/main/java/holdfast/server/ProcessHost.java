@@ -142,10 +142,10 @@ final class ProcessHost implements Host {
   }
 
   @Override
-  public void onRefused(PeerLinks.Refusal refusal) {
+  public void onRefused(PeerLinks.Rejection refusal) {
     if (exit.complete(Server.REMOVED)) {
       log.error("this server must stop: {}", refusal.sentence());
-      if (refusal.code().equals(PeerLinks.Refusal.REMOVED)) {
+      if (refusal.code().equals(PeerLinks.Rejection.REMOVED)) {
         RemovalNote.write(config.directory(self), refusal.sentence());
       }
     }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Addresses that a machine merely has, such as those of a VPN or of containers, change nothing.
 /// While a member answers nowhere, it is also looked for at the address in the file, for the case
 /// that all have moved.
-final class ServerAddresses implements PeerLinks.Places {
+final class ServerAddresses implements PeerLinks.AlternateAddresses {
   private static final Logger log = LoggerFactory.getLogger(ServerAddresses.class);
 
   /// Prefix of the system properties by which tests put proxies between servers: the port of the
@@ -61,7 +61,7 @@ final class ServerAddresses implements PeerLinks.Places {
   }
 
   @Override
-  public void onArrived(int peer, PeerIdentity identity) {
+  public void onPeerConnected(int peer, PeerIdentity identity) {
     identity
         .address()
         .filter(own -> !own.host().isEmpty() && own.peerPort() > 0 && own.peerPort() < 1 << 16)
@@ -69,7 +69,7 @@ final class ServerAddresses implements PeerLinks.Places {
   }
 
   @Override
-  public Optional<PeerLinks.PeerAddress> elsewhere(int peer, boolean isLinked) {
+  public Optional<PeerLinks.PeerAddress> alternate(int peer, boolean isLinked) {
     Member member = listed.get(peer);
     if (member == null || route(member).isPresent()) {
       return Optional.empty();

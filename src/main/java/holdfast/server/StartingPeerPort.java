@@ -89,15 +89,15 @@ final class StartingPeerPort implements AutoCloseable {
     }
 
     @Override
-    public Optional<PeerLinks.Refusal> admit(int peer, PeerIdentity identity) {
-      return Optional.of(new PeerLinks.Refusal(PeerLinks.Refusal.STARTING, sentence()));
+    public Optional<PeerLinks.Rejection> admit(int peer, PeerIdentity identity) {
+      return Optional.of(new PeerLinks.Rejection(PeerLinks.Rejection.STARTING, sentence()));
     }
 
     @Override
     public CompletableFuture<HandshakeFrame> onJoin(int newcomer, HandshakeFrame.Join join) {
       return CompletableFuture.completedFuture(
           new HandshakeFrame.JoinRejected(
-              PeerLinks.Refusal.STARTING, sentence() + ": repeat this later"));
+              PeerLinks.Rejection.STARTING, sentence() + ": repeat this later"));
     }
 
     @Override
@@ -115,6 +115,6 @@ final class StartingPeerPort implements AutoCloseable {
     public void onPeerDied(int peer) {}
 
     @Override
-    public void onRefused(int peer, PeerLinks.Refusal refusal, Optional<PeerIdentity> by) {}
+    public void onRejected(int peer, PeerLinks.Rejection refusal, Optional<PeerIdentity> by) {}
   }
 }

@@ -102,7 +102,7 @@ final class RequestWindow {
 
   /// Returns true if another request fits.
   synchronized boolean hasCapacity() {
-    long max = memory.isAuthenticated() ? BYTES_MAX : ConnectionBudget.SHARE_BYTES;
+    long max = memory.isAuthenticated() ? BYTES_MAX : ConnectionBudget.GUARANTEED_BYTES;
     return open < REQUESTS_MAX && bytes <= max && memory.allows(bytes);
   }
 

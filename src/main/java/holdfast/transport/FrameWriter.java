@@ -46,7 +46,7 @@ public final class FrameWriter implements AutoCloseable {
   private boolean isWriting;
 
   /// When the current write began, or empty between writes. Written under the lock.
-  private volatile OptionalLong writeBegunNanos = OptionalLong.empty();
+  private volatile OptionalLong writeStartNanos = OptionalLong.empty();
 
   /// The callback to run after the last frame is written. Present once that frame is queued.
   private Optional<Runnable> afterLast = Optional.empty();
@@ -122,11 +122,11 @@ public final class FrameWriter implements AutoCloseable {
       memory.ifPresent(reservation -> reservation.onQueued(frame));
       queue.add(frame);
       bytes += frame.length;
-      if (writeBegunNanos.isPresent()) {
+      if (writeStartNanos.isPresent()) {
         unreadBytes += frame.length;
       }
     }
-    count(frame.length);
+    charge(frame.length);
     return true;
   }
 
@@ -146,7 +146,7 @@ public final class FrameWriter implements AutoCloseable {
 
   /// Returns the duration of the current write, or 0 if there is none.
   private long writeNanos() {
-    OptionalLong begun = writeBegunNanos;
+    OptionalLong begun = writeStartNanos;
     return begun.isPresent() ? System.nanoTime() - begun.getAsLong() : 0;
   }
 
@@ -188,22 +188,22 @@ public final class FrameWriter implements AutoCloseable {
   /// Sends a last frame regardless of the queue limit, and then half-closes the socket. Returns
   /// false if the writer was already finishing. Never blocks.
   ///
-  /// @param discards whether to drop the queued frames that are not being written yet
-  /// @param then runs on the writing task after the half-close
-  public boolean finish(byte[] last, boolean discards, Runnable then) {
+  /// @param discardQueued whether to drop the queued frames that are not being written yet
+  /// @param onWritten runs on the writing task after the half-close
+  public boolean finish(byte[] last, boolean discardQueued, Runnable onWritten) {
     long change;
     synchronized (this) {
       if (isFinishing) {
         return false;
       }
       isFinishing = true;
-      afterLast = Optional.of(then);
-      change = last.length - (discards ? discardQueue() : 0);
+      afterLast = Optional.of(onWritten);
+      change = last.length - (discardQueued ? discardQueue() : 0);
       queue.add(last);
       bytes += last.length;
     }
-    count(change);
-    if (discards) {
+    charge(change);
+    if (discardQueued) {
       memory.ifPresent(ConnectionBudget.Reservation::onDiscarded);
     }
     flush();
@@ -221,11 +221,11 @@ public final class FrameWriter implements AutoCloseable {
       discarded = discardQueue();
       notifyAll();
     }
-    count(-discarded);
+    charge(-discarded);
     memory.ifPresent(ConnectionBudget.Reservation::onDiscarded);
   }
 
-  private void count(long change) {
+  private void charge(long change) {
     memory.ifPresent(reservation -> reservation.add(change));
   }
 
@@ -241,10 +241,10 @@ public final class FrameWriter implements AutoCloseable {
       for (List<byte[]> batch = take(); !batch.isEmpty(); batch = take()) {
         write(batch);
       }
-      Optional<Runnable> then = takeAfterLast();
-      if (then.isPresent()) {
+      Optional<Runnable> onWritten = takeAfterLast();
+      if (onWritten.isPresent()) {
         sink.shutdownOutput();
-        then.get().run();
+        onWritten.get().run();
       }
     } catch (IOException e) {
       close();
@@ -262,7 +262,7 @@ public final class FrameWriter implements AutoCloseable {
       // An ArrayDeque never shrinks, so replace it to free its memory.
       queue = new ArrayDeque<>(0);
     } else {
-      writeBegunNanos = OptionalLong.of(System.nanoTime());
+      writeStartNanos = OptionalLong.of(System.nanoTime());
     }
     return batch;
   }
@@ -272,9 +272,9 @@ public final class FrameWriter implements AutoCloseable {
       // The last frame was queued just now, and another task writes it.
       return Optional.empty();
     }
-    Optional<Runnable> then = afterLast;
+    Optional<Runnable> onWritten = afterLast;
     afterLast = Optional.empty();
-    return then;
+    return onWritten;
   }
 
   private void write(List<byte[]> batch) throws IOException {
@@ -282,12 +282,12 @@ public final class FrameWriter implements AutoCloseable {
     try {
       sink.write(batch);
     } finally {
-      count(-size);
+      charge(-size);
       memory.ifPresent(reservation -> reservation.onWritten(batch));
       synchronized (this) {
         bytes -= size;
         unreadBytes = Math.max(0, unreadBytes - size);
-        writeBegunNanos = OptionalLong.empty();
+        writeStartNanos = OptionalLong.empty();
         notifyAll();
       }
     }

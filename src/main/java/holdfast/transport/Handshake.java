@@ -33,13 +33,13 @@ final class Handshake {
   /// Decides whether to admit an authenticated server. An empty result admits it.
   @FunctionalInterface
   interface Admission {
-    Optional<PeerLinks.Refusal> decide(int peer, PeerIdentity identity);
+    Optional<PeerLinks.Rejection> decide(int peer, PeerIdentity identity);
   }
 
   /// The authenticated server that dialed this one.
   ///
   /// @param join present if the server asks to become a member; `respond` then ends the handshake
-  record Arrived(int peer, PeerIdentity identity, Optional<HandshakeFrame.Join> join) {}
+  record Accepted(int peer, PeerIdentity identity, Optional<HandshakeFrame.Join> join) {}
 
   static final int FRAME_BYTES_MAX = 4_096;
 
@@ -47,9 +47,9 @@ final class Handshake {
   private static final int JOIN_REPLY_BYTES_MAX = 65_536;
 
   /// Prefixes of the HMAC input, one for each direction.
-  private static final String DIALLER = "dialler";
+  private static final String DIALER_PREFIX = "dialler";
 
-  private static final String DIALLED = "dialled";
+  private static final String ACCEPTOR_PREFIX = "dialled";
 
   /// Rejection codes that are sent to an unauthenticated server.
   private static final String OTHER_NAME = "OTHER_NAME";
@@ -73,7 +73,7 @@ final class Handshake {
   private final LineReader lines;
 
   /// Whether the dialer has authenticated itself to this side.
-  private boolean isProven;
+  private boolean isAuthenticated;
 
   Handshake(PeerSocket socket, PeerLinks.Settings settings, Supplier<PeerIdentity> identity) {
     this(socket, settings, identity, FRAME_BYTES_MAX);
@@ -91,16 +91,16 @@ final class Handshake {
   }
 
   /// Creates a handshake for `requestJoin`, with a frame limit that fits the list of members.
-  static Handshake ofNewcomer(
+  static Handshake forJoin(
       PeerSocket socket, PeerLinks.Settings settings, Supplier<PeerIdentity> identity) {
     return new Handshake(socket, settings, identity, JOIN_REPLY_BYTES_MAX);
   }
 
   /// Authenticates with any member and asks to join the cluster. Returns the member's response:
   /// acceptance or rejection.
-  HandshakeFrame askToJoin(String host, int clientPort, int peerPort)
+  HandshakeFrame requestJoin(String host, int clientPort, int peerPort)
       throws IOException, HandshakeException {
-    prove(OptionalInt.empty());
+    authenticate(OptionalInt.empty());
     send(new HandshakeFrame.Join(identity.get(), host, clientPort, peerPort));
     HandshakeFrame reply = receive().frame();
     return switch (reply) {
@@ -117,15 +117,15 @@ final class Handshake {
   }
 
   /// Sends the response to a join request, which ends the handshake.
-  void answer(HandshakeFrame verdict) throws IOException {
-    send(verdict);
+  void respond(HandshakeFrame result) throws IOException {
+    send(result);
   }
 
   /// Authenticates with `peer` without opening a link. Returns any incompatibility other than the
   /// secret, such as a different version or `cluster.name`.
-  Optional<String> difference(int peer) throws IOException {
+  Optional<String> findIncompatibility(int peer) throws IOException {
     try {
-      prove(OptionalInt.of(peer));
+      authenticate(OptionalInt.of(peer));
       return Optional.empty();
     } catch (HandshakeException e) {
       return switch (e.kind()) {
@@ -148,20 +148,20 @@ final class Handshake {
   /// for this one.
   Optional<PeerIdentity> dial(int peer, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
-    prove(OptionalInt.of(peer));
+    authenticate(OptionalInt.of(peer));
     if (!isWanted.getAsBoolean()) {
       return Optional.empty();
     }
     send(new HandshakeFrame.Identity(identity.get()));
-    HandshakeCodec.Received verdict = receive();
-    if (verdict.from() != peer) {
+    HandshakeCodec.Received result = receive();
+    if (result.from() != peer) {
       throw unexpected();
     }
-    return switch (verdict.frame()) {
+    return switch (result.frame()) {
       case HandshakeFrame.Identity(var other) -> Optional.of(other);
       case HandshakeFrame.Rejected(var code, var reason, var by) ->
           throw new HandshakeException(
-              new HandshakeException.Refused(new PeerLinks.Refusal(code, reason), by));
+              new HandshakeException.Rejected(new PeerLinks.Rejection(code, reason), by));
       case HandshakeFrame.Hello _,
           HandshakeFrame.Welcome _,
           HandshakeFrame.Proof _,
@@ -174,41 +174,41 @@ final class Handshake {
 
   /// Sends the dialer's proof of the secret, then verifies the peer's proof.
   ///
-  /// @param wanted the id of the server that must respond, or empty for any server
-  private void prove(OptionalInt wanted) throws IOException, HandshakeException {
+  /// @param expectedId the id of the server that must respond, or empty for any server
+  private void authenticate(OptionalInt expectedId) throws IOException, HandshakeException {
     String nonce = nonce();
     send(new HandshakeFrame.Hello(nonce, settings.cluster(), HandshakeCodec.PROTOCOL));
-    HandshakeCodec.Received answer = receive();
-    int peer = answer.from();
-    if (wanted.isPresent() && wanted.getAsInt() != peer) {
+    HandshakeCodec.Received response = receive();
+    int peer = response.from();
+    if (expectedId.isPresent() && expectedId.getAsInt() != peer) {
       throw new HandshakeException(
-          "that address belongs to server " + peer + ", not server " + wanted.getAsInt());
+          "that address belongs to server " + peer + ", not server " + expectedId.getAsInt());
     }
-    if (!(answer.frame() instanceof HandshakeFrame.Welcome welcome)) {
-      throw notProven(answer.frame());
+    if (!(response.frame() instanceof HandshakeFrame.Welcome welcome)) {
+      throw rejectedByUnauthenticated(response.frame());
     }
     checkNonce(welcome.nonce());
     // Send a proof only to a server whose certificate was issued by the cluster's authority.
     Optional<SSLSocket> tls = socket.secured().tls();
-    if (tls.isPresent() && !PeerEncryption.isVouchedFor(tls.get(), settings.keys().authorities())) {
+    if (tls.isPresent() && !PeerEncryption.isIssuedBy(tls.get(), settings.keys().authorities())) {
       throw secretMismatch();
     }
     List<byte[]> keys = settings.keys().proofs().apply(salt(welcome));
-    String links = link(nonce, welcome.nonce(), settings.self(), peer);
-    List<String> proofs = keys.stream().map(key -> proof(key, DIALLER + links)).toList();
+    String transcript = transcript(nonce, welcome.nonce(), settings.self(), peer);
+    List<String> proofs = keys.stream().map(key -> proof(key, DIALER_PREFIX + transcript)).toList();
     send(new HandshakeFrame.Proof(proofs.getFirst(), proofs.stream().skip(1).findFirst()));
     HandshakeFrame other = receive().frame();
     if (!(other instanceof HandshakeFrame.Proof proof)) {
-      throw notProven(other);
+      throw rejectedByUnauthenticated(other);
     }
-    if (keys.stream().noneMatch(key -> isProof(proof, key, DIALLED + links))) {
+    if (keys.stream().noneMatch(key -> isValidProof(proof, key, ACCEPTOR_PREFIX + transcript))) {
       throw new HandshakeException(HandshakeException.Kind.SECRET_MISMATCH, NOT_PROVEN_REASON);
     }
   }
 
   /// Performs the accepting side of the handshake. Returns the dialer once it is authenticated and
   /// admitted. A dialer that is not admitted is sent the reason.
-  Arrived accept(Admission admission) throws IOException, HandshakeException {
+  Accepted accept(Admission admission) throws IOException, HandshakeException {
     HandshakeCodec.Received first = receive();
     int peer = first.from();
     if (!(first.frame() instanceof HandshakeFrame.Hello hello)) {
@@ -216,33 +216,35 @@ final class Handshake {
     }
     checkNonce(hello.nonce());
     if (!hello.cluster().equals(settings.cluster())) {
-      throw refused(OTHER_NAME, "its cluster.name is not " + settings.cluster());
+      throw reject(OTHER_NAME, "its cluster.name is not " + settings.cluster());
     }
     if (!hello.protocol().overlaps(HandshakeCodec.PROTOCOL)) {
-      throw refused(OTHER_PROTOCOL, OTHER_PROTOCOL_REASON);
+      throw reject(OTHER_PROTOCOL, OTHER_PROTOCOL_REASON);
     }
     String nonce = nonce();
     KeySalt salt = settings.keys().salt().get();
     send(new HandshakeFrame.Welcome(nonce, salt.text()));
-    String links = link(hello.nonce(), nonce, peer, settings.self());
+    String transcript = transcript(hello.nonce(), nonce, peer, settings.self());
     if (!(receive().frame() instanceof HandshakeFrame.Proof proof)) {
       throw unexpected();
     }
     Optional<byte[]> proven =
         settings.keys().proofs().apply(salt).stream()
-            .filter(key -> isProof(proof, key, DIALLER + links))
+            .filter(key -> isValidProof(proof, key, DIALER_PREFIX + transcript))
             .findFirst();
     if (proven.isEmpty()) {
-      throw refused(NOT_PROVEN, NOT_PROVEN_REASON);
+      throw reject(NOT_PROVEN, NOT_PROVEN_REASON);
     }
-    send(new HandshakeFrame.Proof(proof(proven.get(), DIALLED + links), Optional.empty()));
-    isProven = true;
+    send(
+        new HandshakeFrame.Proof(
+            proof(proven.get(), ACCEPTOR_PREFIX + transcript), Optional.empty()));
+    isAuthenticated = true;
     HandshakeCodec.Received last = receive();
     if (last.from() != peer) {
       throw unexpected();
     }
     return switch (last.frame()) {
-      case HandshakeFrame.Join join -> new Arrived(peer, join.identity(), Optional.of(join));
+      case HandshakeFrame.Join join -> new Accepted(peer, join.identity(), Optional.of(join));
       case HandshakeFrame.Identity(var other) -> admitted(peer, other, admission);
       case HandshakeFrame.Hello _,
           HandshakeFrame.Welcome _,
@@ -254,35 +256,36 @@ final class Handshake {
     };
   }
 
-  private Arrived admitted(int peer, PeerIdentity other, Admission admission)
+  private Accepted admitted(int peer, PeerIdentity other, Admission admission)
       throws IOException, HandshakeException {
     if (peer == settings.self()) {
       throw new HandshakeException("it has the same id as this server: " + peer);
     }
-    Optional<PeerLinks.Refusal> refusal = admission.decide(peer, other);
-    if (refusal.isPresent()) {
+    Optional<PeerLinks.Rejection> rejection = admission.decide(peer, other);
+    if (rejection.isPresent()) {
       send(
           new HandshakeFrame.Rejected(
-              refusal.get().code(), refusal.get().sentence(), Optional.of(identity.get())));
-      throw new HandshakeException("server " + peer + " was rejected: " + refusal.get().sentence());
+              rejection.get().code(), rejection.get().sentence(), Optional.of(identity.get())));
+      throw new HandshakeException(
+          "server " + peer + " was rejected: " + rejection.get().sentence());
     }
     send(new HandshakeFrame.Identity(identity.get()));
-    return new Arrived(peer, other, Optional.empty());
+    return new Accepted(peer, other, Optional.empty());
   }
 
   /// Sends a rejection code to an unauthenticated server, and returns the exception to throw.
-  private HandshakeException refused(String code, String reason) throws IOException {
+  private HandshakeException reject(String code, String reason) throws IOException {
     send(new HandshakeFrame.Rejected(code, "", Optional.empty()));
     return new HandshakeException(reason);
   }
 
   /// Returns the exception for a rejection by an unauthenticated server. The message never includes
   /// that server's text.
-  private static HandshakeException notProven(HandshakeFrame answer) {
-    if (!(answer instanceof HandshakeFrame.Rejected refused)) {
+  private static HandshakeException rejectedByUnauthenticated(HandshakeFrame response) {
+    if (!(response instanceof HandshakeFrame.Rejected rejected)) {
       return unexpected();
     }
-    return switch (refused.code()) {
+    return switch (rejected.code()) {
       case OTHER_NAME -> new HandshakeException("its cluster.name differs");
       case OTHER_PROTOCOL -> new HandshakeException(OTHER_PROTOCOL_REASON);
       case NOT_PROVEN -> secretMismatch();
@@ -307,7 +310,7 @@ final class Handshake {
         case LineReader.Line(var line) -> HandshakeCodec.decode(line);
         case LineReader.TooLarge() ->
             throw new HandshakeException("it sent an oversized handshake message");
-        case LineReader.End() when isProven ->
+        case LineReader.End() when isAuthenticated ->
             throw new EOFException("it abandoned the handshake after authenticating");
         case LineReader.End() ->
             throw new HandshakeException(
@@ -352,13 +355,13 @@ final class Handshake {
 
   /// Returns the HMAC input, without the direction prefix: the nonces, the server ids and the TLS
   /// channel binding.
-  private String link(String diallerNonce, String dialledNonce, int dialler, int dialled)
+  private String transcript(String dialerNonce, String acceptorNonce, int dialer, int acceptor)
       throws IOException {
     return "\n%s\n%s\n%d\n%d%s"
-        .formatted(diallerNonce, dialledNonce, dialler, dialled, socket.binding());
+        .formatted(dialerNonce, acceptorNonce, dialer, acceptor, socket.binding());
   }
 
-  private static boolean isProof(HandshakeFrame.Proof given, byte[] key, String text) {
+  private static boolean isValidProof(HandshakeFrame.Proof given, byte[] key, String text) {
     byte[] expected = proof(key, text).getBytes(StandardCharsets.UTF_8);
     return Stream.concat(Stream.of(given.proof()), given.before().stream())
         .anyMatch(each -> MessageDigest.isEqual(expected, each.getBytes(StandardCharsets.UTF_8)));

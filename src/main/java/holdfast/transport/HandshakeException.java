@@ -10,7 +10,7 @@ final class HandshakeException extends Exception {
 
   /// A rejection by an authenticated server, with that server's identity if it belongs to a
   /// cluster.
-  record Refused(PeerLinks.Refusal refusal, Optional<PeerIdentity> by) {}
+  record Rejected(PeerLinks.Rejection rejection, Optional<PeerIdentity> by) {}
 
   /// The kinds of failure that callers treat differently.
   enum Kind {
@@ -21,7 +21,7 @@ final class HandshakeException extends Exception {
     OTHER
   }
 
-  private final transient Refused refused;
+  private final transient Rejected rejected;
   private final Kind kind;
 
   HandshakeException(String message) {
@@ -30,16 +30,16 @@ final class HandshakeException extends Exception {
 
   HandshakeException(Kind kind, String message) {
     super(message);
-    refused = null;
+    rejected = null;
     this.kind = kind;
   }
 
   /// Creates the exception for an authenticated peer that rejects this server.
-  HandshakeException(Refused refused) {
-    super("it rejected this server: " + refused.refusal().sentence());
-    this.refused = refused;
+  HandshakeException(Rejected rejected) {
+    super("it rejected this server: " + rejected.rejection().sentence());
+    this.rejected = rejected;
     kind =
-        refused.refusal().code().equals(PeerLinks.Refusal.STARTING)
+        rejected.rejection().code().equals(PeerLinks.Rejection.STARTING)
             ? Kind.POSSIBLY_STARTING
             : Kind.OTHER;
   }
@@ -48,7 +48,7 @@ final class HandshakeException extends Exception {
     return kind;
   }
 
-  Optional<Refused> refused() {
-    return Optional.ofNullable(refused);
+  Optional<Rejected> rejected() {
+    return Optional.ofNullable(rejected);
   }
 }

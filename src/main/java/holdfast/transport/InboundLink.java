@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// the peer replaces the link whichever direction stalls. Thread-safe.
 final class InboundLink {
   /// Interval between liveness signals. Several may be late before the peer suspects the link.
-  private static final Duration SIGN_OF_LIFE = Duration.ofMillis(200);
+  private static final Duration LIVENESS_INTERVAL = Duration.ofMillis(200);
 
   private static final Logger log = LoggerFactory.getLogger(InboundLink.class);
 
@@ -61,7 +61,7 @@ final class InboundLink {
 
   /// Passes frames to `receiver` until the link ends.
   void read(LineReader lines, Receiver receiver) throws IOException {
-    Thread.ofPlatform().name("peer-" + peer + "-alive").daemon().start(this::sendSignsOfLife);
+    Thread.ofPlatform().name("peer-" + peer + "-alive").daemon().start(this::sendLivenessSignals);
     try {
       List<byte[]> batch = new ArrayList<>();
       LineReader.Result next = lines.read();
@@ -99,11 +99,11 @@ final class InboundLink {
     return arrivedNanos - lineNanos > 0 ? arrivedNanos : responseNanos;
   }
 
-  private void sendSignsOfLife() {
+  private void sendLivenessSignals() {
     long stallNanos = settings.stallTimeout().toNanos();
     long expectedSinceNanos = System.nanoTime();
     try {
-      while (!awaitEnd(SIGN_OF_LIFE)) {
+      while (!awaitEnd(LIVENESS_INTERVAL)) {
         long now = System.nanoTime();
         if (!expectsBytes.getAsBoolean()) {
           expectedSinceNanos = now;

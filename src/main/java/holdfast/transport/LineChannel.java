@@ -24,7 +24,7 @@ final class LineChannel implements ClientChannel {
   private static final Duration EVICTED_DRAIN = Duration.ofSeconds(1);
 
   /// Replaces `EVICTED_DRAIN` for unauthenticated connections, of which there may be thousands.
-  private static final Duration EVICTED_STRANGER_DRAIN = Duration.ofMillis(50);
+  private static final Duration EVICTED_UNAUTHENTICATED_DRAIN = Duration.ofMillis(50);
 
   /// Buffer size for reading input that is discarded.
   private static final int DISCARD_BYTES = 2 << 10;
@@ -76,12 +76,12 @@ final class LineChannel implements ClientChannel {
   /// Passes lines to `handler` until the connection is closed.
   ///
   /// @param isPlainRejected whether the client uses plain text although TLS is required
-  void serve(LineHandler handler, boolean isRefused) {
+  void serve(LineHandler handler, boolean isPlainRejected) {
     try {
       reservation.onEvict(() -> Thread.startVirtualThread(() -> evict(handler)));
-      reservation.addOverhead(handler.ownBytes());
-      if (isRefused) {
-        handler.onPlainRefused();
+      reservation.addOverhead(handler.overheadBytes());
+      if (isPlainRejected) {
+        handler.onPlainRejected();
       } else {
         readLines(handler);
       }
@@ -100,9 +100,9 @@ final class LineChannel implements ClientChannel {
   private void readLines(LineHandler handler) throws IOException {
     LineReader.Result next = input.readLine();
     while (next instanceof LineReader.Line(byte[] line) && !isClosed()) {
-      long begunNanos = System.nanoTime();
+      long startNanos = System.nanoTime();
       handler.onLine(line);
-      pace.onWork(System.nanoTime() - begunNanos);
+      pace.onWork(System.nanoTime() - startNanos);
       pace.onLine(line.length, reservation.isAuthenticated());
       if (isClosed()) {
         return;
@@ -117,9 +117,9 @@ final class LineChannel implements ClientChannel {
       handler.onTooLarge();
       return;
     }
-    byte[] openLine = input.rest();
-    if (openLine.length > 0 && handler.takesOpenLine()) {
-      handler.onLine(openLine);
+    byte[] unterminatedLine = input.rest();
+    if (unterminatedLine.length > 0 && handler.acceptsUnterminatedLine()) {
+      handler.onLine(unterminatedLine);
     }
     handler.onEnd();
   }
@@ -144,8 +144,8 @@ final class LineChannel implements ClientChannel {
   }
 
   @Override
-  public void setIdleTimeout(Duration most) {
-    input.setSilenceMax(most);
+  public void setIdleTimeout(Duration timeout) {
+    input.setSilenceMax(timeout);
   }
 
   // ---- writing
@@ -187,13 +187,13 @@ final class LineChannel implements ClientChannel {
     finish(last, true, limit);
   }
 
-  private void finish(byte[] last, boolean discards, Duration limit) {
+  private void finish(byte[] last, boolean discardQueued, Duration limit) {
     Runnable onWritten =
         () -> {
           closeWithin(limit);
           endDirection();
         };
-    if (writer.finish(last, discards, onWritten)) {
+    if (writer.finish(last, discardQueued, onWritten)) {
       closeWithin(limit);
     }
   }
@@ -212,7 +212,7 @@ final class LineChannel implements ClientChannel {
     discardAndClose(handler.onEvicted(), EVICTED_DRAIN);
     if (!reservation.isAuthenticated()) {
       try {
-        writer.awaitBelow(0, EVICTED_STRANGER_DRAIN);
+        writer.awaitBelow(0, EVICTED_UNAUTHENTICATED_DRAIN);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -226,7 +226,7 @@ final class LineChannel implements ClientChannel {
     if (socket.isClosed() || (closeAt.isPresent() && nowNanos - closeAt.getAsLong() >= 0)) {
       close();
     }
-    input.overdue(nowNanos).ifPresent(this::close);
+    input.timeoutReason(nowNanos).ifPresent(this::close);
     reservation.releaseUnused();
   }
 

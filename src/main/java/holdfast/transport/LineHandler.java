@@ -15,7 +15,7 @@ public interface LineHandler {
 
   /// Called if a client on another machine connects without TLS. Nothing is read; the handler must
   /// close the channel.
-  default void onPlainRefused() {
+  default void onPlainRejected() {
     onTooLarge();
   }
 
@@ -31,13 +31,13 @@ public interface LineHandler {
 
   /// Returns whether a final line without a newline is handled. Must be false if a truncated line
   /// could be mistaken for a complete one.
-  default boolean takesOpenLine() {
+  default boolean acceptsUnterminatedLine() {
     return false;
   }
 
   /// Returns the extra bytes that this handler holds for the lifetime of the connection. They are
   /// charged to the port's budget.
-  default int ownBytes() {
+  default int overheadBytes() {
     return 0;
   }
 }

@@ -99,13 +99,13 @@ public final class LineReader {
   }
 
   /// Returns the length of `remaining()`.
-  int restBytes() {
+  int remainingBytes() {
     return end - start;
   }
 
   /// Returns the buffered bytes after the last complete line. After `End`, they are the
   /// unterminated last line.
-  byte[] rest() {
+  byte[] remaining() {
     return Arrays.copyOfRange(buffer, start, end);
   }
 

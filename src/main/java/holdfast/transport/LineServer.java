@@ -28,18 +28,18 @@ public final class LineServer implements AutoCloseable {
   private static final int THREAD_BYTES = 4 << 10;
 
   /// Interval between sweeps. An eighth of `idleMax` is used instead if that is shorter.
-  private static final Duration SWEEP = Duration.ofSeconds(1);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
   private static final int SWEEPS_PER_IDLE = 8;
 
   /// How long `reject` waits for the client's first byte, which shows whether the client uses TLS.
-  private static final Duration FIRST_BYTE_MAX = Duration.ofMillis(300);
+  private static final Duration FIRST_BYTE_TIMEOUT = Duration.ofMillis(300);
 
   /// Time allowed for delivering a rejection.
-  private static final Duration REJECTION_MAX = Duration.ofSeconds(1);
+  private static final Duration REJECTION_TIMEOUT = Duration.ofSeconds(1);
 
   /// How long `close` waits for the handlers.
-  private static final Duration END_MAX = Duration.ofSeconds(2);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Logger log = LoggerFactory.getLogger(LineServer.class);
 
@@ -72,16 +72,16 @@ public final class LineServer implements AutoCloseable {
         socket,
         reservation -> {
           Duration first =
-              settings.idleMax().compareTo(MeteredInput.LINE_MAX) < 0
+              settings.idleMax().compareTo(MeteredInput.LINE_TIMEOUT) < 0
                   ? settings.idleMax()
-                  : MeteredInput.LINE_MAX;
+                  : MeteredInput.LINE_TIMEOUT;
           SecuredSocket secured = secure(socket, reservation, first);
           LineChannel channel =
               new LineChannel(secured, reservation, settings, lineBytesMax, pacer);
-          boolean isRefused =
+          boolean isPlainRejected =
               secured.tls().isEmpty()
                   && settings.tls().filter(tls -> !tls.allowsPlain(socket)).isPresent();
-          run(channel, () -> channel.serve(open.apply(channel), isRefused));
+          run(channel, () -> channel.serve(open.apply(channel), isPlainRejected));
         });
   }
 
@@ -92,12 +92,12 @@ public final class LineServer implements AutoCloseable {
         reservation -> {
           SecuredSocket secured;
           try {
-            secured = secure(socket, reservation, FIRST_BYTE_MAX);
+            secured = secure(socket, reservation, FIRST_BYTE_TIMEOUT);
           } catch (SocketTimeoutException e) {
             secured = SecuredSocket.plain(socket);
           }
           LineChannel channel = new LineChannel(secured, reservation, settings, 0, pacer);
-          channel.closeAfterFlush(frame, REJECTION_MAX);
+          channel.closeAfterFlush(frame, REJECTION_TIMEOUT);
           run(channel, channel::drain);
         });
   }
@@ -145,9 +145,10 @@ public final class LineServer implements AutoCloseable {
   }
 
   private void sweepUntilClosed() {
-    long pauseNanos = Math.min(SWEEP.toNanos(), settings.idleMax().toNanos() / SWEEPS_PER_IDLE);
+    long intervalNanos =
+        Math.min(SWEEP_INTERVAL.toNanos(), settings.idleMax().toNanos() / SWEEPS_PER_IDLE);
     try {
-      while (!closed.await(pauseNanos, TimeUnit.NANOSECONDS)) {
+      while (!closed.await(intervalNanos, TimeUnit.NANOSECONDS)) {
         sweep(System.nanoTime());
       }
     } catch (InterruptedException e) {
@@ -166,7 +167,7 @@ public final class LineServer implements AutoCloseable {
     closed.countDown();
     channels.forEach(LineChannel::close);
     threads.keySet().forEach(SecuredSocket::close);
-    long deadlineNanos = System.nanoTime() + END_MAX.toNanos();
+    long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
     try {
       for (Thread thread : threads.values()) {
         thread.join(Duration.ofNanos(deadlineNanos - System.nanoTime()));

@@ -15,16 +15,16 @@ import org.slf4j.LoggerFactory;
 /// A listening port and the thread that accepts its connections.
 public final class Listener implements AutoCloseable {
   /// Back-off after a failed accept, which usually means that there are too many open files.
-  private static final Duration ACCEPT_PAUSE = Duration.ofMillis(50);
+  private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(50);
 
   /// Minimum interval between log lines about failed accepts.
-  private static final Duration FAILURE_LOG_PAUSE = Duration.ofMinutes(1);
+  private static final Duration FAILURE_LOG_INTERVAL = Duration.ofMinutes(1);
 
   private static final Logger log = LoggerFactory.getLogger(Listener.class);
 
   private final ServerSocket server;
   private final Consumer<Socket> handler;
-  private final LogThrottle failureLog = new LogThrottle(FAILURE_LOG_PAUSE);
+  private final LogThrottle failureLog = new LogThrottle(FAILURE_LOG_INTERVAL);
   private final Thread acceptor;
   private volatile Optional<String> failure = Optional.empty();
 
@@ -75,7 +75,7 @@ public final class Listener implements AutoCloseable {
                 port(),
                 cause.getMessage(),
                 more));
-    LockSupport.parkNanos(ACCEPT_PAUSE.toNanos());
+    LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
   }
 
   /// Stops accepting connections. Existing connections stay open. The port is closed when this

@@ -13,10 +13,10 @@ import java.util.Optional;
 /// thread, except for `timeoutReason` and `setSilenceMax`.
 final class MeteredInput {
   /// Time allowed for the first line, and for each line of an unauthenticated client.
-  static final Duration LINE_MAX = Duration.ofSeconds(60);
+  static final Duration LINE_TIMEOUT = Duration.ofSeconds(60);
 
   /// How often a blocked reader checks whether memory has become available.
-  private static final Duration MEMORY_PAUSE = Duration.ofMillis(200);
+  private static final Duration MEMORY_POLL_INTERVAL = Duration.ofMillis(200);
 
   private final SecuredSocket socket;
   private final ConnectionBudget.Reservation reservation;
@@ -24,20 +24,20 @@ final class MeteredInput {
   private final long idleMaxNanos;
 
   /// The bytes of the read buffer that are charged to the reservation.
-  private int countedBytes;
+  private int chargedBytes;
 
   private boolean hasLine;
 
   /// Whether the thread is blocked in a read. Only that time counts as idle time: while this server
   /// is not reading, it cannot know whether the client is silent.
-  private volatile boolean isListening;
+  private volatile boolean isReading;
 
-  private volatile long listeningSinceNanos;
+  private volatile long readingSinceNanos;
 
   /// Whether the client must complete a line within `LINE_TIMEOUT` of `lineStartNanos`.
-  private volatile boolean owesLine;
+  private volatile boolean hasLineDeadline;
 
-  private volatile long owesSinceNanos;
+  private volatile long lineStartNanos;
 
   /// The idle timeout that the client has requested.
   private volatile long silenceMaxNanos = Long.MAX_VALUE;
@@ -65,62 +65,63 @@ final class MeteredInput {
   LineReader.Result readLine() throws IOException {
     LineReader.Result result = lines.read();
     hasLine = true;
-    owesLine = false;
+    hasLineDeadline = false;
     return result;
   }
 
   /// Returns the unterminated last line, after the end of the input.
   byte[] rest() {
-    return lines.rest();
+    return lines.remaining();
   }
 
   /// Frees the buffer. No further line may be read.
   void release() {
     lines.clear();
-    count(0);
+    charge(0);
   }
 
-  void setSilenceMax(Duration most) {
-    silenceMaxNanos = most.toNanos();
+  void setSilenceMax(Duration timeout) {
+    silenceMaxNanos = timeout.toNanos();
   }
 
   /// Returns the reason to close the connection if a deadline has passed.
-  Optional<String> overdue(long nowNanos) {
-    if (isListening && nowNanos - listeningSinceNanos > Math.min(idleMaxNanos, silenceMaxNanos)) {
+  Optional<String> timeoutReason(long nowNanos) {
+    if (isReading && nowNanos - readingSinceNanos > Math.min(idleMaxNanos, silenceMaxNanos)) {
       return Optional.of("idle timeout");
     }
-    return owesLine && nowNanos - owesSinceNanos > LINE_MAX.toNanos()
+    return hasLineDeadline && nowNanos - lineStartNanos > LINE_TIMEOUT.toNanos()
         ? Optional.of("timed out waiting for a complete line")
         : Optional.empty();
   }
 
   private int readMetered(byte[] bytes, int offset, int length) throws IOException {
-    if (!owesLine && (!hasLine || (lines.restBytes() > 0 && !reservation.isAuthenticated()))) {
-      owesSinceNanos = System.nanoTime();
-      owesLine = true;
+    if (!hasLineDeadline
+        && (!hasLine || (lines.remainingBytes() > 0 && !reservation.isAuthenticated()))) {
+      lineStartNanos = System.nanoTime();
+      hasLineDeadline = true;
     }
-    count(lines.bufferBytes());
+    charge(lines.bufferBytes());
     awaitMemory();
-    listeningSinceNanos = System.nanoTime();
-    isListening = true;
+    readingSinceNanos = System.nanoTime();
+    isReading = true;
     try {
       return socket.in().read(bytes, offset, length);
     } finally {
-      isListening = false;
+      isReading = false;
     }
   }
 
-  private void count(int bufferBytes) {
-    if (bufferBytes != countedBytes) {
-      reservation.add(bufferBytes - countedBytes);
-      countedBytes = bufferBytes;
+  private void charge(int bufferBytes) {
+    if (bufferBytes != chargedBytes) {
+      reservation.add(bufferBytes - chargedBytes);
+      chargedBytes = bufferBytes;
     }
   }
 
   private void awaitMemory() throws InterruptedIOException {
     try {
       while (!reservation.allowsInput(lines.bufferBytes()) && !socket.isClosed()) {
-        Thread.sleep(MEMORY_PAUSE);
+        Thread.sleep(MEMORY_POLL_INTERVAL);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

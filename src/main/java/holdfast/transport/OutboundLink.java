@@ -31,7 +31,7 @@ final class OutboundLink {
       new AtomicReference<>(Optional.empty());
   private final CountDownLatch ended = new CountDownLatch(1);
   private final long backOffNanos;
-  private volatile long heardNanos = System.nanoTime();
+  private volatile long lastSignalNanos = System.nanoTime();
 
   /// When the last silence of at least `backOffNanos` ended.
   private volatile long resumedNanos;
@@ -39,8 +39,8 @@ final class OutboundLink {
   /// @param socket a connection whose other end is authenticated as `peer`
   OutboundLink(int peer, PeerIdentity other, SecuredSocket socket, PeerLinks.Settings settings) {
     this.socket = socket;
-    this.backOffNanos = settings.silenceBackedOff().toNanos();
-    this.resumedNanos = heardNanos - backOffNanos;
+    this.backOffNanos = settings.backedOffAfter().toNanos();
+    this.resumedNanos = lastSignalNanos - backOffNanos;
     this.keepalive = other.usesKeepalives() ? KEEPALIVE : PeerCodec.probe(settings.self());
     this.probes =
         other.usesKeepalives()
@@ -59,7 +59,7 @@ final class OutboundLink {
     this.writer = new FrameWriter(socket, settings.queueBytesMax(), writerThread);
     ProcessEnd.criticalThread("peer-" + peer + "-watcher")
         .daemon(true)
-        .start(() -> close(readSignsOfLife(settings)));
+        .start(() -> close(readLivenessSignals(settings)));
   }
 
   /// Queues a frame for the next `flush`. If the queue is full, closes the link and returns false,
@@ -79,8 +79,8 @@ final class OutboundLink {
   }
 
   /// Returns the `System.nanoTime` of the last liveness signal.
-  long heardNanos() {
-    return heardNanos;
+  long lastSignalNanos() {
+    return lastSignalNanos;
   }
 
   /// Returns whether a long silence has just ended. The link may still be unusable: each direction
@@ -93,7 +93,7 @@ final class OutboundLink {
   /// Returns whether the peer is sent probes and has not responded in time.
   ///
   /// @param respondedNanos see `InboundLink.respondedNanos`
-  boolean isUnanswered(long respondedNanos) {
+  boolean isProbeOverdue(long respondedNanos) {
     probes.ifPresent(timer -> timer.onResponse(respondedNanos));
     return probes.isPresent() && probes.get().isExpired(System.nanoTime());
   }
@@ -117,7 +117,7 @@ final class OutboundLink {
   }
 
   /// Reads liveness signals and queues keepalives until the link ends. Returns why it ended.
-  private String readSignsOfLife(PeerLinks.Settings settings) {
+  private String readLivenessSignals(PeerLinks.Settings settings) {
     long keepaliveNanos = System.nanoTime();
     try {
       socket.socket().setSoTimeout(Math.toIntExact(settings.silenceMax().toMillis()));
@@ -126,12 +126,12 @@ final class OutboundLink {
           return "it sent unexpected data on a one-way link";
         }
         long now = System.nanoTime();
-        if (now - heardNanos >= backOffNanos) {
+        if (now - lastSignalNanos >= backOffNanos) {
           resumedNanos = now;
         }
-        heardNanos = now;
-        if (heardNanos - keepaliveNanos >= settings.keepaliveInterval().toNanos()) {
-          keepaliveNanos = heardNanos;
+        lastSignalNanos = now;
+        if (lastSignalNanos - keepaliveNanos >= settings.keepaliveInterval().toNanos()) {
+          keepaliveNanos = lastSignalNanos;
           send(keepalive);
           flush();
         }

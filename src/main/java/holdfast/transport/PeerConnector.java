@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /// performs the handshake. Owned by the dialer's thread.
 final class PeerConnector {
   /// A connection to an authenticated peer.
-  record Proven(SecuredSocket socket, PeerIdentity other) {}
+  record Connection(SecuredSocket socket, PeerIdentity other) {}
 
   private final PeerLinks.Settings settings;
   private volatile PeerLinks.PeerAddress address;
@@ -44,7 +44,7 @@ final class PeerConnector {
     return address;
   }
 
-  void to(PeerLinks.PeerAddress next) {
+  void setAddress(PeerLinks.PeerAddress next) {
     address = next;
   }
 
@@ -65,70 +65,72 @@ final class PeerConnector {
   /// @param isWanted checked once the peer is authenticated; if false, the result is empty and the
   ///   peer keeps its existing link
   /// @throws HandshakeException if either side rejects the other
-  Optional<Proven> connect(Duration within, BooleanSupplier isWanted)
+  Optional<Connection> connect(Duration timeout, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
-    return establish(new Socket(Proxy.NO_PROXY), within, isWanted);
+    return establish(new Socket(Proxy.NO_PROXY), timeout, isWanted);
   }
 
   /// Opens a connection like `connect`, but starts overlapping attempts until one succeeds or
   /// `isWanted` returns false.
   ///
   /// @param mayRetry whether another attempt may be started
-  Optional<Proven> connectEagerly(
-      Duration within, BooleanSupplier mayRetry, BooleanSupplier isWanted)
+  Optional<Connection> connectEagerly(
+      Duration timeout, BooleanSupplier mayRetry, BooleanSupplier isWanted)
       throws IOException, HandshakeException, InterruptedException {
     Socket connected =
         ConnectRace.connect(
-            target(), within, () -> !stopped && mayRetry.getAsBoolean() && isWanted.getAsBoolean());
-    return establish(connected, within, isWanted);
+            target(),
+            timeout,
+            () -> !stopped && mayRetry.getAsBoolean() && isWanted.getAsBoolean());
+    return establish(connected, timeout, isWanted);
   }
 
-  private Optional<Proven> establish(Socket dialled, Duration within, BooleanSupplier isWanted)
+  private Optional<Connection> establish(Socket dialed, Duration timeout, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
-    Optional<Proven> proven = Optional.empty();
+    Optional<Connection> connection = Optional.empty();
     try {
-      socket = Optional.of(dialled);
+      socket = Optional.of(dialed);
       if (!stopped) {
-        dialled.setOption(StandardSocketOptions.TCP_NODELAY, true);
-        dialled.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-        if (!dialled.isConnected()) {
-          connect(dialled, within);
+        dialed.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        dialed.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+        if (!dialed.isConnected()) {
+          connect(dialed, timeout);
         }
-        proven = prove(dialled, isWanted);
+        connection = authenticate(dialed, isWanted);
       }
-      return proven;
+      return connection;
     } finally {
-      if (proven.isEmpty()) {
-        SecuredSocket.close(dialled);
+      if (connection.isEmpty()) {
+        SecuredSocket.close(dialed);
       }
     }
   }
 
-  private void connect(Socket dialled, Duration within) throws IOException {
+  private void connect(Socket dialed, Duration timeout) throws IOException {
     InetSocketAddress target = target();
-    long begun = System.nanoTime();
-    dialled.connect(target, (int) within.toMillis());
-    roundTrip = Duration.ofNanos(System.nanoTime() - begun);
+    long startNanos = System.nanoTime();
+    dialed.connect(target, (int) timeout.toMillis());
+    roundTrip = Duration.ofNanos(System.nanoTime() - startNanos);
   }
 
   private InetSocketAddress target() {
     return new InetSocketAddress(address.host(), address.port());
   }
 
-  private Optional<Proven> prove(Socket dialled, BooleanSupplier isWanted)
+  private Optional<Connection> authenticate(Socket dialed, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
-    PeerSocket proving =
-        PeerSocket.dialled(dialled, settings.encryption(), settings.handshakeTimeout());
-    Handshake handshake = new Handshake(proving, settings, identity);
+    PeerSocket peerSocket =
+        PeerSocket.dialed(dialed, settings.encryption(), settings.handshakeTimeout());
+    Handshake handshake = new Handshake(peerSocket, settings, identity);
     Optional<PeerIdentity> other = handshake.dial(address.id(), isWanted);
     if (other.isEmpty()) {
       return Optional.empty();
     }
-    Optional<PeerLinks.Refusal> refusal = handler.admit(address.id(), other.get());
-    if (refusal.isPresent()) {
-      throw new HandshakeException("this server rejected it: " + refusal.get().sentence());
+    Optional<PeerLinks.Rejection> rejection = handler.admit(address.id(), other.get());
+    if (rejection.isPresent()) {
+      throw new HandshakeException("this server rejected it: " + rejection.get().sentence());
     }
-    proving.deadline().cancel();
-    return Optional.of(new Proven(proving.secured(), other.get()));
+    peerSocket.deadline().cancel();
+    return Optional.of(new Connection(peerSocket.secured(), other.get()));
   }
 }

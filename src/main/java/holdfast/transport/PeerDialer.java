@@ -27,10 +27,10 @@ final class PeerDialer {
 
   /// The interval between attempts to replace a silent link, and the minimum connect timeout of
   /// each.
-  private static final Duration REDIAL = Duration.ofMillis(200);
+  private static final Duration REDIAL_INTERVAL = Duration.ofMillis(200);
 
   /// The longest time that a starting server is expected to drop handshakes.
-  private static final Duration START_MAX = Duration.ofSeconds(30);
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
   /// Round-trip times added to the connect timeout when replacing a silent link. The timeout is
   /// short, because the network may recover at any moment.
@@ -38,17 +38,17 @@ final class PeerDialer {
 
   /// How long to wait for a dead peer's inbound link to end. It normally ends at once, and a link
   /// that stays open does not prove that the peer is alive.
-  private static final Duration INBOUND_END_MAX = Duration.ofMillis(200);
+  private static final Duration INBOUND_END_TIMEOUT = Duration.ofMillis(200);
 
   private final PeerLinks.Settings settings;
   private final PeerLinks.PeerAddress address;
   private final PeerConnector connector;
   private final PeerLinks.Handler handler;
-  private final PeerLinks.Places places;
+  private final PeerLinks.AlternateAddresses alternates;
   private final Inbound inbound;
-  private final Optional<PeerDialer> before;
+  private final Optional<PeerDialer> predecessor;
   private final Thread thread;
-  private final Semaphore hurry = new Semaphore(0);
+  private final Semaphore wakeUp = new Semaphore(0);
 
   private volatile boolean stopped;
 
@@ -60,19 +60,19 @@ final class PeerDialer {
   private final PeerLinkLog linkLog;
 
   // Owned by the dialer's thread.
-  private Duration delay = Duration.ZERO;
+  private Duration backoff = Duration.ZERO;
 
   /// The back-off after a short-lived link, so that a flapping link does not cause a busy loop.
-  private Duration flapDelay = Duration.ZERO;
+  private Duration flapBackoff = Duration.ZERO;
 
   /// When the peer started to close connections in the middle of the handshake.
   private OptionalLong startingSinceNanos = OptionalLong.empty();
 
   /// The alternate address that was tried last.
-  private Optional<PeerLinks.PeerAddress> tried = Optional.empty();
+  private Optional<PeerLinks.PeerAddress> lastAlternate = Optional.empty();
 
   /// The boot id of the peer whose link was lost, until that process is known to be alive or dead.
-  private Optional<String> missing = Optional.empty();
+  private Optional<String> lostBootId = Optional.empty();
 
   /// Looks up the link that a peer has dialed.
   interface Inbound {
@@ -87,16 +87,16 @@ final class PeerDialer {
       PeerLinks.PeerAddress address,
       Supplier<PeerIdentity> identity,
       PeerLinks.Handler handler,
-      PeerLinks.Places places,
+      PeerLinks.AlternateAddresses alternates,
       Inbound inbound,
       Optional<PeerDialer> before) {
-    this.before = before;
+    this.predecessor = before;
     this.inbound = inbound;
     this.settings = settings;
     this.address = address;
     this.connector = new PeerConnector(settings, address, identity, handler);
     this.handler = handler;
-    this.places = places;
+    this.alternates = alternates;
     this.linkLog = new PeerLinkLog(address, System.nanoTime());
     thread =
         ProcessEnd.criticalThread("peer-" + address.id() + "-dialer")
@@ -114,8 +114,8 @@ final class PeerDialer {
 
   /// Returns the identity of the peer while its link is open and not silent. An open link is not
   /// enough: a machine that crashes does not close its connections.
-  Optional<PeerIdentity> answering() {
-    return link.filter(open -> !isDoubted(open)).flatMap(_ -> linked);
+  Optional<PeerIdentity> respondingPeer() {
+    return link.filter(open -> !isSuspected(open)).flatMap(_ -> linked);
   }
 
   /// Queues a frame for the next `flush`. Returns false if there is no link, or if its queue is
@@ -131,13 +131,13 @@ final class PeerDialer {
   }
 
   /// Skips the current back-off, because the peer's state may have changed.
-  void hurry() {
-    hurry.release();
+  void wakeUp() {
+    wakeUp.release();
   }
 
   void stop() {
     stopped = true;
-    hurry.release();
+    wakeUp.release();
     link.ifPresent(open -> open.close("the dialer was stopped"));
     connector.stop();
   }
@@ -148,8 +148,8 @@ final class PeerDialer {
 
   private void dialLoop() {
     try {
-      if (before.isPresent()) {
-        before.get().join();
+      if (predecessor.isPresent()) {
+        predecessor.get().join();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -157,10 +157,10 @@ final class PeerDialer {
     }
     while (!stopped) {
       try {
-        pause();
+        awaitBackoff();
         dialOnce();
       } catch (RuntimeException | Error e) {
-        delay = doubled(delay);
+        backoff = nextBackoff(backoff);
         log.error("internal error: closed the link to server {}", address.id(), e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -169,17 +169,17 @@ final class PeerDialer {
     }
   }
 
-  private void pause() throws InterruptedException {
-    if (delay.isZero()) {
-      hurry.drainPermits();
-    } else if (hurry.tryAcquire(delay.toNanos(), TimeUnit.NANOSECONDS)) {
-      hurry.drainPermits();
+  private void awaitBackoff() throws InterruptedException {
+    if (backoff.isZero()) {
+      wakeUp.drainPermits();
+    } else if (wakeUp.tryAcquire(backoff.toNanos(), TimeUnit.NANOSECONDS)) {
+      wakeUp.drainPermits();
     }
   }
 
   private void dialOnce() throws InterruptedException {
     try {
-      keepAll(connector.connect(settings.connectTimeout(), () -> true));
+      monitorAll(connector.connect(settings.connectTimeout(), () -> true));
       return;
     } catch (ConnectException e) {
       startingSinceNanos = OptionalLong.empty();
@@ -189,12 +189,12 @@ final class PeerDialer {
           Level.INFO,
           "connection refused: its process is not running",
           new PeerLinks.NoLink(false, ServerStatus.DOWN));
-      delay = doubled(delay);
-      if (missing.isPresent()) {
+      backoff = nextBackoff(backoff);
+      if (lostBootId.isPresent()) {
         // Deliver the peer's remaining frames first. If they came later, the peer would appear
         // alive.
         awaitInboundEnd();
-        died();
+        reportDeath();
       }
     } catch (HandshakeException e) {
       onHandshakeFailed(e);
@@ -209,17 +209,18 @@ final class PeerDialer {
               "cannot be reached at %s port %d (%s): check its machine, its firewall and the network"
                   .formatted(address.host(), address.port(), reason)));
       // A timeout has already taken long enough, so no further back-off is needed.
-      delay = isTimeout ? settings.retryMin() : doubled(delay);
+      backoff = isTimeout ? settings.retryMin() : nextBackoff(backoff);
     }
-    keepAll(
-        elsewhere(places.elsewhere(address.id(), false)).or(() -> elsewhere(Optional.of(address))));
+    monitorAll(
+        tryAlternate(alternates.alternate(address.id(), false))
+            .or(() -> tryAlternate(Optional.of(address))));
   }
 
   private void onHandshakeFailed(HandshakeException e) {
     boolean mayBeStarting = e.kind() == HandshakeException.Kind.POSSIBLY_STARTING;
-    if (mayBeStarting && e.refused().isPresent()) {
+    if (mayBeStarting && e.rejected().isPresent()) {
       report(Level.INFO, e.getMessage(), new PeerLinks.NoLink(true, "is starting"));
-    } else if (mayBeStarting && startsSinceShort()) {
+    } else if (mayBeStarting && isWithinStartupTimeout()) {
       String state = "is starting or stopping, or runs another version of Holdfast";
       report(Level.INFO, e.getMessage(), new PeerLinks.NoLink(true, state));
     } else {
@@ -227,73 +228,76 @@ final class PeerDialer {
       String state = ServerStatus.RUNS + ", but is not linked: " + e.getMessage();
       report(Level.WARN, e.getMessage(), new PeerLinks.NoLink(true, state));
     }
-    delay = doubled(delay);
-    e.refused()
-        .ifPresent(refused -> handler.onRefused(address.id(), refused.refusal(), refused.by()));
+    backoff = nextBackoff(backoff);
+    e.rejected()
+        .ifPresent(
+            rejected -> handler.onRejected(address.id(), rejected.rejection(), rejected.by()));
   }
 
   /// Waits briefly until all frames on the peer's inbound link have been delivered.
   private void awaitInboundEnd() throws InterruptedException {
     Optional<InboundLink> last = inbound.from(address.id());
-    if (last.isPresent() && !last.get().awaitEnd(INBOUND_END_MAX)) {
+    if (last.isPresent() && !last.get().awaitEnd(INBOUND_END_TIMEOUT)) {
       log.debug(
           "the link from server {} is still open although its process has exited", address.id());
     }
   }
 
-  private void keepAll(Optional<PeerConnector.Proven> first) throws InterruptedException {
-    Optional<PeerConnector.Proven> next = first;
+  private void monitorAll(Optional<PeerConnector.Connection> first) throws InterruptedException {
+    Optional<PeerConnector.Connection> next = first;
     while (next.isPresent()) {
-      next = keep(next.get());
+      next = monitor(next.get());
     }
   }
 
   /// Tries to reach the peer at an alternate address. If the peer authenticates there, that address
   /// is dialed from now on.
-  private Optional<PeerConnector.Proven> elsewhere(Optional<PeerLinks.PeerAddress> place) {
+  private Optional<PeerConnector.Connection> tryAlternate(
+      Optional<PeerLinks.PeerAddress> candidate) {
     PeerLinks.PeerAddress before = connector.address();
-    if (stopped || place.isEmpty() || place.get().equals(before)) {
+    if (stopped || candidate.isEmpty() || candidate.get().equals(before)) {
       return Optional.empty();
     }
-    connector.to(place.get());
+    connector.setAddress(candidate.get());
     try {
-      Optional<PeerConnector.Proven> found =
+      Optional<PeerConnector.Connection> found =
           connector.connect(settings.connectTimeout(), () -> true);
-      linkLog.onMoved(place.get());
+      linkLog.onMoved(candidate.get());
       return found;
     } catch (HandshakeException e) {
-      e.refused()
-          .ifPresent(refused -> handler.onRefused(address.id(), refused.refusal(), refused.by()));
-      log.debug("no link to server {} at {}: {}", address.id(), place.get(), e.getMessage());
+      e.rejected()
+          .ifPresent(
+              rejected -> handler.onRejected(address.id(), rejected.rejection(), rejected.by()));
+      log.debug("no link to server {} at {}: {}", address.id(), candidate.get(), e.getMessage());
     } catch (IOException e) {
-      log.debug("cannot reach server {} at {}: {}", address.id(), place.get(), e.getMessage());
+      log.debug("cannot reach server {} at {}: {}", address.id(), candidate.get(), e.getMessage());
     }
-    connector.to(before);
+    connector.setAddress(before);
     return Optional.empty();
   }
 
   /// Returns whether the peer has behaved like a starting server for less than `STARTUP_TIMEOUT`.
-  private boolean startsSinceShort() {
+  private boolean isWithinStartupTimeout() {
     long now = System.nanoTime();
     startingSinceNanos = OptionalLong.of(startingSinceNanos.orElse(now));
-    return now - startingSinceNanos.getAsLong() < START_MAX.toNanos();
+    return now - startingSinceNanos.getAsLong() < STARTUP_TIMEOUT.toNanos();
   }
 
   /// Reports the link as up and monitors it until it ends. Returns its replacement if the link went
   /// silent and a new connection succeeded.
-  private Optional<PeerConnector.Proven> keep(PeerConnector.Proven proven)
+  private Optional<PeerConnector.Connection> monitor(PeerConnector.Connection connection)
       throws InterruptedException {
     startingSinceNanos = OptionalLong.empty();
-    tried = Optional.empty();
-    PeerIdentity other = proven.other();
-    boolean restarted = missing.isPresent() && !missing.get().equals(other.bootId());
+    lastAlternate = Optional.empty();
+    PeerIdentity other = connection.other();
+    boolean restarted = lostBootId.isPresent() && !lostBootId.get().equals(other.bootId());
     if (restarted) {
-      died();
+      reportDeath();
     }
-    missing = Optional.empty();
-    long begun = System.nanoTime();
-    OutboundLink opened = new OutboundLink(address.id(), other, proven.socket(), settings);
-    Optional<PeerConnector.Proven> next = Optional.empty();
+    lostBootId = Optional.empty();
+    long startNanos = System.nanoTime();
+    OutboundLink opened = new OutboundLink(address.id(), other, connection.socket(), settings);
+    Optional<PeerConnector.Connection> next = Optional.empty();
     try {
       link = Optional.of(opened);
       linked = Optional.of(other);
@@ -301,35 +305,36 @@ final class PeerDialer {
         return next;
       }
       linkLog.onLinked(restarted, System.nanoTime());
-      handler.onLinkUp(address.id(), reached(other));
+      handler.onLinkUp(address.id(), withVerifiedAddress(other));
       next = awaitEnd(opened);
       if (!stopped) {
         String why = opened.endReason().orElse("it stopped responding");
-        linkLog.onEnded(why, hasLasted(begun), System.nanoTime());
+        linkLog.onEnded(why, hasLasted(startNanos), System.nanoTime());
       }
       return next;
     } finally {
       opened.close("replaced by a new connection");
-      missing = Optional.of(other.bootId());
+      lostBootId = Optional.of(other.bootId());
       if (next.filter(to -> to.other().bootId().equals(other.bootId())).isEmpty()) {
         link = Optional.empty();
         linked = Optional.empty();
         handler.onLinkDown(address.id());
       }
-      boolean lasted = hasLasted(begun);
-      delay = lasted ? Duration.ZERO : flapDelay;
-      flapDelay = lasted ? Duration.ZERO : doubled(flapDelay);
+      boolean lasted = hasLasted(startNanos);
+      backoff = lasted ? Duration.ZERO : flapBackoff;
+      flapBackoff = lasted ? Duration.ZERO : nextBackoff(flapBackoff);
     }
   }
 
   /// Returns the peer's identity, without its advertised address unless this server reached it
   /// there.
-  private PeerIdentity reached(PeerIdentity other) {
-    PeerLinks.PeerAddress place = connector.address();
+  private PeerIdentity withVerifiedAddress(PeerIdentity other) {
+    PeerLinks.PeerAddress candidate = connector.address();
     boolean isThere =
         other
             .address()
-            .filter(own -> own.host().equals(place.host()) && own.peerPort() == place.port())
+            .filter(
+                own -> own.host().equals(candidate.host()) && own.peerPort() == candidate.port())
             .isPresent();
     return isThere ? other : other.at(Optional.empty());
   }
@@ -337,37 +342,38 @@ final class PeerDialer {
   /// Waits until the link ends or is replaced. While the link is silent, also dials a new
   /// connection, because TCP's exponential back-off can double the length of an outage. The
   /// connection that works first is kept.
-  private Optional<PeerConnector.Proven> awaitEnd(OutboundLink opened) throws InterruptedException {
+  private Optional<PeerConnector.Connection> awaitEnd(OutboundLink opened)
+      throws InterruptedException {
     while (true) {
-      long untilDoubt = settings.silenceDoubted().toNanos() - silentNanos(opened);
-      Optional<PeerLinks.PeerAddress> named = places.elsewhere(address.id(), true);
-      if (!named.equals(tried)) {
-        tried = named;
-        Optional<PeerConnector.Proven> there = elsewhere(named);
+      long untilSuspected = settings.suspectAfter().toNanos() - silentNanos(opened);
+      Optional<PeerLinks.PeerAddress> advertised = alternates.alternate(address.id(), true);
+      if (!advertised.equals(lastAlternate)) {
+        lastAlternate = advertised;
+        Optional<PeerConnector.Connection> there = tryAlternate(advertised);
         if (there.isPresent()) {
           return there;
         }
       }
-      if (opened.awaitEnd(Math.max(untilDoubt, REDIAL.toNanos()))) {
+      if (opened.awaitEnd(Math.max(untilSuspected, REDIAL_INTERVAL.toNanos()))) {
         return Optional.empty();
       }
-      Optional<PeerConnector.Proven> next =
-          isDoubted(opened) || mayBeStalled(opened) ? dialBeside(opened) : Optional.empty();
+      Optional<PeerConnector.Connection> next =
+          isSuspected(opened) || mayBeStalled(opened) ? dialReplacement(opened) : Optional.empty();
       if (next.isPresent()) {
         return next;
       }
     }
   }
 
-  private boolean isDoubted(OutboundLink open) {
-    return silentNanos(open) >= settings.silenceDoubted().toNanos();
+  private boolean isSuspected(OutboundLink open) {
+    return silentNanos(open) >= settings.suspectAfter().toNanos();
   }
 
   /// Returns whether the link may have stopped delivering frames although liveness signals arrive.
   /// Probes count only while there is an inbound link on which the peer can respond.
   private boolean mayBeStalled(OutboundLink open) {
     return open.mayBeBackedOff()
-        || open.isUnanswered(
+        || open.isProbeOverdue(
             inbound
                 .from(address.id())
                 .map(InboundLink::respondedNanos)
@@ -375,18 +381,21 @@ final class PeerDialer {
   }
 
   private static long silentNanos(OutboundLink open) {
-    return System.nanoTime() - open.heardNanos();
+    return System.nanoTime() - open.lastSignalNanos();
   }
 
-  private Optional<PeerConnector.Proven> dialBeside(OutboundLink silent)
+  private Optional<PeerConnector.Connection> dialReplacement(OutboundLink silent)
       throws InterruptedException {
-    long begun = System.nanoTime();
-    Duration within = connector.roundTrip().multipliedBy(CONNECT_ROUND_TRIPS).plus(REDIAL);
+    long startNanos = System.nanoTime();
+    Duration timeout =
+        connector.roundTrip().multipliedBy(CONNECT_ROUND_TRIPS).plus(REDIAL_INTERVAL);
     try {
       return connector.connectEagerly(
-          within.compareTo(settings.connectTimeout()) < 0 ? within : settings.connectTimeout(),
-          () -> silent.endReason().isEmpty() && places.elsewhere(address.id(), true).equals(tried),
-          () -> silent.heardNanos() - begun < 0 || mayBeStalled(silent));
+          timeout.compareTo(settings.connectTimeout()) < 0 ? timeout : settings.connectTimeout(),
+          () ->
+              silent.endReason().isEmpty()
+                  && alternates.alternate(address.id(), true).equals(lastAlternate),
+          () -> silent.lastSignalNanos() - startNanos < 0 || mayBeStalled(silent));
     } catch (ConnectException e) {
       // The peer's process is gone, and the outage kept its machine from closing the link.
       silent.close("it stopped responding, and new connections are refused");
@@ -396,16 +405,16 @@ final class PeerDialer {
     return Optional.empty();
   }
 
-  private boolean hasLasted(long begunNanos) {
-    return System.nanoTime() - begunNanos >= settings.retryMax().toNanos();
+  private boolean hasLasted(long startNanos) {
+    return System.nanoTime() - startNanos >= settings.retryMax().toNanos();
   }
 
-  private void died() {
-    missing = Optional.empty();
+  private void reportDeath() {
+    lostBootId = Optional.empty();
     handler.onPeerDied(address.id());
   }
 
-  private Duration doubled(Duration before) {
+  private Duration nextBackoff(Duration before) {
     Duration next = before.isZero() ? settings.retryMin() : before.multipliedBy(2);
     return next.compareTo(settings.retryMax()) > 0 ? settings.retryMax() : next;
   }

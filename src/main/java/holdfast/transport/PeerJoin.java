@@ -21,14 +21,18 @@ public final class PeerJoin {
   /// @return the member's response: acceptance or rejection
   /// @throws IOException if the member does not respond or fails to authenticate; the message is
   ///   meant for the operator
-  public static HandshakeFrame ask(
-      PeerLinks.Settings settings, PeerIdentity identity, PeerLinks.PeerAddress member, Own own)
+  public static HandshakeFrame request(
+      PeerLinks.Settings settings,
+      PeerIdentity identity,
+      PeerLinks.PeerAddress member,
+      OwnAddress own)
       throws IOException {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      PeerSocket proving =
-          connect(socket, settings, member, settings.handshakeTimeout().plus(PeerLinks.JOIN_MAX));
-      return Handshake.ofNewcomer(proving, settings, () -> identity)
-          .askToJoin(own.host(), own.clientPort(), own.peerPort());
+      PeerSocket peerSocket =
+          connect(
+              socket, settings, member, settings.handshakeTimeout().plus(PeerLinks.JOIN_TIMEOUT));
+      return Handshake.forJoin(peerSocket, settings, () -> identity)
+          .requestJoin(own.host(), own.clientPort(), own.peerPort());
     } catch (HandshakeException e) {
       throw new IOException("%s:%d: %s".formatted(member.host(), member.port(), e.getMessage()), e);
     }
@@ -38,30 +42,30 @@ public final class PeerJoin {
   /// if they are compatible or differ only in the secret.
   ///
   /// @throws IOException if the member does not respond
-  public static Optional<String> difference(
+  public static Optional<String> findIncompatibility(
       PeerLinks.Settings settings, PeerLinks.PeerAddress member) throws IOException {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      PeerSocket proving = connect(socket, settings, member, settings.handshakeTimeout());
+      PeerSocket peerSocket = connect(socket, settings, member, settings.handshakeTimeout());
       return new Handshake(
-              proving,
+              peerSocket,
               settings,
               () -> {
                 throw new IllegalStateException("a compatibility check sends no identity");
               })
-          .difference(member.id());
+          .findIncompatibility(member.id());
     }
   }
 
   private static PeerSocket connect(
-      Socket socket, PeerLinks.Settings settings, PeerLinks.PeerAddress member, Duration within)
+      Socket socket, PeerLinks.Settings settings, PeerLinks.PeerAddress member, Duration timeout)
       throws IOException {
     socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
     socket.connect(
         new InetSocketAddress(member.host(), member.port()),
         (int) settings.connectTimeout().toMillis());
-    return PeerSocket.dialled(socket, settings.encryption(), within);
+    return PeerSocket.dialed(socket, settings.encryption(), timeout);
   }
 
   /// The address at which the joining server can be reached.
-  public record Own(String host, int clientPort, int peerPort) {}
+  public record OwnAddress(String host, int clientPort, int peerPort) {}
 }

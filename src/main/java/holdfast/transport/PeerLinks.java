@@ -57,7 +57,7 @@ public final class PeerLinks implements AutoCloseable {
       Duration silenceMax,
       Duration retryMin,
       Duration retryMax) {
-    private static final int DOUBTED_PERCENT = 12;
+    private static final int SUSPECT_PERCENT = 12;
     private static final int KEEPALIVE_PERCENT = 20;
     private static final int BACKED_OFF_PERCENT = 40;
     private static final int STALL_PERCENT = 60;
@@ -87,8 +87,8 @@ public final class PeerLinks implements AutoCloseable {
 
     /// Returns how long a link may be silent before a replacement is dialed. The link stays open
     /// meanwhile. The default is 600 ms, the minimum election timeout.
-    Duration silenceDoubted() {
-      return percentOfSilenceMax(DOUBTED_PERCENT);
+    Duration suspectAfter() {
+      return percentOfSilenceMax(SUSPECT_PERCENT);
     }
 
     /// Returns the interval between the dialer's keepalives. The default is 1 s.
@@ -98,7 +98,7 @@ public final class PeerLinks implements AutoCloseable {
 
     /// Returns the silence after which a new connection is faster than TCP's next retransmission.
     /// The default is 2 s.
-    Duration silenceBackedOff() {
+    Duration backedOffAfter() {
       return percentOfSilenceMax(BACKED_OFF_PERCENT);
     }
 
@@ -122,31 +122,31 @@ public final class PeerLinks implements AutoCloseable {
   public record PeerAddress(int id, String host, int port) {}
 
   /// Supplies alternate addresses for peers. Called on the links' threads.
-  public interface Places {
+  public interface AlternateAddresses {
     /// Called when `peer` has dialed this server and authenticated itself.
-    void onArrived(int peer, PeerIdentity identity);
+    void onPeerConnected(int peer, PeerIdentity identity);
 
     /// Returns another address at which `peer` may be reachable.
     ///
     /// @param isLinked whether there is a link to the peer; if so, only an address that the peer
     ///   itself has advertised is worth trying
-    Optional<PeerAddress> elsewhere(int peer, boolean isLinked);
+    Optional<PeerAddress> alternate(int peer, boolean isLinked);
   }
 
-  private static final Places NO_OTHERS =
-      new Places() {
+  private static final AlternateAddresses NO_ALTERNATES =
+      new AlternateAddresses() {
         @Override
-        public void onArrived(int peer, PeerIdentity identity) {}
+        public void onPeerConnected(int peer, PeerIdentity identity) {}
 
         @Override
-        public Optional<PeerAddress> elsewhere(int peer, boolean isLinked) {
+        public Optional<PeerAddress> alternate(int peer, boolean isLinked) {
           return Optional.empty();
         }
       };
 
   /// The reason for rejecting an authenticated server. `sentence` tells that server's operator what
   /// to do.
-  public record Refusal(String code, String sentence) {
+  public record Rejection(String code, String sentence) {
     /// The rejecting server is still opening its data.
     public static final String STARTING = "STARTING";
 
@@ -171,7 +171,7 @@ public final class PeerLinks implements AutoCloseable {
   public interface Handler {
     /// Decides whether to link with an authenticated server. An empty result admits it. Called on
     /// both sides of a link.
-    Optional<Refusal> admit(int peer, PeerIdentity identity);
+    Optional<Rejection> admit(int peer, PeerIdentity identity);
 
     /// Handles frames that arrived together on `peer`'s authenticated link, regardless of their
     /// `server_id`. The frames of one peer arrive in order. While this method blocks, the link is
@@ -202,11 +202,11 @@ public final class PeerLinks implements AutoCloseable {
     /// Called when an authenticated peer rejects this server.
     ///
     /// @param by the peer's identity, if it belongs to a cluster
-    void onRefused(int peer, Refusal refusal, Optional<PeerIdentity> by);
+    void onRejected(int peer, Rejection rejection, Optional<PeerIdentity> by);
 
     /// Called when an authenticated server asks to become a member. The response ends the
     /// connection.
-    CompletableFuture<HandshakeFrame> onJoin(int newcomer, HandshakeFrame.Join join);
+    CompletableFuture<HandshakeFrame> onJoin(int joiner, HandshakeFrame.Join join);
   }
 
   private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
@@ -215,24 +215,24 @@ public final class PeerLinks implements AutoCloseable {
   private static final int CONNECTIONS_MAX = 512;
 
   /// Estimated memory of an unauthenticated connection, including TLS.
-  private static final int PROVING_BYTES = 64 << 10;
+  private static final int HANDSHAKE_BYTES = 64 << 10;
 
   /// Unauthenticated connections may use 1/n of the heap and three quarters of `CONNECTIONS_MAX`.
   /// Beyond that, some are evicted to admit new ones.
-  private static final int PROVING_OF_HEAP = 16;
+  private static final int HANDSHAKE_HEAP_DIVISOR = 16;
 
-  private static final int PROVING_MAX = CONNECTIONS_MAX / 4 * 3;
+  private static final int HANDSHAKES_MAX = CONNECTIONS_MAX / 4 * 3;
 
   /// How long a joining server waits for the response.
-  static final Duration JOIN_MAX = Duration.ofSeconds(12);
+  static final Duration JOIN_TIMEOUT = Duration.ofSeconds(12);
 
   private final Settings settings;
   private final Supplier<PeerIdentity> identity;
   private final Handler handler;
-  private final Places places;
+  private final AlternateAddresses alternates;
   private final ConcurrentHashMap<Integer, PeerDialer> dialers = new ConcurrentHashMap<>();
   private final Map<Integer, InboundLink> inbound = new ConcurrentHashMap<>();
-  private final ConnectionBudget strangers = budget(Runtime.getRuntime().maxMemory());
+  private final ConnectionBudget handshakeBudget = budget(Runtime.getRuntime().maxMemory());
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
   /// Logs each distinct warning about unauthenticated connections at most once per hour.
@@ -247,13 +247,16 @@ public final class PeerLinks implements AutoCloseable {
   /// @param identity supplies this server's current identity, which is sent only to authenticated
   ///   servers
   public PeerLinks(Settings settings, Supplier<PeerIdentity> identity, Handler handler) {
-    this(settings, identity, handler, NO_OTHERS);
+    this(settings, identity, handler, NO_ALTERNATES);
   }
 
   /// Creates links that also try alternate addresses.
   public PeerLinks(
-      Settings settings, Supplier<PeerIdentity> identity, Handler handler, Places places) {
-    this.places = places;
+      Settings settings,
+      Supplier<PeerIdentity> identity,
+      Handler handler,
+      AlternateAddresses alternates) {
+    this.alternates = alternates;
     this.settings = settings;
     this.identity = identity;
     this.handler = handler;
@@ -270,7 +273,7 @@ public final class PeerLinks implements AutoCloseable {
                 "peer-accepted",
                 ServerSockets.open(host, port),
                 new ThreadPerConnection(
-                    new ConnectionLimit(strangers, CONNECTIONS_MAX),
+                    new ConnectionLimit(handshakeBudget, CONNECTIONS_MAX),
                     Thread.ofPlatform().name("peer-accepted").daemon().factory(),
                     this::serve,
                     _ -> {})));
@@ -302,7 +305,7 @@ public final class PeerLinks implements AutoCloseable {
               address,
               identity,
               handler,
-              places,
+              alternates,
               peer -> Optional.ofNullable(inbound.get(peer)),
               Optional.ofNullable(before));
       dialers.put(address.id(), dialer);
@@ -325,7 +328,7 @@ public final class PeerLinks implements AutoCloseable {
   /// Returns the newest frame version that `peer` can read, or 0 if it is not linked.
   public int frameVersion(int peer) {
     PeerDialer dialer = dialers.get(peer);
-    return dialer == null ? 0 : dialer.answering().map(PeerIdentity::frameVersion).orElse(0);
+    return dialer == null ? 0 : dialer.respondingPeer().map(PeerIdentity::frameVersion).orElse(0);
   }
 
   /// Starts writing the queued frames of all links. Never blocks.
@@ -360,7 +363,8 @@ public final class PeerLinks implements AutoCloseable {
   }
 
   private static ConnectionBudget budget(long heapBytes) {
-    long bytesMax = Math.min(heapBytes / PROVING_OF_HEAP, (long) PROVING_MAX * PROVING_BYTES);
+    long bytesMax =
+        Math.min(heapBytes / HANDSHAKE_HEAP_DIVISOR, (long) HANDSHAKES_MAX * HANDSHAKE_BYTES);
     return new ConnectionBudget(bytesMax, bytesMax);
   }
 
@@ -371,33 +375,33 @@ public final class PeerLinks implements AutoCloseable {
     String remote = Origin.address(socket);
     String host = socket.getInetAddress().getHostAddress();
     try (socket;
-        ConnectionBudget.Reservation reservation = strangers.open(Origin.of(socket))) {
+        ConnectionBudget.Reservation reservation = handshakeBudget.open(Origin.of(socket))) {
       sockets.add(socket);
       reservation.onEvict(() -> SecuredSocket.close(socket));
-      reservation.addOverhead(PROVING_BYTES);
+      reservation.addOverhead(HANDSHAKE_BYTES);
       if (closed) {
         return;
       }
       socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
       socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
       ReadProgress input = new ReadProgress(socket.getInputStream());
-      PeerSocket proving =
+      PeerSocket peerSocket =
           PeerSocket.accepted(socket, input, settings.encryption(), settings.handshakeTimeout());
-      Handshake handshake = new Handshake(proving, settings, identity);
-      Handshake.Arrived arrived =
+      Handshake handshake = new Handshake(peerSocket, settings, identity);
+      Handshake.Accepted accepted =
           handshake.accept(
-              (peer, other) -> copyRefusal(peer, other).or(() -> handler.admit(peer, other)));
+              (peer, other) -> rejectIfCopy(peer, other).or(() -> handler.admit(peer, other)));
       reservation.close();
-      proving.deadline().cancel();
-      if (arrived.join().isPresent()) {
-        handshake.answer(join(arrived.peer(), arrived.join().get()));
+      peerSocket.deadline().cancel();
+      if (accepted.join().isPresent()) {
+        handshake.respond(join(accepted.peer(), accepted.join().get()));
         return;
       }
-      places.onArrived(arrived.peer(), arrived.identity());
+      alternates.onPeerConnected(accepted.peer(), accepted.identity());
       InboundLink link =
           new InboundLink(
-              arrived.peer(), proving.secured(), input, settings, () -> expectsBytes(arrived));
-      receive(arrived, link, handshake.frames(), host);
+              accepted.peer(), peerSocket.secured(), input, settings, () -> expectsBytes(accepted));
+      receive(accepted, link, handshake.frames(), host);
     } catch (HandshakeException e) {
       // Omit the port: it differs on each attempt, which would defeat the log throttle.
       warn("no link from %s: %s".formatted(host, e.getMessage()));
@@ -412,27 +416,27 @@ public final class PeerLinks implements AutoCloseable {
 
   /// Rejects a process other than the one that responds at the peer's address. Otherwise a stale
   /// copy of the peer's data directory on another machine could take over the peer's links.
-  private Optional<Refusal> copyRefusal(int peer, PeerIdentity other) {
+  private Optional<Rejection> rejectIfCopy(int peer, PeerIdentity other) {
     PeerDialer dialer = dialers.get(peer);
     return dialer == null
         ? Optional.empty()
         : dialer
-            .answering()
+            .respondingPeer()
             .filter(real -> !real.bootId().equals(other.bootId()))
             .map(_ ->
-                new Refusal(
-                    Refusal.COPY,
+                new Rejection(
+                    Rejection.COPY,
                     "server %d is already running at %s:%d, and this server uses a copy of its data: stop this server and delete its data directory"
                         .formatted(peer, dialer.address().host(), dialer.address().port())));
   }
 
-  private HandshakeFrame join(int newcomer, HandshakeFrame.Join join) throws InterruptedException {
+  private HandshakeFrame join(int joiner, HandshakeFrame.Join join) throws InterruptedException {
     try {
-      return handler.onJoin(newcomer, join).get(JOIN_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      return handler.onJoin(joiner, join).get(JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       log.warn(
           "the join request of server {} got no response from the cluster: {}",
-          newcomer,
+          joiner,
           e.toString());
       return new HandshakeFrame.JoinRejected("TIMEOUT", "the cluster did not respond in time");
     }
@@ -440,9 +444,10 @@ public final class PeerLinks implements AutoCloseable {
 
   /// Delivers the frames of an authenticated link until it ends. Closes the peer's older link
   /// first, so that frames stay in order.
-  private void receive(Handshake.Arrived arrived, InboundLink link, LineReader frames, String from)
+  private void receive(
+      Handshake.Accepted accepted, InboundLink link, LineReader frames, String from)
       throws IOException, InterruptedException {
-    int peer = arrived.peer();
+    int peer = accepted.peer();
     InboundLink older = inbound.put(peer, link);
     try {
       if (older != null) {
@@ -452,27 +457,27 @@ public final class PeerLinks implements AutoCloseable {
       Thread.currentThread().setName("peer-" + peer + "-reader");
       handler.onInbound(peer, Optional.of(from));
       // A peer that dials this server is listening again, so dial it at once.
-      hurry(peer);
-      link.read(frames, lines -> handler.onFrames(peer, arrived.identity().memberKey(), lines));
+      wakeUpDialer(peer);
+      link.read(frames, lines -> handler.onFrames(peer, accepted.identity().memberKey(), lines));
     } finally {
       handler.onInbound(peer, Optional.empty());
       inbound.remove(peer, link);
       link.onEnded();
-      hurry(peer);
+      wakeUpDialer(peer);
     }
   }
 
   /// Returns whether a peer is expected to send something in every keepalive interval. A peer
   /// without keepalive support responds to probes, but only if this server has a link to send them
   /// on.
-  private boolean expectsBytes(Handshake.Arrived from) {
+  private boolean expectsBytes(Handshake.Accepted from) {
     return from.identity().usesKeepalives() || frameVersion(from.peer()) > 0;
   }
 
-  private void hurry(int peer) {
+  private void wakeUpDialer(int peer) {
     PeerDialer dialer = dialers.get(peer);
     if (dialer != null) {
-      dialer.hurry();
+      dialer.wakeUp();
     }
   }
 

@@ -23,18 +23,18 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
   private static final int BINDING_BYTES = 32;
 
   /// Wraps a socket without TLS.
-  static PeerSocket plain(Socket socket, Duration within) throws IOException {
-    return new PeerSocket(SecuredSocket.plain(socket), new Deadline(socket, within));
+  static PeerSocket plain(Socket socket, Duration timeout) throws IOException {
+    return new PeerSocket(SecuredSocket.plain(socket), new Deadline(socket, timeout));
   }
 
   /// Wraps a socket that this server has connected, and starts TLS if the peer is on another
   /// machine.
-  static PeerSocket dialled(Socket socket, PeerEncryption encryption, Duration within)
+  static PeerSocket dialed(Socket socket, PeerEncryption encryption, Duration timeout)
       throws IOException {
-    if (encryption.isHere().test(socket.getInetAddress())) {
-      return plain(socket, within);
+    if (encryption.isLocal().test(socket.getInetAddress())) {
+      return plain(socket, timeout);
     }
-    Deadline deadline = new Deadline(socket, within);
+    Deadline deadline = new Deadline(socket, timeout);
     try {
       return new PeerSocket(encryption.dial(socket), deadline);
     } catch (IOException e) {
@@ -50,16 +50,16 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
   ///
   /// @throws HandshakeException if the peer and this server disagree about TLS
   /// @throws EOFException if the peer sends nothing, as a port scan does
-  static PeerSocket accepted(Socket socket, PeerEncryption encryption, Duration within)
+  static PeerSocket accepted(Socket socket, PeerEncryption encryption, Duration timeout)
       throws IOException, HandshakeException {
-    return accepted(socket, socket.getInputStream(), encryption, within);
+    return accepted(socket, socket.getInputStream(), encryption, timeout);
   }
 
   /// Wraps an accepted socket whose input is read through `input`.
   static PeerSocket accepted(
-      Socket socket, InputStream input, PeerEncryption encryption, Duration within)
+      Socket socket, InputStream input, PeerEncryption encryption, Duration timeout)
       throws IOException, HandshakeException {
-    Deadline deadline = new Deadline(socket, within);
+    Deadline deadline = new Deadline(socket, timeout);
     try {
       return new PeerSocket(secure(socket, input, encryption), deadline);
     } catch (IOException e) {
@@ -83,7 +83,7 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
       }
       return encryption.accept(socket, in);
     }
-    if (canEncrypt && !encryption.isHere().test(socket.getInetAddress())) {
+    if (canEncrypt && !encryption.isLocal().test(socket.getInetAddress())) {
       throw new HandshakeException(
           "it does not use TLS. If it is a Holdfast server, run the same version on all servers");
     }
@@ -109,7 +109,7 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
     private final ScheduledFuture<?> timer;
     private volatile boolean hasPassed;
 
-    Deadline(Socket socket, Duration within) {
+    Deadline(Socket socket, Duration timeout) {
       timer =
           ForkJoinPool.commonPool()
               .schedule(
@@ -117,7 +117,7 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
                     hasPassed = true;
                     SecuredSocket.close(socket);
                   },
-                  within.toNanos(),
+                  timeout.toNanos(),
                   TimeUnit.NANOSECONDS);
     }
 

@@ -50,20 +50,21 @@ public final class ServerSockets {
         server.setOption(StandardSocketOptions.SO_REUSEPORT, true);
       }
       server.bind(new InetSocketAddress(address, port), BACKLOG);
-      onlyHere(host, address).ifPresent(why -> log.warn("port {}: {}", port, why));
+      loopbackWarning(host, address).ifPresent(why -> log.warn("port {}: {}", port, why));
     } catch (IOException e) {
       server.close();
-      boolean ours =
+      boolean isLocal =
           address.isAnyLocalAddress() || NetworkInterface.getByInetAddress(address) != null;
-      String why = ours ? whyClosed(host, port, e) : host + " is not an address of this machine";
-      BindException sentence = new BindException(why);
-      sentence.initCause(e);
-      throw sentence;
+      String why =
+          isLocal ? explainBindFailure(host, port, e) : host + " is not an address of this machine";
+      BindException explained = new BindException(why);
+      explained.initCause(e);
+      throw explained;
     }
   }
 
   /// Explains why a port on a local address cannot be opened.
-  static String whyClosed(String host, int port, IOException cause) {
+  static String explainBindFailure(String host, int port, IOException cause) {
     String name = "port " + port + " on " + host;
     // Java throws BindException for both causes, and only the system's message distinguishes them.
     if (String.valueOf(cause.getMessage()).startsWith("Permission denied")) {
@@ -77,9 +78,10 @@ public final class ServerSockets {
 
   /// Returns a warning if a host name unexpectedly resolves to a loopback address. Debian maps the
   /// machine's own name to 127.0.1.1.
-  static Optional<String> onlyHere(String host, InetAddress address) {
-    boolean meant = host.equalsIgnoreCase("localhost") || host.equals(address.getHostAddress());
-    return address.isLoopbackAddress() && !meant && !host.contains(":")
+  static Optional<String> loopbackWarning(String host, InetAddress address) {
+    boolean isIntended =
+        host.equalsIgnoreCase("localhost") || host.equals(address.getHostAddress());
+    return address.isLoopbackAddress() && !isIntended && !host.contains(":")
         ? Optional.of(
             "%s resolves to %s on this machine, which other machines cannot reach: correct /etc/hosts, or configure the IP address instead of the name"
                 .formatted(host, address.getHostAddress()))

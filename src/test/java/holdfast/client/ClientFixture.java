@@ -20,10 +20,10 @@ abstract class ClientFixture {
   static final ClientTimeouts SHORT_TIMEOUTS =
       timing(Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofSeconds(60));
 
-  FakeCluster world;
+  FakeCluster cluster;
   FakeServer first;
   FakeServer second;
-  final RecordingListener heard = new RecordingListener();
+  final RecordingListener recorded = new RecordingListener();
   private final List<ChatClient> clients = new ArrayList<>();
 
   static ClientTimeouts timing(Duration replyPatience, Duration pingPatience, Duration repeatFor) {
@@ -45,38 +45,38 @@ abstract class ClientFixture {
 
   @BeforeEach
   void startServers() {
-    world = new FakeCluster();
-    world.account("alice", "correct horse");
-    first = world.server("1");
-    second = world.server("2");
+    cluster = new FakeCluster();
+    cluster.account("alice", "correct horse");
+    first = cluster.server("1");
+    second = cluster.server("2");
   }
 
   @AfterEach
   void stopAll() {
     clients.forEach(ChatClient::close);
-    world.close();
+    cluster.close();
   }
 
   /// Opens a client that is not signed in.
-  ChatClient client(ClientTimeouts timing) {
+  ChatClient client(ClientTimeouts timeouts) {
     ChatClient client =
-        ChatClient.open(new ClientSettings(List.of(first.address()), "test", timing), heard);
+        ChatClient.open(new ClientSettings(List.of(first.address()), "test", timeouts), recorded);
     clients.add(client);
     return client;
   }
 
   /// Opens a client and signs in as alice on server 1.
-  ChatClient alice(ClientTimeouts timing) {
-    ChatClient client = client(timing);
+  ChatClient alice(ClientTimeouts timeouts) {
+    ChatClient client = client(timeouts);
     get(client.login("alice", "correct horse"));
-    heard.next(Notice.Connected.class);
+    recorded.next(Notice.Connected.class);
     return client;
   }
 
   /// Waits for a response.
   static <T> T get(CompletableFuture<T> reply) {
     try {
-      return reply.get(FakeServer.PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return reply.get(FakeServer.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw new AssertionError(e.getCause());
     } catch (TimeoutException | InterruptedException e) {
@@ -87,7 +87,7 @@ abstract class ClientFixture {
   /// Waits for a failure.
   static ChatException failure(CompletableFuture<?> reply) {
     try {
-      Object answer = reply.get(FakeServer.PATIENCE_SECONDS, TimeUnit.SECONDS);
+      Object answer = reply.get(FakeServer.TIMEOUT_SECONDS, TimeUnit.SECONDS);
       throw new AssertionError("the request succeeded: " + answer);
     } catch (ExecutionException e) {
       return (ChatException) e.getCause();

@@ -81,10 +81,10 @@ final class DirectClientTest {
         .write(
             ClientCodec.error(
                 Optional.of("2"), ErrorCode.FORBIDDEN, "never", OptionalLong.empty()));
-    ChatException.Refused refusal =
+    ChatException.Rejected refusal =
         assertThrows(
-            ChatException.Refused.class,
-            () -> client.askRepeatedly(HELP, OkPayload.HelpText.class, LONG));
+            ChatException.Rejected.class,
+            () -> client.askWithRetries(HELP, OkPayload.HelpText.class, LONG));
     assertEquals(ErrorCode.FORBIDDEN, refusal.code());
   }
 

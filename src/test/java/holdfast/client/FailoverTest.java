@@ -53,15 +53,15 @@ class FailoverTest extends ClientFixture {
     List<CompletableFuture<OkPayload.Sent>> replies = sendAll(client, "a", "b", "c");
     List<String> before = ids(first, 3);
     first.kill();
-    heard.next(Notice.Lost.class);
+    recorded.next(Notice.Lost.class);
     replies.addAll(sendAll(client, "d"));
     replies.forEach(ClientFixture::get);
     assertEquals(before, ids(second, 3));
-    assertEquals(List.of("a", "b", "c", "d"), world.texts());
-    Notice.FailedOver over = heard.next(Notice.FailedOver.class);
+    assertEquals(List.of("a", "b", "c", "d"), cluster.texts());
+    Notice.FailedOver over = recorded.next(Notice.FailedOver.class);
     assertEquals("1", over.from().serverId());
     assertEquals("2", over.to().serverId());
-    assertEquals(3, over.repeated());
+    assertEquals(3, over.retried());
     assertEquals(0, over.unknown());
   }
 
@@ -74,9 +74,9 @@ class FailoverTest extends ClientFixture {
     ClientSettings settings =
         new ClientSettings(List.of(first.address()), "test", LONG_TIMEOUTS)
             .trusting(ServerTrust.unencrypted());
-    try (ChatClient client = ChatClient.open(settings, heard)) {
+    try (ChatClient client = ChatClient.open(settings, recorded)) {
       assertFalse(client.login("alice", "correct horse").isDone());
-      assertEquals("as the test says", heard.next(Notice.Untrusted.class).why());
+      assertEquals("as the test says", recorded.next(Notice.Untrusted.class).why());
     }
   }
 
@@ -85,7 +85,7 @@ class FailoverTest extends ClientFixture {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script((peer, request) -> {
       if (request instanceof ClientRequest.Send send) {
-        world.take(send, peer.account());
+        cluster.take(send, peer.account());
         first.kill();
         return true;
       }
@@ -94,9 +94,9 @@ class FailoverTest extends ClientFixture {
     OkPayload.Sent sent = get(client.send("#team", "once"));
     assertEquals(1, sent.seq());
     get(client.send("#team", "twice"));
-    assertEquals(List.of("once", "twice"), world.texts());
-    assertEquals(List.of("once", "twice"), heard.texts(2));
-    assertFalse(heard.hasMoreEvents());
+    assertEquals(List.of("once", "twice"), cluster.texts());
+    assertEquals(List.of("once", "twice"), recorded.texts(2));
+    assertFalse(recorded.hasMoreEvents());
   }
 
   /// Later writes must still succeed. A server rejects them until the failed write is retried, so
@@ -112,7 +112,7 @@ class FailoverTest extends ClientFixture {
     assertEquals(
         "i2.3fa9c012.5", first.next(ClientRequest.Send.class).header().since().orElseThrow());
     // Otherwise a new connection to the first server could win the search.
-    first.refuse();
+    first.stopAccepting();
     one.cancel(false);
     get(client.send("#team", "two"));
     assertEquals("two", second.next(ClientRequest.Send.class).text());
@@ -121,13 +121,13 @@ class FailoverTest extends ClientFixture {
   @Test
   void eventsResumeAfterFailover() {
     alice(LONG_TIMEOUTS);
-    world.add("#team", "bob", "one", Optional.empty());
-    assertEquals(List.of("one"), heard.texts(1));
+    cluster.add("#team", "bob", "one", Optional.empty());
+    assertEquals(List.of("one"), recorded.texts(1));
     first.kill();
-    world.add("#team", "bob", "two", Optional.empty());
-    heard.next(Notice.FailedOver.class);
-    world.add("#team", "bob", "three", Optional.empty());
-    assertEquals(List.of("two", "three"), heard.texts(2));
+    cluster.add("#team", "bob", "two", Optional.empty());
+    recorded.next(Notice.FailedOver.class);
+    cluster.add("#team", "bob", "three", Optional.empty());
+    assertEquals(List.of("two", "three"), recorded.texts(2));
     ClientRequest.Login login = second.next(ClientRequest.Login.class);
     assertTrue(login.token().isPresent());
     assertTrue(login.cursor().isPresent());
@@ -140,7 +140,7 @@ class FailoverTest extends ClientFixture {
     OkPayload.Sent sent = get(client.send("#team", "hello?"));
     assertEquals(1, sent.seq());
     first.next(ClientRequest.Ping.class);
-    assertEquals("2", heard.next(Notice.FailedOver.class).to().serverId());
+    assertEquals("2", recorded.next(Notice.FailedOver.class).to().serverId());
     assertTrue(first.peers().isEmpty(), "the silent connection is still open");
   }
 
@@ -148,23 +148,23 @@ class FailoverTest extends ClientFixture {
   void silentServerIsDetectedOnIdleConnection() {
     ClientTimeouts idleTimeouts =
         new ClientTimeouts(
-            SHORT_TIMEOUTS.replyPatience(),
-            SHORT_TIMEOUTS.pingPatience(),
-            SHORT_TIMEOUTS.helloPatience(),
+            SHORT_TIMEOUTS.pingAfter(),
+            SHORT_TIMEOUTS.pingTimeout(),
+            SHORT_TIMEOUTS.helloTimeout(),
             Duration.ofMillis(100),
-            SHORT_TIMEOUTS.replyMax(),
+            SHORT_TIMEOUTS.responseTimeout(),
             SHORT_TIMEOUTS.connectTimeout(),
             SHORT_TIMEOUTS.stagger(),
             SHORT_TIMEOUTS.grace(),
             SHORT_TIMEOUTS.backoffMin(),
             SHORT_TIMEOUTS.backoffMax(),
-            SHORT_TIMEOUTS.provenAfter(),
+            SHORT_TIMEOUTS.stableAfter(),
             SHORT_TIMEOUTS.searchNotice(),
-            SHORT_TIMEOUTS.repeatFor());
+            SHORT_TIMEOUTS.requestTimeout());
     alice(idleTimeouts);
     first.next(ClientRequest.Ping.class);
     first.mute();
-    assertEquals("2", heard.next(Notice.FailedOver.class).to().serverId());
+    assertEquals("2", recorded.next(Notice.FailedOver.class).to().serverId());
   }
 
   @Test
@@ -173,9 +173,9 @@ class FailoverTest extends ClientFixture {
     ChatClient client =
         ChatClient.open(
             new ClientSettings(List.of(first.address(), second.address()), "test", SHORT_TIMEOUTS),
-            heard);
+            recorded);
     try (client) {
-      assertEquals("2", heard.next(Notice.Connected.class).server().serverId());
+      assertEquals("2", recorded.next(Notice.Connected.class).server().serverId());
     }
   }
 
@@ -186,15 +186,15 @@ class FailoverTest extends ClientFixture {
   void distantServerIsKept() {
     Executor distance = CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS);
     first.script((peer, request) -> {
-      distance.execute(() -> peer.answer(request));
+      distance.execute(() -> peer.respond(request));
       return true;
     });
     ChatClient client = alice(ClientTimeouts.STANDARD);
     for (int i = 0; i < 4; i++) {
       get(client.send("#team", "from afar"));
     }
-    assertEquals(0, heard.count(Notice.Lost.class));
-    assertEquals(0, heard.count(Notice.FailedOver.class));
+    assertEquals(0, recorded.count(Notice.Lost.class));
+    assertEquals(0, recorded.count(Notice.FailedOver.class));
   }
 
   @Test
@@ -208,12 +208,12 @@ class FailoverTest extends ClientFixture {
         return true;
       }
       if (request instanceof ClientRequest.Ping && pings.incrementAndGet() == 3) {
-        waiting.forEach(peer::answer);
+        waiting.forEach(peer::respond);
       }
       return false;
     });
     get(client.send("#team", "patience"));
-    assertEquals(0, heard.count(Notice.Lost.class));
+    assertEquals(0, recorded.count(Notice.Lost.class));
   }
 
   @Test
@@ -223,7 +223,7 @@ class FailoverTest extends ClientFixture {
     List<Runnable> delayed = new ArrayList<>();
     AtomicInteger connections = new AtomicInteger();
     first.script((peer, request) -> {
-      delayed.add(() -> peer.answer(request));
+      delayed.add(() -> peer.respond(request));
       if (request instanceof ClientRequest.Hello && connections.incrementAndGet() == 1) {
         first.script((_, _) -> false);
         delayed.forEach(Runnable::run);
@@ -231,13 +231,13 @@ class FailoverTest extends ClientFixture {
       return true;
     });
     get(client.send("#team", "still there"));
-    assertEquals(List.of("still there"), world.texts());
-    assertEquals("1", heard.next(Notice.FailedOver.class).to().serverId());
+    assertEquals(List.of("still there"), cluster.texts());
+    assertEquals("1", recorded.next(Notice.FailedOver.class).to().serverId());
   }
 
   @Test
   void slowLoginDoesNotDelaySearch() {
-    FakeServer third = world.server("3");
+    FakeServer third = cluster.server("3");
     ChatClient client = alice(SHORT_TIMEOUTS);
     // The server that gets the first LOGIN ignores it, but responds to PING.
     AtomicInteger asked = new AtomicInteger();
@@ -278,8 +278,8 @@ class FailoverTest extends ClientFixture {
       return false;
     });
     sendAll(client, "a", "b", "c").forEach(ClientFixture::get);
-    assertEquals(List.of("a", "b", "c"), world.texts());
-    assertEquals("2", heard.next(Notice.FailedOver.class).to().serverId());
+    assertEquals(List.of("a", "b", "c"), cluster.texts());
+    assertEquals("2", recorded.next(Notice.FailedOver.class).to().serverId());
   }
 
   @Test
@@ -288,8 +288,8 @@ class FailoverTest extends ClientFixture {
     BlockingQueue<Runnable> open = new LinkedBlockingQueue<>();
     first.script((peer, request) -> {
       if (request instanceof ClientRequest.Send && open.isEmpty()) {
-        open.add(() -> peer.answer(request));
-        first.refuse();
+        open.add(() -> peer.respond(request));
+        first.stopAccepting();
         peer.pushError(ErrorCode.SHUTTING_DOWN);
         return true;
       }
@@ -302,9 +302,9 @@ class FailoverTest extends ClientFixture {
     open.element().run();
     get(early);
     get(late);
-    Notice.FailedOver over = heard.next(Notice.FailedOver.class);
+    Notice.FailedOver over = recorded.next(Notice.FailedOver.class);
     assertEquals("2", over.to().serverId());
-    assertEquals(0, over.repeated());
+    assertEquals(0, over.retried());
     assertEquals(
         2,
         first.all(ClientRequest.Send.class).size() + second.all(ClientRequest.Send.class).size());
@@ -315,7 +315,7 @@ class FailoverTest extends ClientFixture {
     second.kill();
     ChatClient client = alice(LONG_TIMEOUTS);
     first.peers().getFirst().pushError(ErrorCode.SHUTTING_DOWN);
-    heard.next(Notice.Lost.class);
+    recorded.next(Notice.Lost.class);
     assertEquals(1, get(client.send("#team", "still here")).seq());
     assertEquals(2, get(client.send("#team", "and again")).seq());
   }
@@ -329,22 +329,22 @@ class FailoverTest extends ClientFixture {
                 List.of(first.address(), second.address()),
                 "test",
                 new ClientTimeouts(
-                    LONG_TIMEOUTS.replyPatience(),
-                    LONG_TIMEOUTS.pingPatience(),
-                    LONG_TIMEOUTS.helloPatience(),
+                    LONG_TIMEOUTS.pingAfter(),
+                    LONG_TIMEOUTS.pingTimeout(),
+                    LONG_TIMEOUTS.helloTimeout(),
                     LONG_TIMEOUTS.idlePing(),
-                    LONG_TIMEOUTS.replyMax(),
+                    LONG_TIMEOUTS.responseTimeout(),
                     LONG_TIMEOUTS.connectTimeout(),
                     LONG_TIMEOUTS.stagger(),
                     Duration.ofSeconds(20),
                     LONG_TIMEOUTS.backoffMin(),
                     LONG_TIMEOUTS.backoffMax(),
-                    LONG_TIMEOUTS.provenAfter(),
+                    LONG_TIMEOUTS.stableAfter(),
                     LONG_TIMEOUTS.searchNotice(),
-                    LONG_TIMEOUTS.repeatFor())),
-            heard);
+                    LONG_TIMEOUTS.requestTimeout())),
+            recorded);
     try (client) {
-      assertEquals("2", heard.next(Notice.Connected.class).server().serverId());
+      assertEquals("2", recorded.next(Notice.Connected.class).server().serverId());
     }
   }
 
@@ -371,7 +371,7 @@ class FailoverTest extends ClientFixture {
     });
     first.dropAll();
     second.next(ClientRequest.Hello.class);
-    assertEquals("1", heard.next(Notice.FailedOver.class).to().serverId());
+    assertEquals("1", recorded.next(Notice.FailedOver.class).to().serverId());
   }
 
   @Test
@@ -389,7 +389,7 @@ class FailoverTest extends ClientFixture {
     get(client.history("#team", 10));
     assertEquals(Optional.empty(), first.next(ClientRequest.History.class).header().minIndex());
     first.kill();
-    heard.next(Notice.FailedOver.class);
+    recorded.next(Notice.FailedOver.class);
     get(client.history("#team", 10));
     assertEquals(Optional.of(index), second.next(ClientRequest.History.class).header().minIndex());
     get(client.send("#team", "here"));
@@ -422,7 +422,7 @@ class FailoverTest extends ClientFixture {
   @Test
   void addressesAreLearnedFromClusterEvents() {
     ChatClient client = alice(LONG_TIMEOUTS);
-    FakeServer third = world.server("3");
+    FakeServer third = cluster.server("3");
     first
         .peers()
         .getFirst()
@@ -431,6 +431,6 @@ class FailoverTest extends ClientFixture {
     second.kill();
     first.kill();
     get(client.send("#team", "found"));
-    assertEquals("3", heard.next(Notice.FailedOver.class).to().serverId());
+    assertEquals("3", recorded.next(Notice.FailedOver.class).to().serverId());
   }
 }

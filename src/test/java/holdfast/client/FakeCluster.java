@@ -42,7 +42,7 @@ public final class FakeCluster implements AutoCloseable {
     passwords.put(name, password);
   }
 
-  synchronized void voidTokens() {
+  synchronized void revokeTokens() {
     tokensVoid = true;
   }
 

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 /// Requests that the script does not handle get the protocol's normal response.
 public final class FakeServer implements AutoCloseable {
   /// How many seconds a test waits for an expected event.
-  static final long PATIENCE_SECONDS = 20;
+  static final long TIMEOUT_SECONDS = 20;
 
   /// Handles a request for a test. Returns false if the request should get the normal response.
   @FunctionalInterface
@@ -82,7 +82,7 @@ public final class FakeServer implements AutoCloseable {
   }
 
   /// Stops accepting connections, like a server that is shutting down. Open ones continue.
-  void refuse() {
+  void stopAccepting() {
     refusing = true;
     stopListening();
   }
@@ -118,7 +118,7 @@ public final class FakeServer implements AutoCloseable {
   <T extends ClientRequest> T next(Class<T> type, Predicate<T> fits) {
     try {
       while (true) {
-        ClientRequest request = requests.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        ClientRequest request = requests.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (request == null) {
           throw new AssertionError("server " + id + " got no " + type.getSimpleName());
         }
@@ -184,7 +184,7 @@ public final class FakeServer implements AutoCloseable {
           ids.put(request, frame.id());
           requests.add(request);
           if (!script.on(this, request)) {
-            answer(request);
+            respond(request);
           }
         }
       } catch (FrameException e) {
@@ -235,7 +235,7 @@ public final class FakeServer implements AutoCloseable {
     }
 
     /// Sends the protocol's normal response to a request.
-    public void answer(ClientRequest request) {
+    public void respond(ClientRequest request) {
       switch (request) {
         case ClientRequest.Hello hello -> ok(hello, world.hello(id, knowsPrimary));
         case ClientRequest.Ping ping -> ok(ping, new OkPayload.Pong(Optional.empty()));

@@ -29,7 +29,7 @@ final class RecordingListener implements ChatClient.Listener {
   <T extends Notice> T next(Class<T> type) {
     try {
       while (true) {
-        Notice notice = notices.poll(FakeServer.PATIENCE_SECONDS, TimeUnit.SECONDS);
+        Notice notice = notices.poll(FakeServer.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (notice == null) {
           throw new AssertionError("no " + type.getSimpleName() + " among " + all);
         }
@@ -52,7 +52,7 @@ final class RecordingListener implements ChatClient.Listener {
     List<String> texts = new ArrayList<>();
     try {
       while (texts.size() < count) {
-        ServerEvent event = events.poll(FakeServer.PATIENCE_SECONDS, TimeUnit.SECONDS);
+        ServerEvent event = events.poll(FakeServer.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (event == null) {
           throw new AssertionError("only " + texts + " of " + count);
         }

@@ -31,20 +31,20 @@ class SessionTest extends ClientFixture {
     ClientRequest.Login login = second.next(ClientRequest.Login.class);
     assertEquals(Optional.of("h1.alice"), login.token());
     assertEquals(Optional.empty(), login.password());
-    heard.next(Notice.FailedOver.class);
+    recorded.next(Notice.FailedOver.class);
     assertEquals("alice", second.peers().getFirst().account());
   }
 
   @Test
   void rejectedTokenFallsBackToPassword() {
     alice(LONG_TIMEOUTS);
-    world.voidTokens();
+    cluster.revokeTokens();
     first.kill();
     ClientRequest.Login byPassword =
         second.next(ClientRequest.Login.class, login -> login.password().isPresent());
     assertTrue(byPassword.cursor().isPresent(), "the login must resume the events");
-    heard.next(Notice.FailedOver.class);
-    assertEquals(0, heard.count(Notice.LoggedOut.class));
+    recorded.next(Notice.FailedOver.class);
+    assertEquals(0, recorded.count(Notice.LoggedOut.class));
   }
 
   @Test
@@ -52,8 +52,8 @@ class SessionTest extends ClientFixture {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script((peer, request) -> {
       if (request instanceof ClientRequest.SetPassword set) {
-        world.account("alice", set.password());
-        world.voidTokens();
+        cluster.account("alice", set.password());
+        cluster.revokeTokens();
         first.kill();
         return true;
       }
@@ -76,7 +76,7 @@ class SessionTest extends ClientFixture {
     ClientRequest.Login login =
         second.next(ClientRequest.Login.class, byName -> byName.password().isPresent());
     assertEquals(Optional.of("battery staple"), login.password());
-    assertEquals(0, heard.count(Notice.LoggedOut.class));
+    assertEquals(0, recorded.count(Notice.LoggedOut.class));
   }
 
   @Test
@@ -84,7 +84,7 @@ class SessionTest extends ClientFixture {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script((peer, request) -> {
       if (request instanceof ClientRequest.SetPassword) {
-        world.voidTokens();
+        cluster.revokeTokens();
         first.kill();
         return true;
       }
@@ -98,13 +98,13 @@ class SessionTest extends ClientFixture {
       return false;
     });
     assertInstanceOf(
-        ChatException.Refused.class,
+        ChatException.Rejected.class,
         failure(
             client.ask(
                 new ClientRequest.SetPassword(
                     RequestHeader.PLAIN, Optional.empty(), "correct horse", "battery staple"),
                 OkPayload.PasswordSet.class)));
-    assertEquals(0, heard.count(Notice.LoggedOut.class));
+    assertEquals(0, recorded.count(Notice.LoggedOut.class));
   }
 
   @Test
@@ -122,20 +122,20 @@ class SessionTest extends ClientFixture {
             new ClientRequest.DeleteAccount(RequestHeader.PLAIN, "correct horse"),
             OkPayload.Written.class));
     first.kill();
-    heard.next(Notice.FailedOver.class);
+    recorded.next(Notice.FailedOver.class);
     assertEquals("", second.peers().getFirst().account());
   }
 
   @Test
   void loginRejectedAfterFailoverIsReported() {
     ChatClient client = alice(LONG_TIMEOUTS);
-    world.voidTokens();
-    world.account("alice", "another password");
+    cluster.revokeTokens();
+    cluster.account("alice", "another password");
     first.kill();
-    heard.next(Notice.LoggedOut.class);
+    recorded.next(Notice.LoggedOut.class);
     get(client.login("alice", "another password"));
     get(client.send("#team", "back"));
-    assertEquals(List.of("back"), world.texts());
+    assertEquals(List.of("back"), cluster.texts());
   }
 
   @Test
@@ -148,10 +148,10 @@ class SessionTest extends ClientFixture {
     first.peers().getFirst().pushError(ErrorCode.NOT_LOGGED_IN);
     ChatException why = failure(client.send("#team", "hello"));
     assertEquals(
-        ErrorCode.NOT_LOGGED_IN, assertInstanceOf(ChatException.Refused.class, why).code());
+        ErrorCode.NOT_LOGGED_IN, assertInstanceOf(ChatException.Rejected.class, why).code());
     assertFalse(why.outcomeUnknown());
-    heard.next(Notice.LoggedOut.class);
-    assertEquals(1, heard.count(Notice.LoggedOut.class));
+    recorded.next(Notice.LoggedOut.class);
+    assertEquals(1, recorded.count(Notice.LoggedOut.class));
   }
 
   @Test
@@ -161,7 +161,7 @@ class SessionTest extends ClientFixture {
         client.ask(
             new ClientRequest.Logout(RequestHeader.PLAIN, false, false), OkPayload.Empty.class));
     first.kill();
-    heard.next(Notice.FailedOver.class);
+    recorded.next(Notice.FailedOver.class);
     assertEquals(List.of(), second.all(ClientRequest.Login.class));
   }
 
@@ -170,7 +170,7 @@ class SessionTest extends ClientFixture {
     ChatClient client = client(LONG_TIMEOUTS);
     ChatException why = failure(client.login("alice", "guess"));
     assertEquals(
-        ErrorCode.BAD_CREDENTIALS, assertInstanceOf(ChatException.Refused.class, why).code());
+        ErrorCode.BAD_CREDENTIALS, assertInstanceOf(ChatException.Rejected.class, why).code());
   }
 
   @Test
@@ -192,39 +192,39 @@ class SessionTest extends ClientFixture {
   @Test
   void tooOldCursorIsReportedAsReset() {
     alice(LONG_TIMEOUTS);
-    world.add("#team", "bob", "seen", Optional.empty());
-    heard.texts(1);
-    world.expireCursors();
-    world.atomically(() -> {
+    cluster.add("#team", "bob", "seen", Optional.empty());
+    recorded.texts(1);
+    cluster.expireCursors();
+    cluster.atomically(() -> {
       first.kill();
-      world.add("#team", "bob", "missed", Optional.empty());
+      cluster.add("#team", "bob", "missed", Optional.empty());
     });
-    heard.next(Notice.Reset.class);
-    heard.next(Notice.FailedOver.class);
-    world.add("#team", "bob", "after", Optional.empty());
-    assertEquals(List.of("after"), heard.texts(1));
+    recorded.next(Notice.Reset.class);
+    recorded.next(Notice.FailedOver.class);
+    cluster.add("#team", "bob", "after", Optional.empty());
+    assertEquals(List.of("after"), recorded.texts(1));
   }
 
   @Test
   void duplicateEventIsDeliveredOnce() {
     alice(LONG_TIMEOUTS);
-    ServerEvent.Message one = world.add("#team", "bob", "one", Optional.empty());
+    ServerEvent.Message one = cluster.add("#team", "bob", "one", Optional.empty());
     first.peers().getFirst().push(one);
-    world.add("#team", "bob", "two", Optional.empty());
-    assertEquals(List.of("one", "two"), heard.texts(2));
-    assertFalse(heard.hasMoreEvents());
+    cluster.add("#team", "bob", "two", Optional.empty());
+    assertEquals(List.of("one", "two"), recorded.texts(2));
+    assertFalse(recorded.hasMoreEvents());
   }
 
   @Test
   void slowConsumerReconnectsAndResumes() {
     alice(LONG_TIMEOUTS);
-    world.add("#team", "bob", "one", Optional.empty());
-    heard.texts(1);
+    cluster.add("#team", "bob", "one", Optional.empty());
+    recorded.texts(1);
     first.peers().getFirst().pushError(ErrorCode.SLOW_CONSUMER);
     first.dropAll();
-    world.add("#team", "bob", "two", Optional.empty());
-    heard.next(Notice.SlowConsumer.class);
-    assertEquals(List.of("two"), heard.texts(1));
+    cluster.add("#team", "bob", "two", Optional.empty());
+    recorded.next(Notice.SlowConsumer.class);
+    assertEquals(List.of("two"), recorded.texts(1));
   }
 
   /// The first write of each connection times out. As the protocol requires, later writes fail
@@ -243,8 +243,8 @@ class SessionTest extends ClientFixture {
     for (int i = 0; i < 20; i++) {
       expected.add("m" + i);
     }
-    assertEquals(expected, world.texts());
-    assertEquals(0, heard.count(Notice.Lost.class));
+    assertEquals(expected, cluster.texts());
+    assertEquals(0, recorded.count(Notice.Lost.class));
     assertEquals(expected.getFirst(), order.getFirst());
   }
 
@@ -310,7 +310,7 @@ class SessionTest extends ClientFixture {
       return false;
     });
     get(client.send("#team", "elsewhere"));
-    assertEquals("2", heard.next(Notice.FailedOver.class).to().serverId());
+    assertEquals("2", recorded.next(Notice.FailedOver.class).to().serverId());
   }
 
   @Test
@@ -336,14 +336,15 @@ class SessionTest extends ClientFixture {
       return true;
     });
     ChatException why = failure(client.history("#team", 5));
-    assertEquals(ErrorCode.RATE_LIMITED, assertInstanceOf(ChatException.Refused.class, why).code());
+    assertEquals(
+        ErrorCode.RATE_LIMITED, assertInstanceOf(ChatException.Rejected.class, why).code());
   }
 
   @Test
   void invalidRequestIsRejectedByClient() {
     ChatClient client = alice(LONG_TIMEOUTS);
     ChatException why = failure(client.send("#team", "x".repeat(300_000)));
-    assertEquals(ErrorCode.BAD_REQUEST, assertInstanceOf(ChatException.Refused.class, why).code());
+    assertEquals(ErrorCode.BAD_REQUEST, assertInstanceOf(ChatException.Rejected.class, why).code());
     assertEquals("`text` must have 1 to 8192 characters; it has 300000", why.getMessage());
     get(client.send("#team", "short"));
   }
@@ -354,7 +355,7 @@ class SessionTest extends ClientFixture {
     List<Runnable> answers = new ArrayList<>();
     first.script((peer, request) -> {
       if (request instanceof ClientRequest.Send) {
-        answers.add(() -> peer.answer(request));
+        answers.add(() -> peer.respond(request));
         if (answers.size() == 1_000) {
           first.script((_, _) -> false);
           answers.forEach(Runnable::run);
@@ -373,16 +374,16 @@ class SessionTest extends ClientFixture {
       }
     }
     replies.forEach(ClientFixture::get);
-    assertEquals(3_000, world.texts().size());
-    assertEquals("m2999", world.texts().getLast());
+    assertEquals(3_000, cluster.texts().size());
+    assertEquals("m2999", cluster.texts().getLast());
   }
 
   @Test
   void failoverResumesAfterLastCursor() {
     alice(LONG_TIMEOUTS);
-    world.add("#team", "bob", "one", Optional.empty());
-    world.add("#team", "bob", "two", Optional.empty());
-    heard.texts(2);
+    cluster.add("#team", "bob", "one", Optional.empty());
+    cluster.add("#team", "bob", "two", Optional.empty());
+    recorded.texts(2);
     first.kill();
     assertEquals(
         Optional.of(EventCursor.text(FakeCluster.ID, 2, 0)),

@@ -51,7 +51,7 @@ class SlowListenerTest extends ClientFixture {
             new ClientSettings(List.of(first.address()), "test", SHORT_TIMEOUTS), slow)) {
       get(client.login("alice", "correct horse"));
       for (int i = 0; i < events; i++) {
-        world.add("#team", "bob", "m" + i, Optional.empty());
+        cluster.add("#team", "bob", "m" + i, Optional.empty());
       }
       CompletableFuture<OkPayload.History> afterEvents = client.history("#team", 1);
       first.next(ClientRequest.History.class);
@@ -62,7 +62,7 @@ class SlowListenerTest extends ClientFixture {
       List<Long> received = new ArrayList<>();
       for (long seq = 1; seq <= events; seq++) {
         expected.add(seq);
-        received.add(seqs.poll(FakeServer.PATIENCE_SECONDS, TimeUnit.SECONDS));
+        received.add(seqs.poll(FakeServer.TIMEOUT_SECONDS, TimeUnit.SECONDS));
       }
       assertEquals(expected, received);
       assertEquals(0, lost.size(), "the client left a live server");
@@ -71,14 +71,14 @@ class SlowListenerTest extends ClientFixture {
 
   /// Waits until another client with the same timeouts has left a server that is silent.
   private void awaitTimeoutOfSilentServer() {
-    FakeServer silent = world.server("3");
+    FakeServer silent = cluster.server("3");
     try (ChatClient other =
         ChatClient.open(
-            new ClientSettings(List.of(silent.address()), "test", SHORT_TIMEOUTS), heard)) {
-      heard.next(Notice.Connected.class);
+            new ClientSettings(List.of(silent.address()), "test", SHORT_TIMEOUTS), recorded)) {
+      recorded.next(Notice.Connected.class);
       silent.mute();
       var _ = other.ask(ClientRequest.Status::new, OkPayload.Status.class);
-      heard.next(Notice.Lost.class);
+      recorded.next(Notice.Lost.class);
     }
   }
 }

@@ -109,7 +109,7 @@ final class GuestsIT {
         assertEquals(
             "FORBIDDEN",
             org.junit.jupiter.api.Assertions.assertThrows(
-                    ChatException.Refused.class,
+                    ChatException.Rejected.class,
                     () ->
                         write(
                             anna,

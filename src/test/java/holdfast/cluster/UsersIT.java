@@ -34,7 +34,7 @@ final class UsersIT {
 
   private static ErrorCode refusal(ChatClient client, String name, String password) {
     return Assertions.assertThrows(
-            ChatException.Refused.class, () -> ChatClient.await(client.login(name, password)))
+            ChatException.Rejected.class, () -> ChatClient.await(client.login(name, password)))
         .code();
   }
 

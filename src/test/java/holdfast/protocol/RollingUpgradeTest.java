@@ -45,7 +45,7 @@ final class RollingUpgradeTest {
     }
 
     @Override
-    public Optional<PeerLinks.Refusal> admit(int peer, PeerIdentity identity) {
+    public Optional<PeerLinks.Rejection> admit(int peer, PeerIdentity identity) {
       return Optional.empty();
     }
 
@@ -64,7 +64,7 @@ final class RollingUpgradeTest {
     public void onPeerDied(int peer) {}
 
     @Override
-    public void onRefused(int peer, PeerLinks.Refusal why, Optional<PeerIdentity> by) {
+    public void onRejected(int peer, PeerLinks.Rejection why, Optional<PeerIdentity> by) {
       verdict.complete(new Verdict(why.code() + ": " + why.sentence(), by));
     }
 

@@ -69,8 +69,8 @@ final class ServerAddressesTest {
   void membersAreDialledAtTheAddressInTheLogAndOtherwiseAtThatInTheFile() {
     ServerAddresses addresses = new ServerAddresses(config);
     assertEquals(dialled(TWO_IN_LOG), addresses.of(TWO_IN_LOG));
-    assertEquals(Optional.of(dialled(TWO_IN_FILE)), addresses.elsewhere(2, false));
-    assertEquals(Optional.empty(), addresses.elsewhere(2, true), "a link is not given up for it");
+    assertEquals(Optional.of(dialled(TWO_IN_FILE)), addresses.alternate(2, false));
+    assertEquals(Optional.empty(), addresses.alternate(2, true), "a link is not given up for it");
   }
 
   @Test
@@ -79,9 +79,9 @@ final class ServerAddressesTest {
     addresses.of(TWO_IN_LOG);
     PeerIdentity.Address named = new PeerIdentity.Address("10.0.0.9", 8092, 8082);
     PeerIdentity identity = TestIdentities.of(Optional.empty(), "k2", "boot");
-    addresses.onArrived(2, identity.at(Optional.of(named)));
+    addresses.onPeerConnected(2, identity.at(Optional.of(named)));
     assertEquals(
-        Optional.of(new PeerLinks.PeerAddress(2, "10.0.0.9", 8082)), addresses.elsewhere(2, true));
+        Optional.of(new PeerLinks.PeerAddress(2, "10.0.0.9", 8082)), addresses.alternate(2, true));
   }
 
   @Test

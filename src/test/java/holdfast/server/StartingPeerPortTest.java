@@ -41,7 +41,7 @@ final class StartingPeerPortTest {
     private final CompletableFuture<PeerIdentity> refusedBy = new CompletableFuture<>();
 
     @Override
-    public Optional<PeerLinks.Refusal> admit(int peer, PeerIdentity identity) {
+    public Optional<PeerLinks.Rejection> admit(int peer, PeerIdentity identity) {
       return Optional.empty();
     }
 
@@ -60,8 +60,8 @@ final class StartingPeerPortTest {
     public void onPeerDied(int peer) {}
 
     @Override
-    public void onRefused(int peer, PeerLinks.Refusal refusal, Optional<PeerIdentity> by) {
-      assertEquals(PeerLinks.Refusal.STARTING, refusal.code());
+    public void onRejected(int peer, PeerLinks.Rejection refusal, Optional<PeerIdentity> by) {
+      assertEquals(PeerLinks.Rejection.STARTING, refusal.code());
       refusedBy.complete(by.orElseThrow());
     }
 

@@ -17,6 +17,6 @@ public enum JsonEvents implements ClientProtocol {
 
   @Override
   public byte[] notice(Response.Rejected notice) {
-    return JsonFormat.LINES.answer(Optional.empty(), notice);
+    return JsonFormat.LINES.response(Optional.empty(), notice);
   }
 }

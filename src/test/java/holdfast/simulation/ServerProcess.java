@@ -429,7 +429,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
   }
 
   @Override
-  public void onRefused(PeerLinks.Refusal refusal) {
+  public void onRefused(PeerLinks.Rejection refusal) {
     later(() -> world.leaves(server));
   }
 

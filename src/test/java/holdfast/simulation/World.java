@@ -428,9 +428,9 @@ final class World {
           if (target.isOpening() && process.dials(target.id()) && connected(dialer, target)) {
             process
                 .links()
-                .onRefused(
+                .onRejected(
                     target.id().value(),
-                    new PeerLinks.Refusal("STARTING", "it is starting"),
+                    new PeerLinks.Rejection("STARTING", "it is starting"),
                     Optional.of(identity(target)));
             scheduler.after(random.nextLong(REDIAL_US_MAX), () -> link(dialer, target));
             return;
@@ -439,11 +439,11 @@ final class World {
             return;
           }
           process.onLinkDown(target.id());
-          Optional<PeerLinks.Refusal> rejection = admits(other.get(), dialer);
+          Optional<PeerLinks.Rejection> rejection = admits(other.get(), dialer);
           rejection.ifPresent(why ->
               process
                   .links()
-                  .onRefused(
+                  .onRejected(
                       target.id().value(),
                       why,
                       Optional.of(identity(target)).filter(by -> by.clusterId().isPresent())));
@@ -457,7 +457,7 @@ final class World {
         });
   }
 
-  private static Optional<PeerLinks.Refusal> admits(ServerProcess process, Server other) {
+  private static Optional<PeerLinks.Rejection> admits(ServerProcess process, Server other) {
     return process.links().admit(other.id().value(), identity(other));
   }
 

@@ -59,12 +59,12 @@ final class SplitUsers implements AutoCloseable {
   private DirectClient signedIn(String name, Member side) throws InterruptedException, IOException {
     DirectClient session = DirectClient.open(side.host(), side.clientPort(), PATIENCE);
     sessions.add(session);
-    session.askRepeatedly(
+    session.askWithRetries(
         new ClientRequest.Register(
             RequestHeader.of("register-" + name), name, password(name), Optional.empty()),
         OkPayload.Registered.class,
         PATIENCE);
-    session.askRepeatedly(
+    session.askWithRetries(
         ClientRequest.Login.byPassword(RequestHeader.PLAIN, name, password(name)),
         OkPayload.LoggedIn.class,
         PATIENCE);
@@ -86,11 +86,11 @@ final class SplitUsers implements AutoCloseable {
     String stranger = name + "-" + round;
     String room = "#" + stranger;
     DirectClient newcomer = signedIn(stranger, side);
-    newcomer.askRepeatedly(
+    newcomer.askWithRetries(
         new ClientRequest.CreateRoom(request(), room, "made on one side", false),
         OkPayload.Written.class,
         PATIENCE);
-    known.askRepeatedly(
+    known.askWithRetries(
         new ClientRequest.JoinRoom(request(), room), OkPayload.Written.class, PATIENCE);
     for (int number = 1; number <= messages; number++) {
       say(newcomer, stranger, room, "message %d into a new room".formatted(number));
@@ -104,12 +104,12 @@ final class SplitUsers implements AutoCloseable {
       throws InterruptedException, IOException {
     String first = "said by mistake in round " + round;
     OkPayload.Sent sent =
-        session.askRepeatedly(
+        session.askWithRetries(
             new ClientRequest.Send(request(), room, first, Optional.empty()),
             OkPayload.Sent.class,
             PATIENCE);
     String text = "corrected in round " + round;
-    session.askRepeatedly(
+    session.askWithRetries(
         new ClientRequest.Edit(request(), room, sent.seq(), text),
         OkPayload.Written.class,
         PATIENCE);
@@ -135,7 +135,7 @@ final class SplitUsers implements AutoCloseable {
       throws InterruptedException, IOException {
     String text = words + " (" + round + ")";
     OkPayload.Sent sent =
-        session.askRepeatedly(
+        session.askWithRetries(
             new ClientRequest.Send(request(), to, text, Optional.empty()),
             OkPayload.Sent.class,
             PATIENCE);

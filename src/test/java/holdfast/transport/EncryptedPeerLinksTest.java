@@ -71,11 +71,12 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
       PeerIdentity identity = TestIdentities.of(Optional.empty(), "key", "boot");
       Handshake handshake =
           new Handshake(
-              PeerSocket.dialled(channel, encryption("secret"), within),
+              PeerSocket.dialed(channel, encryption("secret"), within),
               settings(1, "secret", "home"),
               () -> identity);
-      HandshakeException refusal = assertThrows(HandshakeException.class, () -> handshake.dial(2));
-      assertTrue(refusal.getMessage().startsWith("its secret differs"), refusal::getMessage);
+      HandshakeException rejection =
+          assertThrows(HandshakeException.class, () -> handshake.dial(2));
+      assertTrue(rejection.getMessage().startsWith("its secret differs"), rejection::getMessage);
       channel.shutdownOutput();
       assertEquals(new LineReader.End(), heard.get().getLast());
     }
@@ -107,7 +108,7 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
             try (Socket near = middle.accept();
                 Socket far = Sockets.connect(real.getLocalPort())) {
               PeerSocket victim = PeerSocket.accepted(near, his, within);
-              PeerSocket server = PeerSocket.dialled(far, his, within);
+              PeerSocket server = PeerSocket.dialed(far, his, within);
               Thread.ofVirtual()
                   .start(() -> {
                     try {
@@ -124,12 +125,12 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
       try (Socket channel = Sockets.connect(middle.getLocalPort())) {
         Handshake handshake =
             new Handshake(
-                PeerSocket.dialled(channel, encryption("secret"), within),
+                PeerSocket.dialed(channel, encryption("secret"), within),
                 settings(1, "secret", "home"),
                 () -> identity);
-        HandshakeException refusal =
+        HandshakeException rejection =
             assertThrows(HandshakeException.class, () -> handshake.dial(2));
-        assertTrue(refusal.getMessage().startsWith("its secret differs"), refusal::getMessage);
+        assertTrue(rejection.getMessage().startsWith("its secret differs"), rejection::getMessage);
       }
     }
   }

@@ -50,9 +50,9 @@ class HandshakeTest {
         Duration.ofSeconds(1));
   }
 
-  private static CompletableFuture<Handshake.Arrived> accepting(
+  private static CompletableFuture<Handshake.Accepted> accepting(
       Socket socket, PeerLinks.Settings settings, Handshake.Admission admission) {
-    CompletableFuture<Handshake.Arrived> result = new CompletableFuture<>();
+    CompletableFuture<Handshake.Accepted> result = new CompletableFuture<>();
     Thread.ofVirtual()
         .start(() -> {
           try (socket) {
@@ -67,7 +67,7 @@ class HandshakeTest {
     return result;
   }
 
-  private static CompletableFuture<Handshake.Arrived> accepting(
+  private static CompletableFuture<Handshake.Accepted> accepting(
       Socket socket, PeerLinks.Settings settings) {
     return accepting(socket, settings, (peer, who) -> Optional.empty());
   }
@@ -107,7 +107,7 @@ class HandshakeTest {
                   () -> ONE)
               .dial(2);
       assertEquals(TWO, other);
-      assertEquals(new Handshake.Arrived(1, ONE, Optional.empty()), accepted.get());
+      assertEquals(new Handshake.Accepted(1, ONE, Optional.empty()), accepted.get());
     }
   }
 
@@ -137,7 +137,7 @@ class HandshakeTest {
   @Test
   void dialerDoesNotRevealItsIdentityToAnUnauthenticatedPeer() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
-      CompletableFuture<String> dialled =
+      CompletableFuture<String> dialed =
           CompletableFuture.supplyAsync(
               () -> {
                 try {
@@ -156,7 +156,7 @@ class HandshakeTest {
       HandshakeFrame.Proof proof = (HandshakeFrame.Proof) receive(in);
       // The fake peer reflects the only proof that it has seen: the dialer's own.
       out.write(HandshakeCodec.encode(2, proof));
-      assertNotAuthenticated(dialled.get());
+      assertNotAuthenticated(dialed.get());
       SecuredSocket.close(sockets.near());
       assertEquals(new LineReader.End(), in.read());
     }
@@ -168,8 +168,8 @@ class HandshakeTest {
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "s", "home"));
       PeerSocket socket = PeerSocket.plain(sockets.near(), Duration.ofSeconds(20));
-      Handshake dialler = new Handshake(socket, settings(1, "s", "home"), () -> ONE);
-      assertEquals(Optional.empty(), dialler.dial(2, () -> false));
+      Handshake dialer = new Handshake(socket, settings(1, "s", "home"), () -> ONE);
+      assertEquals(Optional.empty(), dialer.dial(2, () -> false));
       SecuredSocket.close(sockets.near());
       assertInstanceOf(
           EOFException.class, assertThrows(ExecutionException.class, accepted::get).getCause());
@@ -184,12 +184,12 @@ class HandshakeTest {
       for (boolean dials : List.of(true, false)) {
         try (Sockets sockets = Sockets.pair()) {
           var accepted = accepting(sockets.far(), settings(2, dials ? other : both, "home"));
-          Handshake dialler =
+          Handshake dialer =
               new Handshake(
                   PeerSocket.plain(sockets.near(), Duration.ofSeconds(20)),
                   settings(1, dials ? both : other, "home"),
                   () -> ONE);
-          assertEquals(TWO, dialler.dial(2));
+          assertEquals(TWO, dialer.dial(2));
           assertEquals(1, accepted.get().peer());
         }
       }
@@ -239,7 +239,7 @@ class HandshakeTest {
 
   private static Optional<String> difference(Sockets sockets) throws IOException {
     PeerSocket socket = PeerSocket.plain(sockets.near(), Duration.ofSeconds(20));
-    return new Handshake(socket, settings(1, "s", "home"), () -> ONE).difference(2);
+    return new Handshake(socket, settings(1, "s", "home"), () -> ONE).findIncompatibility(2);
   }
 
   /// Operator commands use this check to explain why a server presents an unexpected key.
@@ -280,7 +280,7 @@ class HandshakeTest {
     try (Sockets left = Sockets.pair();
         Sockets right = Sockets.pair()) {
       var accepted = accepting(right.far(), settings(2, "s", "home"));
-      var dialled =
+      var dialed =
           CompletableFuture.supplyAsync(
               () -> {
                 try {
@@ -294,15 +294,15 @@ class HandshakeTest {
                 }
               },
               Thread::startVirtualThread);
-      LineReader fromDialler = new LineReader(left.far().getInputStream(), 4_096);
+      LineReader fromDialer = new LineReader(left.far().getInputStream(), 4_096);
       LineReader fromOther = new LineReader(right.near().getInputStream(), 4_096);
-      hello = pass(fromDialler, right.near());
+      hello = pass(fromDialer, right.near());
       pass(fromOther, left.far());
-      proof = pass(fromDialler, right.near());
+      proof = pass(fromDialer, right.near());
       pass(fromOther, left.far());
-      pass(fromDialler, right.near());
+      pass(fromDialer, right.near());
       pass(fromOther, left.far());
-      assertEquals(TWO, dialled.get());
+      assertEquals(TWO, dialed.get());
       assertEquals(1, accepted.get().peer());
     }
     try (Sockets sockets = Sockets.pair()) {
@@ -327,7 +327,7 @@ class HandshakeTest {
     try (Sockets left = Sockets.pair();
         Sockets right = Sockets.pair()) {
       var accepted = accepting(right.far(), settings(2, "s", "home"));
-      var dialled =
+      var dialed =
           CompletableFuture.supplyAsync(
               () -> {
                 try {
@@ -337,15 +337,15 @@ class HandshakeTest {
                 }
               },
               Thread::startVirtualThread);
-      LineReader fromDialler = new LineReader(left.far().getInputStream(), 4_096);
+      LineReader fromDialer = new LineReader(left.far().getInputStream(), 4_096);
       LineReader fromOther = new LineReader(right.near().getInputStream(), 4_096);
-      pass(fromDialler, right.near());
+      pass(fromDialer, right.near());
       HandshakeFrame.Welcome welcome = (HandshakeFrame.Welcome) receive(fromOther);
       left.far().getOutputStream().write(HandshakeCodec.encode(3, welcome));
-      pass(fromDialler, right.near());
+      pass(fromDialer, right.near());
       assertNotAuthenticated(failure(accepted));
       left.far().getOutputStream().write(HandshakeCodec.encode(3, receive(fromOther)));
-      assertMentions(dialled.get(), "secret", "cluster.secret", "data.dir");
+      assertMentions(dialed.get(), "secret", "cluster.secret", "data.dir");
     }
   }
 
@@ -381,19 +381,20 @@ class HandshakeTest {
   @Test
   void rejectionReachesTheDialer() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
-      PeerLinks.Refusal refusal = new PeerLinks.Refusal("OTHER_KEY", "its disk was lost");
+      PeerLinks.Rejection rejection = new PeerLinks.Rejection("OTHER_KEY", "its disk was lost");
       var accepted =
           accepting(
               sockets.far(),
               settings(2, "s", "home"),
-              (peer, who) -> who.equals(ONE) ? Optional.of(refusal) : Optional.empty());
+              (peer, who) -> who.equals(ONE) ? Optional.of(rejection) : Optional.empty());
       Handshake handshake =
           new Handshake(
               PeerSocket.plain(sockets.near(), Duration.ofSeconds(20)),
               settings(1, "s", "home"),
               () -> ONE);
       HandshakeException e = assertThrows(HandshakeException.class, () -> handshake.dial(2));
-      assertEquals(Optional.of(refusal), e.refused().map(HandshakeException.Refused::refusal));
+      assertEquals(
+          Optional.of(rejection), e.rejected().map(HandshakeException.Rejected::rejection));
       assertMentions(failure(accepted), "server 1", "its disk was lost");
     }
   }

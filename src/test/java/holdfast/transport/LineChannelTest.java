@@ -39,7 +39,7 @@ final class LineChannelTest {
 
   /// Records the input. After the line "stop", blocks until it gets a permit or the connection
   /// ends.
-  private static final class Heard implements LineHandler {
+  private static final class Recorder implements LineHandler {
     final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     final Semaphore goOn = new Semaphore(0);
     volatile BooleanSupplier isClosed = () -> false;
@@ -76,7 +76,7 @@ final class LineChannelTest {
     }
   }
 
-  private final Heard heard = new Heard();
+  private final Recorder recorder = new Recorder();
 
   private LineServer server(Duration idleMax) {
     return new LineServer(new LineServer.Settings(Optional.empty(), budget, QUEUE_MAX, idleMax));
@@ -104,9 +104,9 @@ final class LineChannelTest {
             socket,
             LINE_MAX,
             channel -> {
-              heard.isClosed = channel::isClosed;
+              recorder.isClosed = channel::isClosed;
               opened.complete(channel);
-              return heard;
+              return recorder;
             }));
     return opened.join();
   }
@@ -128,11 +128,11 @@ final class LineChannelTest {
   void blockedHandlerDelaysNoOtherConnection() throws Exception {
     open();
     say("stop\n");
-    assertEquals("stop", heard.next());
+    assertEquals("stop", recorder.next());
     dial();
     open();
     say("my turn\n");
-    assertEquals("my turn", heard.next());
+    assertEquals("my turn", recorder.next());
   }
 
   private static byte[] frame(int number, int bytes) {
@@ -179,7 +179,7 @@ final class LineChannelTest {
     open();
     for (int bytes = 1; bytes < LINE_MAX; bytes *= 3) {
       say("a".repeat(bytes) + "\n");
-      assertEquals("a".repeat(bytes), heard.next());
+      assertEquals("a".repeat(bytes), recorder.next());
     }
   }
 
@@ -187,18 +187,18 @@ final class LineChannelTest {
   void noLineIsDeliveredWhileTheHandlerBlocks() throws Exception {
     open();
     say("one\nstop\ntwo\n");
-    assertEquals("one", heard.next());
-    assertEquals("stop", heard.next());
-    assertTrue(heard.events.isEmpty());
-    heard.goOn.release();
-    assertEquals("two", heard.next());
+    assertEquals("one", recorder.next());
+    assertEquals("stop", recorder.next());
+    assertTrue(recorder.events.isEmpty());
+    recorder.goOn.release();
+    assertEquals("two", recorder.next());
   }
 
   @Test
   void oversizedLineIsReported() throws Exception {
     ClientChannel channel = open();
     say("x".repeat(LINE_MAX + 2) + "\n");
-    assertEquals("TOO LARGE", heard.next());
+    assertEquals("TOO LARGE", recorder.next());
     channel.closeAfterFlush("ERROR\n".getBytes(UTF_8), LONG);
     assertArrayEquals("ERROR\n".getBytes(UTF_8), readAll(far));
   }
@@ -208,12 +208,12 @@ final class LineChannelTest {
     ClientChannel channel = open();
     say("one\nunfinished");
     far.shutdownOutput();
-    assertEquals("one", heard.next());
-    assertEquals("END", heard.next());
+    assertEquals("one", recorder.next());
+    assertEquals("END", recorder.next());
     assertTrue(channel.send("answer\n".getBytes(UTF_8)));
     channel.closeAfterFlush(NOTHING, LONG);
     assertArrayEquals("answer\n".getBytes(UTF_8), readAll(far));
-    assertEquals("CLOSED", heard.next());
+    assertEquals("CLOSED", recorder.next());
   }
 
   @Test
@@ -221,7 +221,7 @@ final class LineChannelTest {
     ClientChannel channel = open();
     far.setSoLinger(true, 0);
     far.close();
-    assertEquals("CLOSED", heard.next());
+    assertEquals("CLOSED", recorder.next());
     assertTrue(channel.isClosed());
     assertFalse(channel.send(new byte[1]));
   }
@@ -230,13 +230,13 @@ final class LineChannelTest {
   void handlerBugClosesOnlyItsConnection() throws Exception {
     open();
     say("bug\n");
-    assertEquals("bug", heard.next());
-    assertEquals("CLOSED", heard.next());
+    assertEquals("bug", recorder.next());
+    assertEquals("CLOSED", recorder.next());
     assertArrayEquals(new byte[0], readAll(far));
     dial();
     open();
     say("fine\n");
-    assertEquals("fine", heard.next());
+    assertEquals("fine", recorder.next());
   }
 
   @Test
@@ -244,7 +244,7 @@ final class LineChannelTest {
     server.close();
     server = server(Duration.ofMillis(50));
     open();
-    assertEquals("CLOSED", heard.next());
+    assertEquals("CLOSED", recorder.next());
   }
 
   @Test
@@ -308,10 +308,10 @@ final class LineChannelTest {
   @Test
   void connectionWithAnUnfinishedLineTimesOut() throws Exception {
     ClientChannel channel = open();
-    sweepAfter(MeteredInput.LINE_MAX.dividedBy(2));
+    sweepAfter(MeteredInput.LINE_TIMEOUT.dividedBy(2));
     assertFalse(channel.isClosed());
-    awaitClosedAfter(MeteredInput.LINE_MAX.multipliedBy(2), channel);
-    assertEquals("CLOSED", heard.next());
+    awaitClosedAfter(MeteredInput.LINE_TIMEOUT.multipliedBy(2), channel);
+    assertEquals("CLOSED", recorder.next());
   }
 
   /// A suspended laptop goes silent without closing its connections.
@@ -322,7 +322,7 @@ final class LineChannelTest {
     sweepAfter(Duration.ofSeconds(20));
     assertFalse(channel.isClosed());
     awaitClosedAfter(Duration.ofSeconds(41), channel);
-    assertEquals("CLOSED", heard.next());
+    assertEquals("CLOSED", recorder.next());
   }
 
   /// A client that waits for responses may have sent lines that the server has not read yet.
@@ -331,11 +331,11 @@ final class LineChannelTest {
     ClientChannel channel = open();
     channel.setIdleTimeout(Duration.ofSeconds(40));
     sayOn(far, "stop\n");
-    assertEquals("stop", heard.next());
+    assertEquals("stop", recorder.next());
     sweepAfter(Duration.ofSeconds(41));
     assertFalse(channel.isClosed());
     channel.close();
-    assertEquals("CLOSED", heard.next());
+    assertEquals("CLOSED", recorder.next());
   }
 
   @Test
@@ -348,10 +348,10 @@ final class LineChannelTest {
             () -> sayOn(far, "x".repeat(900_000) + "\n"), Thread::startVirtualThread);
     await().until(() -> budget.used() >= 2_016_000);
     assertTrue(budget.used() < 2_100_000, "used " + budget.used());
-    assertTrue(heard.events.isEmpty());
+    assertTrue(recorder.events.isEmpty());
     others.add(-2_000_000);
     others.releaseUnused();
-    assertEquals(900_000, heard.next().length());
+    assertEquals(900_000, recorder.next().length());
     said.join();
   }
 
@@ -398,7 +398,7 @@ final class LineChannelTest {
     fill(channel, frame);
     Thread.ofVirtual().start(channel::close);
     assertFalse(channel.awaitBelow(0, LONG));
-    assertEquals("CLOSED", heard.next());
+    assertEquals("CLOSED", recorder.next());
     assertFalse(channel.send(frame));
   }
 
@@ -406,14 +406,14 @@ final class LineChannelTest {
   void lastErrorArrivesDespiteUnreadInput() throws Exception {
     ClientChannel channel = open();
     say("stop\n" + "more\n".repeat(400));
-    assertEquals("stop", heard.next());
+    assertEquals("stop", recorder.next());
     // Closing with unread input makes the kernel reset the connection and drop the data in flight.
     channel.closeAfterFlush("ERROR\n".getBytes(UTF_8), LONG);
     assertFalse(channel.send("late\n".getBytes(UTF_8)));
     say("more\n".repeat(400));
     assertArrayEquals("ERROR\n".getBytes(UTF_8), readAll(far));
     far.shutdownOutput();
-    assertEquals("CLOSED", heard.next());
+    assertEquals("CLOSED", recorder.next());
   }
 
   @Test
@@ -423,7 +423,7 @@ final class LineChannelTest {
     long sent = (long) fill(channel, frame) * frame.length;
     channel.closeAfterFlush("ERROR\n".getBytes(UTF_8), Duration.ofMillis(10));
     assertFalse(channel.awaitBelow(0, LONG));
-    assertEquals("CLOSED", heard.next());
+    assertEquals("CLOSED", recorder.next());
     // Only the data that the kernel had already buffered arrives before the end of the stream.
     assertTrue(readAll(far).length < sent);
   }
@@ -432,14 +432,14 @@ final class LineChannelTest {
   void clientThatKeepsSendingIsDisconnectedAfterTheTimeout() throws Exception {
     ClientChannel channel = open();
     channel.closeAfterFlush(NOTHING, Duration.ofMillis(10));
-    assertEquals("CLOSED", heard.next());
+    assertEquals("CLOSED", recorder.next());
   }
 
   @Test
   void closingTheServerClosesEverything() throws Exception {
     open();
     server.close();
-    assertEquals("CLOSED", heard.next());
+    assertEquals("CLOSED", recorder.next());
     assertArrayEquals(new byte[0], readAll(far));
   }
 

@@ -89,7 +89,7 @@ class LineReaderTest {
   void bytesReadAheadAreReturned() throws IOException {
     LineReader reader = reader("one\ntwo\nthr");
     assertEquals("one", next(reader));
-    assertEquals("two\nthr", new String(reader.rest(), UTF_8));
+    assertEquals("two\nthr", new String(reader.remaining(), UTF_8));
   }
 
   @Test

@@ -53,22 +53,27 @@ class ListenerTest {
 
   @Test
   void missingPermissionIsNotReportedAsPortInUse() {
-    String denied = ServerSockets.whyClosed("0.0.0.0", 443, new BindException("Permission denied"));
+    String denied =
+        ServerSockets.explainBindFailure("0.0.0.0", 443, new BindException("Permission denied"));
     assertTrue(denied.contains("CAP_NET_BIND_SERVICE"), denied);
     String taken =
-        ServerSockets.whyClosed("0.0.0.0", 443, new BindException("Address already in use"));
+        ServerSockets.explainBindFailure(
+            "0.0.0.0", 443, new BindException("Address already in use"));
     assertTrue(taken.endsWith("is taken by another program"), taken);
   }
 
   @Test
   void hostNameThatResolvesToLoopbackCausesAWarning() throws Exception {
     InetAddress debian = InetAddress.ofLiteral("127.0.1.1");
-    assertMentions(ServerSockets.onlyHere("chat1", debian), "chat1", "127.0.1.1", "/etc/hosts");
-    assertEquals(Optional.empty(), ServerSockets.onlyHere("127.0.1.1", debian));
-    assertEquals(Optional.empty(), ServerSockets.onlyHere("localhost", debian));
-    assertEquals(Optional.empty(), ServerSockets.onlyHere("::1", InetAddress.ofLiteral("::1")));
+    assertMentions(
+        ServerSockets.loopbackWarning("chat1", debian), "chat1", "127.0.1.1", "/etc/hosts");
+    assertEquals(Optional.empty(), ServerSockets.loopbackWarning("127.0.1.1", debian));
+    assertEquals(Optional.empty(), ServerSockets.loopbackWarning("localhost", debian));
     assertEquals(
-        Optional.empty(), ServerSockets.onlyHere("chat1", InetAddress.ofLiteral("10.0.0.1")));
+        Optional.empty(), ServerSockets.loopbackWarning("::1", InetAddress.ofLiteral("::1")));
+    assertEquals(
+        Optional.empty(),
+        ServerSockets.loopbackWarning("chat1", InetAddress.ofLiteral("10.0.0.1")));
   }
 
   @Test

@@ -1,5 +1,9 @@
 package holdfast.transport;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.PeerEncryption;
@@ -14,14 +18,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /// Tests a server that asks server 1 to join its cluster.
 class PeerJoinTest {
   private static final PeerIdentity NEWCOMER = TestIdentities.of(Optional.empty(), "key-6", "");
-  private static final PeerJoin.Own OWN = new PeerJoin.Own("10.0.0.6", 8096, 8086);
+  private static final PeerJoin.OwnAddress OWN = new PeerJoin.OwnAddress("10.0.0.6", 8096, 8086);
 
   private final RecordingHandler handler = new RecordingHandler();
   private PeerLinks links;
@@ -54,7 +55,7 @@ class PeerJoinTest {
   }
 
   private HandshakeFrame ask(int id, String secret) throws IOException {
-    return PeerJoin.ask(
+    return PeerJoin.request(
         settings(id, secret),
         NEWCOMER,
         new PeerLinks.PeerAddress(0, Sockets.HOST, links.port()),

@@ -364,7 +364,7 @@ class PeerLinksTest {
             DirectoryContent.EMPTY);
     try (ServerSocket port = Sockets.server();
         Socket dialled = Sockets.connect(one.links().port())) {
-      PeerSocket back = PeerSocket.dialled(dialled, settings.encryption(), within);
+      PeerSocket back = PeerSocket.dialed(dialled, settings.encryption(), within);
       new Handshake(back, settings, () -> older).dial(1);
       back.deadline().cancel();
       one.links().peers(List.of(new PeerLinks.PeerAddress(2, Sockets.HOST, port.getLocalPort())));
@@ -423,12 +423,12 @@ class PeerLinksTest {
   void rejectedServerIsSentTheReason() throws Exception {
     Server one = server(1);
     Server two = server(2);
-    two.handler().refusal =
-        Optional.of(new PeerLinks.Refusal("OTHER_KEY", "server 1 has lost its disk"));
+    two.handler().rejection =
+        Optional.of(new PeerLinks.Rejection("OTHER_KEY", "server 1 has lost its disk"));
     one.links().peers(List.of(two.address()));
     assertEquals("rejected by 2: OTHER_KEY: server 1 has lost its disk", one.handler().next());
     assertFalse(one.send(2, line("nobody hears this")));
-    two.handler().refusal = Optional.empty();
+    two.handler().rejection = Optional.empty();
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().nextOther("rejected"));
   }
 
@@ -436,12 +436,12 @@ class PeerLinksTest {
   void dialingSideCanRejectToo() throws Exception {
     Server one = server(1);
     Server two = server(2);
-    one.handler().refusal = Optional.of(new PeerLinks.Refusal("OTHER_CLUSTER", "not ours"));
+    one.handler().rejection = Optional.of(new PeerLinks.Rejection("OTHER_CLUSTER", "not ours"));
     one.links().peers(List.of(two.address()));
     two.links().peers(List.of(one.address()));
     assertEquals("rejected by 1: OTHER_CLUSTER: not ours", two.handler().next());
     assertFalse(one.send(2, line("nobody hears this")));
-    one.handler().refusal = Optional.empty();
+    one.handler().rejection = Optional.empty();
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
   }
 

@@ -21,7 +21,7 @@ final class RecordingHandler implements PeerLinks.Handler {
   /// The link-down events. They have their own queue, because they can follow any other event.
   final BlockingQueue<String> downs = new LinkedBlockingQueue<>();
 
-  volatile Optional<PeerLinks.Refusal> refusal = Optional.empty();
+  volatile Optional<PeerLinks.Rejection> rejection = Optional.empty();
   volatile boolean badFrames;
   volatile HandshakeFrame joinReply = new HandshakeFrame.JoinRejected("NO", "a test says so");
 
@@ -41,8 +41,8 @@ final class RecordingHandler implements PeerLinks.Handler {
   }
 
   @Override
-  public Optional<PeerLinks.Refusal> admit(int peer, PeerIdentity identity) {
-    return refusal;
+  public Optional<PeerLinks.Rejection> admit(int peer, PeerIdentity identity) {
+    return rejection;
   }
 
   @Override
@@ -90,7 +90,7 @@ final class RecordingHandler implements PeerLinks.Handler {
   }
 
   @Override
-  public void onRefused(int peer, PeerLinks.Refusal refusal, Optional<PeerIdentity> by) {
-    reports.add("rejected by " + peer + ": " + refusal.code() + ": " + refusal.sentence());
+  public void onRejected(int peer, PeerLinks.Rejection rejection, Optional<PeerIdentity> by) {
+    reports.add("rejected by " + peer + ": " + rejection.code() + ": " + rejection.sentence());
   }
 }

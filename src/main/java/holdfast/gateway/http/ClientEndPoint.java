@@ -47,7 +47,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   private static final int DETECTION_BYTES = 2;
 
   /// Time allowed for a connection beyond the limit to send its request and read the rejection.
-  private static final Duration REJECTED_MAX = Duration.ofSeconds(2);
+  private static final Duration REJECTION_TIMEOUT = Duration.ofSeconds(2);
 
   /// Represents the absence of a deadline.
   private static final Duration FOREVER = Duration.ofDays(36_500);
@@ -104,7 +104,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     whenClosed(ticket::release);
     rejection = ticket.isRejected() ? Optional.of(settings.onRejected().get()) : Optional.empty();
     if (ticket.isRejected()) {
-      closeWithin(REJECTED_MAX);
+      closeWithin(REJECTION_TIMEOUT);
     }
   }
 
@@ -253,7 +253,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     if (openRequests == 0 && !isWebSocket) {
       // An idle connection counts as unauthenticated: it should be evicted first, and its next
       // request may come from any user.
-      reservation.distrust();
+      reservation.markUnauthenticated();
     }
     int bytes = Math.max(charge(), jetty.settings().connectionBytesMin());
     if (bytes != chargedBytes) {

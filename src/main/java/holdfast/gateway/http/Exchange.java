@@ -62,8 +62,8 @@ public final class Exchange {
     private static final long serialVersionUID = 1L;
     private final int status;
 
-    private BodyException(int status, String sentence) {
-      super(sentence);
+    private BodyException(int status, String message) {
+      super(message);
       this.status = status;
     }
 
@@ -273,26 +273,26 @@ public final class Exchange {
   }
 
   /// Responds with a plain-text message.
-  public void respondText(int status, String sentence) {
+  public void respondText(int status, String message) {
     with("Content-Type", TEXT)
         .with("Cache-Control", "no-store")
-        .respond(status, (sentence + "\n").getBytes(StandardCharsets.UTF_8));
+        .respond(status, (message + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
   /// Responds with a plain-text message, and closes the connection if it uses HTTP/1.
-  public void refuse(int status, String sentence) {
-    closing().respondText(status, sentence);
+  public void reject(int status, String message) {
+    closing().respondText(status, message);
   }
 
   /// Rejects the request if it has a body, or a method other than GET or HEAD. Returns true if it
   /// was rejected.
-  public boolean refuseUnlessRead() {
+  public boolean rejectUnlessRead() {
     if (announcesBody()) {
-      refuse(413, "this endpoint does not accept a request body");
+      reject(413, "this endpoint does not accept a request body");
       return true;
     }
     if (!isRead()) {
-      with("Allow", "GET, HEAD").refuse(405, "only GET and HEAD are allowed");
+      with("Allow", "GET, HEAD").reject(405, "only GET and HEAD are allowed");
       return true;
     }
     return false;
@@ -424,7 +424,7 @@ public final class Exchange {
   }
 
   /// Replaces the status and headers that the handler has set. The caller has claimed the response.
-  private void sendError(int status, String sentence) {
+  private void sendError(int status, String message) {
     response.reset();
     response.setStatus(status);
     putSecurityHeaders();
@@ -433,7 +433,7 @@ public final class Exchange {
     if (!isHttp2) {
       response.getHeaders().put(HttpHeader.CONNECTION, "close");
     }
-    sendLast(StandardCharsets.UTF_8.encode(sentence + "\n"));
+    sendLast(StandardCharsets.UTF_8.encode(message + "\n"));
   }
 
   private void finish(Optional<Throwable> failure) {

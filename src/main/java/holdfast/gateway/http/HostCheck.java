@@ -43,7 +43,7 @@ public final class HostCheck {
   }
 
   /// Returns the message for status 421.
-  public static String refusal(String host) {
+  public static String rejectionMessage(String host) {
     return "this server is not known as %s: set web.url, or use its IP address".formatted(host);
   }
 

@@ -57,15 +57,15 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
     ClientEndPoint connection = exchange.connection();
     String host = exchange.host();
     if (connection.rejection().isPresent()) {
-      exchange.with("Retry-After", "1").refuse(503, connection.rejection().get());
+      exchange.with("Retry-After", "1").reject(503, connection.rejection().get());
     } else if (exchange.headerCount() > HEADERS_MAX) {
-      exchange.refuse(431, HEAD_LIMITS);
+      exchange.reject(431, HEAD_LIMITS);
     } else if (!host.isEmpty() && HostCheck.name(host).isEmpty()) {
-      exchange.refuse(400, "the Host header is not a host name or an IP address");
+      exchange.reject(400, "the Host header is not a host name or an IP address");
     } else if (connection.lacksEncryption()) {
       redirectToTls(exchange);
     } else if (!connection.isEncrypted() && !hosts.accepts(host)) {
-      exchange.refuse(421, HostCheck.refusal(host));
+      exchange.reject(421, HostCheck.rejectionMessage(host));
     } else {
       handler.handle(exchange);
     }
@@ -75,23 +75,23 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
   private static void redirectToTls(Exchange exchange) {
     String why = "this server accepts only encrypted connections from other machines: use https";
     if (exchange.host().isEmpty()) {
-      exchange.refuse(426, why);
+      exchange.reject(426, why);
       return;
     }
     String path = REDIRECTED_PATH.matcher(exchange.path()).matches() ? exchange.path() : "/";
-    exchange.with("Location", "https://" + exchange.host() + path).refuse(307, why);
+    exchange.with("Location", "https://" + exchange.host() + path).reject(307, why);
   }
 
   /// Responds to a request that Jetty has rejected. Jetty's own error page would echo the request.
   static boolean onError(Request request, Response response, Callback callback) {
     int status = response.getStatus();
-    String sentence =
+    String message =
         switch (status) {
           case 400 -> "this is not a valid HTTP request";
           case 414, 431 -> HEAD_LIMITS;
           default -> HttpStatus.getMessage(status);
         };
-    new Exchange(request, response, callback).refuse(status, sentence);
+    new Exchange(request, response, callback).reject(status, message);
     return true;
   }
 }

@@ -6,13 +6,13 @@ import java.util.concurrent.TimeUnit;
 /// coalesced into one later notification, so the final state is always delivered. Thread-safe.
 final class AwayRate {
   /// Minimum interval between notifications.
-  private static final long NOTIFY_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long NOTIFY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// Minimum interval between notifications that include a reason, which could be used for spam.
-  private static final long REASON_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long REASON_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private long notifiedNanos = System.nanoTime() - NOTIFY_EVERY_NANOS;
-  private long reasonNanos = System.nanoTime() - REASON_EVERY_NANOS;
+  private long notifiedNanos = System.nanoTime() - NOTIFY_INTERVAL_NANOS;
+  private long reasonNanos = System.nanoTime() - REASON_INTERVAL_NANOS;
   private boolean isScheduled;
 
   /// Runs `notification` now or later, unless one is already scheduled. It must send the state that
@@ -21,7 +21,7 @@ final class AwayRate {
     if (isScheduled) {
       return;
     }
-    long waitNanos = notifiedNanos + NOTIFY_EVERY_NANOS - System.nanoTime();
+    long waitNanos = notifiedNanos + NOTIFY_INTERVAL_NANOS - System.nanoTime();
     if (waitNanos <= 0) {
       run(notification);
     } else {
@@ -39,7 +39,7 @@ final class AwayRate {
   /// Returns whether the notification may include the reason, and if so starts a new interval.
   synchronized boolean takeReason() {
     long now = System.nanoTime();
-    if (now - reasonNanos < REASON_EVERY_NANOS) {
+    if (now - reasonNanos < REASON_INTERVAL_NANOS) {
       return false;
     }
     reasonNanos = now;

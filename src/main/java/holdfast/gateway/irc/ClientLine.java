@@ -80,14 +80,14 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
     Map<String, String> tags = Map.of();
     if (rest.startsWith("@")) {
       tags = parseTags(word(rest).substring(1));
-      rest = behindWord(rest);
+      rest = afterWord(rest);
     }
     rest = rest.stripLeading();
     if (rest.startsWith(":")) {
-      rest = behindWord(rest);
+      rest = afterWord(rest);
     }
     String command = word(rest).toUpperCase(Locale.ROOT);
-    rest = behindWord(rest);
+    rest = afterWord(rest);
     List<String> params = new ArrayList<>();
     while (!rest.isEmpty()) {
       if (rest.startsWith(":")) {
@@ -100,7 +100,7 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
         break;
       }
       params.add(word(rest));
-      rest = behindWord(rest);
+      rest = afterWord(rest);
     }
     return new ClientLine(tags, command, List.copyOf(params));
   }
@@ -143,7 +143,7 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
     return space < 0 ? text : text.substring(0, space);
   }
 
-  private static String behindWord(String text) {
+  private static String afterWord(String text) {
     int at = text.indexOf(' ');
     if (at < 0) {
       return "";

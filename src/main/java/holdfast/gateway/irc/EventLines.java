@@ -49,7 +49,7 @@ record EventLines(
   }
 
   /// Returns the format that all clients with the same capabilities share.
-  EventLines forAnybody() {
+  EventLines forAllClients() {
     return new EventLines(shared, "", capabilities, Optional.empty());
   }
 
@@ -58,13 +58,13 @@ record EventLines(
   /// nick.
   EventLines sharedFor(ServerEvent.Message message) {
     if (isLong(message)) {
-      return forAnybody();
+      return forAllClients();
     }
     if (!message.files().isEmpty()) {
       return this;
     }
     return message.conversation().startsWith("#") && !message.isFor(nick)
-        ? forAnybody()
+        ? forAllClients()
         : new EventLines(shared, nick, capabilities, Optional.empty());
   }
 
@@ -259,10 +259,10 @@ record EventLines(
     if (!message.guest()) {
       tags.put("account", message.sender());
     }
-    Optional<MessageId.Shown> answered =
+    Optional<MessageId.Shown> original =
         message.replyTo().flatMap(seq -> shared.recent().find(conversation, nick, seq));
-    answered.ifPresent(other -> tags.put("+draft/reply", other.id().toString()));
-    String text = answered.map(other -> addressed(message, other.sender())).orElse(message.text());
+    original.ifPresent(other -> tags.put("+draft/reply", other.id().toString()));
+    String text = original.map(other -> addressed(message, other.sender())).orElse(message.text());
     if (message.notifies() && !hasNick(text)) {
       text += " (@" + nick + ")"; // IRC clients alert only on their user's nick.
     }

@@ -4,7 +4,7 @@ import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
 import holdfast.api.service.SharedEvent;
-import holdfast.gateway.irc.Reply.Refusal;
+import holdfast.gateway.irc.Reply.RejectedException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ final class EventStream {
   private static final byte[] NOTHING = {};
 
   private final IrcClient client;
-  private final DevicePlace place;
+  private final DeviceCursor deviceCursor;
 
   /// Whether events are delivered. False while the client is still receiving its list of rooms.
   private volatile boolean isOpen;
@@ -35,11 +35,11 @@ final class EventStream {
 
   EventStream(IrcClient client) {
     this.client = client;
-    this.place = new DevicePlace(client);
+    this.deviceCursor = new DeviceCursor(client);
   }
 
-  DevicePlace place() {
-    return place;
+  DeviceCursor deviceCursor() {
+    return deviceCursor;
   }
 
   /// Starts delivering events.
@@ -96,7 +96,7 @@ final class EventStream {
   private byte[] presence(SharedEvent event, ServerEvent.Presence presence) {
     String name = presence.username();
     if (!client.monitored().contains(name)) {
-      return event.encode(EventLines.of(client).forAnybody());
+      return event.encode(EventLines.of(client).forAllClients());
     }
     Numeric numeric = presence.online() ? Numeric.MONITOR_ONLINE : Numeric.MONITOR_OFFLINE;
     String shown = presence.online() ? client.shared().source(name) : name;
@@ -117,10 +117,10 @@ final class EventStream {
       // Such a client tracks its own position.
       return lines;
     }
-    Optional<ServerLine> ping = place.onShown(message.cursor());
-    Optional<Reply> asker = client.askerOf(message.cursor());
-    if (ping.isPresent() && asker.isPresent()) {
-      asker.get().after(ping.get());
+    Optional<ServerLine> ping = deviceCursor.onWritten(message.cursor());
+    Optional<Reply> currentReply = client.replyFor(message.cursor());
+    if (ping.isPresent() && currentReply.isPresent()) {
+      currentReply.get().after(ping.get());
       return lines;
     }
     return ping.isEmpty() ? lines : join(lines, encode(ping.get()));
@@ -129,17 +129,17 @@ final class EventStream {
   /// Returns the encoded lines of an event. If the event belongs to a labeled reply, adds the lines
   /// to that reply instead and returns no bytes.
   private byte[] show(SharedEvent event, String cursor, EventLines format) {
-    Optional<Reply> asker = client.askerOf(cursor);
+    Optional<Reply> currentReply = client.replyFor(cursor);
     boolean isToSelf =
         event.event() instanceof ServerEvent.Message message
             && message.conversation().equals("@" + client.nick())
             && message.requestId().map(client::isOwn).orElse(false)
             && client.has(Capability.ECHO_MESSAGE);
-    if (asker.isPresent()) {
+    if (currentReply.isPresent()) {
       List<ServerLine> lines = format.lines(event.event());
-      lines.forEach(asker.get()::line);
+      lines.forEach(currentReply.get()::line);
       if (isToSelf) {
-        lines.forEach(asker.get()::after);
+        lines.forEach(currentReply.get()::after);
       }
       return NOTHING;
     }
@@ -149,9 +149,9 @@ final class EventStream {
 
   /// Returns the encoded lines, or adds them to the labeled reply that they belong to.
   private byte[] show(String cursor, List<ServerLine> lines) {
-    Optional<Reply> asker = client.askerOf(cursor);
-    asker.ifPresent(reply -> lines.forEach(reply::line));
-    return asker.isPresent() ? NOTHING : client.encode(lines);
+    Optional<Reply> currentReply = client.replyFor(cursor);
+    currentReply.ifPresent(reply -> lines.forEach(reply::line));
+    return currentReply.isPresent() ? NOTHING : client.encode(lines);
   }
 
   /// Returns whether the client has already displayed this message. A client without `echo-message`
@@ -193,9 +193,9 @@ final class EventStream {
             return NOTHING;
           }
           // The account joined from another client. Send the topic and names after the JOIN line.
-          client.tell(reply -> {
+          client.sendUnsolicited(reply -> {
             reply.awaitEvents(() -> {});
-            new Rooms(reply).topicAndNames(room.room());
+            new RoomCommands(reply).topicAndNames(room.room());
           });
         } else if (client.has(Capability.AWAY_NOTIFY)) {
           away = client.shared().profiles().of(room.username()).away();
@@ -213,7 +213,7 @@ final class EventStream {
       }
       default -> {}
     }
-    byte[] lines = show(event, room.cursor(), EventLines.of(client).forAnybody());
+    byte[] lines = show(event, room.cursor(), EventLines.of(client).forAllClients());
     String source = client.shared().source(room.username());
     return away.map(why -> join(lines, encode(new ServerLine(source, "AWAY", why)))).orElse(lines);
   }
@@ -225,10 +225,10 @@ final class EventStream {
   /// Handles a read marker that has advanced, possibly on another device.
   private byte[] read(ServerEvent.Read read) {
     String conversation = read.conversation();
-    boolean isNews =
+    boolean isNewer =
         read.username().equals(client.nick()) && client.markers().learn(conversation, read.seq());
-    if (isNews && client.has(Capability.READ_MARKER)) {
-      client.tell(reply -> client.markers().show(reply, conversation));
+    if (isNewer && client.has(Capability.READ_MARKER)) {
+      client.sendUnsolicited(reply -> client.markers().show(reply, conversation));
     }
     return NOTHING;
   }
@@ -332,13 +332,13 @@ final class EventStream {
   /// been deleted.
   private void lookUp(
       String conversation, long seq, Function<OkPayload.HistoryMessage, List<ServerLine>> lines) {
-    client.tell(reply -> {
+    client.sendUnsolicited(reply -> {
       try {
         new History(reply, conversation)
             .atOrBefore(seq)
             .filter(message -> message.seq() == seq)
             .ifPresent(message -> lines.apply(message).forEach(reply::line));
-      } catch (Refusal _) {
+      } catch (RejectedException _) {
         // The client has left the room meanwhile.
       }
     });

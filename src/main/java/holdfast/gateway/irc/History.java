@@ -4,7 +4,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.RequestHeader;
-import holdfast.gateway.irc.Reply.Refusal;
+import holdfast.gateway.irc.Reply.RejectedException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ final class History {
       return;
     }
     String target = line.params().get(1);
-    Optional<String> conversation = Messages.conversation(target);
+    Optional<String> conversation = MessageCommands.conversation(target);
     if (conversation.isEmpty()) {
       reply.fail(COMMAND, "INVALID_TARGET", what, target, "No such room or account");
       return;
@@ -108,7 +108,7 @@ final class History {
           reply,
           List.of("chathistory", target),
           found.stream().flatMap(message -> lines.message(conversation.get(), message).stream()));
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       reply.fail(COMMAND, "INVALID_TARGET", what, target, e.getMessage());
     }
   }
@@ -121,12 +121,13 @@ final class History {
     reply.line("BATCH", "-" + name);
   }
 
-  private List<HistoryMessage> find(String what, List<Reference> from, int limit) throws Refusal {
+  private List<HistoryMessage> find(String what, List<Reference> from, int limit)
+      throws RejectedException {
     Reference first = from.getFirst();
     return switch (what) {
       case "BEFORE" -> before(firstFrom(first), 0, limit);
-      case "AFTER" -> since(firstBehind(first), limit);
-      case "LATEST" -> before(Long.MAX_VALUE, firstBehind(first) - 1, limit);
+      case "AFTER" -> since(firstAfter(first), limit);
+      case "LATEST" -> before(Long.MAX_VALUE, firstAfter(first) - 1, limit);
       case "AROUND" -> {
         long seq = firstFrom(first);
         List<HistoryMessage> all = new ArrayList<>(before(seq, 0, limit / 2));
@@ -138,8 +139,8 @@ final class History {
         long one = firstFrom(first);
         long two = firstFrom(from.get(1));
         yield one <= two
-            ? since(firstBehind(first), limit).stream().filter(m -> m.seq() < two).toList()
-            : before(one, firstBehind(from.get(1)) - 1, limit);
+            ? since(firstAfter(first), limit).stream().filter(m -> m.seq() < two).toList()
+            : before(one, firstAfter(from.get(1)) - 1, limit);
       }
     };
   }
@@ -160,7 +161,7 @@ final class History {
             }
             return row.last().isEmpty() || time.applyAsLong(row) > since;
           });
-    } catch (Refusal _) {
+    } catch (RejectedException _) {
       // Send the conversations found so far.
     }
     String server = reply.client().server();
@@ -181,11 +182,12 @@ final class History {
 
   /// Passes the account's conversations to `each`, newest first. Stops after the page in which
   /// `each` returns false.
-  static void conversations(Reply reply, Predicate<OkPayload.Conversation> each) throws Refusal {
+  static void conversations(Reply reply, Predicate<OkPayload.Conversation> each)
+      throws RejectedException {
     Optional<String> after = Optional.empty();
     do {
       OkPayload.Conversations page =
-          reply.ask(
+          reply.request(
               new ClientRequest.Conversations(RequestHeader.PLAIN, after, Reply.PAGE),
               OkPayload.Conversations.class);
       boolean more = page.more();
@@ -200,19 +202,19 @@ final class History {
 
   /// Returns the seq of the first message at or after `position`, or the last seq plus one if there
   /// is none.
-  private long firstFrom(Reference place) throws Refusal {
-    return place.seq().isPresent() ? place.seq().get() : firstSince(place.time());
+  private long firstFrom(Reference position) throws RejectedException {
+    return position.seq().isPresent() ? position.seq().get() : firstSince(position.time());
   }
 
   /// Returns the seq of the first message after `position`. A time is after all messages of its
   /// millisecond.
-  private long firstBehind(Reference place) throws Refusal {
-    return place.seq().isPresent() ? place.seq().get() + 1 : firstSince(place.time() + 1);
+  private long firstAfter(Reference position) throws RejectedException {
+    return position.seq().isPresent() ? position.seq().get() + 1 : firstSince(position.time() + 1);
   }
 
   /// Returns the seq of the first message at or after `time`. Uses binary search, since times never
   /// decrease with the seq. Invariant: the result is in [low, high].
-  private long firstSince(long time) throws Refusal {
+  private long firstSince(long time) throws RejectedException {
     List<HistoryMessage> newest = page(Optional.empty(), Optional.empty(), 1).messages();
     long low = 1;
     long high = newest.isEmpty() ? 1 : newest.getFirst().seq() + 1;
@@ -231,12 +233,12 @@ final class History {
 
   /// Returns the message with this seq, or else the newest one before it. The message may be
   /// deleted.
-  Optional<HistoryMessage> atOrBefore(long seq) throws Refusal {
+  Optional<HistoryMessage> atOrBefore(long seq) throws RejectedException {
     return page(Optional.of(seq + 1), Optional.empty(), 1).messages().stream().findFirst();
   }
 
   /// Returns the newest messages whose seq is strictly between `after` and `before`.
-  private List<HistoryMessage> before(long before, long after, int limit) throws Refusal {
+  private List<HistoryMessage> before(long before, long after, int limit) throws RejectedException {
     List<HistoryMessage> found = new ArrayList<>();
     long next = before;
     boolean more = limit > 0;
@@ -255,7 +257,7 @@ final class History {
   }
 
   /// Returns the oldest messages, starting at `seq`.
-  private List<HistoryMessage> since(long seq, int limit) throws Refusal {
+  private List<HistoryMessage> since(long seq, int limit) throws RejectedException {
     List<HistoryMessage> found = new ArrayList<>();
     long after = Math.max(0, seq - 1);
     boolean more = limit > 0;
@@ -287,8 +289,8 @@ final class History {
   }
 
   private OkPayload.History page(Optional<Long> before, Optional<Long> after, int limit)
-      throws Refusal {
-    return reply.ask(
+      throws RejectedException {
+    return reply.request(
         new ClientRequest.History(RequestHeader.PLAIN, conversation, before, after, limit),
         OkPayload.History.class);
   }
@@ -296,9 +298,9 @@ final class History {
   // ---- MARKREAD
 
   static void markread(ClientLine line, Reply reply) {
-    Optional<String> conversation = line.param(0).flatMap(Messages::conversation);
+    Optional<String> conversation = line.param(0).flatMap(MessageCommands::conversation);
     Optional<Reference> until =
-        line.param(1).flatMap(Reference::parse).filter(place -> place.seq().isEmpty());
+        line.param(1).flatMap(Reference::parse).filter(position -> position.seq().isEmpty());
     if (line.param(0).isEmpty()) {
       reply.fail("MARKREAD", "NEED_MORE_PARAMS", "Missing parameters");
     } else if (conversation.isEmpty()) {
@@ -314,7 +316,7 @@ final class History {
 
   /// Clamps a marker to the cluster time, so that a client whose clock is ahead cannot mark future
   /// messages as read. The result is never before message `seq`, the last one that is read.
-  private long markerTime(Reference until, long seq) throws Refusal {
+  private long markerTime(Reference until, long seq) throws RejectedException {
     long now = reply.client().session().clusterTime();
     if (until.time() <= now) {
       return until.time();
@@ -325,13 +327,13 @@ final class History {
   private void markRead(Reference until) {
     IrcClient client = reply.client();
     try {
-      long seq = firstBehind(until) - 1;
+      long seq = firstAfter(until) - 1;
       if (client.markers().set(conversation, seq, ServerLine.time(markerTime(until, seq)))) {
-        reply.ask(
+        reply.request(
             new ClientRequest.MarkRead(client.newWrite(), conversation, seq), OkPayload.class);
       }
       client.markers().show(reply, conversation);
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       reply.fail("MARKREAD", "INVALID_PARAMS", conversation.replace("@", ""), e.getMessage());
     }
   }

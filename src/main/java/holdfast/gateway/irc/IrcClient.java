@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// concurrently. Events read the state on the replica thread.
 final class IrcClient {
   /// The prefix of the `request_id`s of IRC clients.
-  private static final String REQUESTS = "irc.";
+  private static final String REQUEST_PREFIX = "irc.";
 
   /// Estimated memory of a queued or running task, including its thread's stack.
   private static final int TASK_BYTES = 3 << 10;
@@ -58,17 +58,17 @@ final class IrcClient {
   private boolean hasThread;
 
   /// Held while a command or a task runs.
-  private final ReentrantLock turn = new ReentrantLock(true);
+  private final ReentrantLock commandLock = new ReentrantLock(true);
 
   private volatile Set<Capability> capabilities = Set.of();
   private volatile Set<Capability> eventCapabilities = Set.of();
   private volatile String nick = "*";
   private volatile Optional<SignedIn> account = Optional.empty();
-  private volatile boolean isWelcome;
+  private volatile boolean isRegistered;
   private volatile Profiles.Profile profile = new Profiles.Profile("", "", Optional.empty());
 
   /// The labeled reply that collects the events caused by its write.
-  private volatile Optional<Reply> asker = Optional.empty();
+  private volatile Optional<Reply> labeledReply = Optional.empty();
 
   /// The account that is signed in.
   ///
@@ -129,10 +129,10 @@ final class IrcClient {
     return capabilities;
   }
 
-  void setCapabilities(Set<Capability> asked) {
-    capabilities = Set.copyOf(asked);
+  void setCapabilities(Set<Capability> requested) {
+    capabilities = Set.copyOf(requested);
     eventCapabilities =
-        asked.stream()
+        requested.stream()
             .filter(EventLines.CAPABILITIES::contains)
             .collect(Collectors.toUnmodifiableSet());
   }
@@ -169,12 +169,12 @@ final class IrcClient {
   }
 
   /// Returns whether the client has completed IRC registration, and may use all commands.
-  boolean isWelcome() {
-    return isWelcome;
+  boolean isRegistered() {
+    return isRegistered;
   }
 
-  void welcome() {
-    isWelcome = true;
+  void markRegistered() {
+    isRegistered = true;
     shared.profiles().add(this);
     if (channel.isClosed()) {
       // `onClosed` may have run before the line above.
@@ -187,8 +187,8 @@ final class IrcClient {
     return profile;
   }
 
-  void setProfile(Profiles.Profile said) {
-    profile = said;
+  void setProfile(Profiles.Profile newProfile) {
+    profile = newProfile;
   }
 
   /// Returns this user's source prefix, `nick!user@host`.
@@ -208,23 +208,23 @@ final class IrcClient {
     return Long.toString(batches.incrementAndGet(), Character.MAX_RADIX);
   }
 
-  void setAsker(Optional<Reply> reply) {
-    asker = reply;
+  void setLabeledReply(Optional<Reply> reply) {
+    labeledReply = reply;
   }
 
   /// Returns the labeled reply that the event at `cursor` belongs to, if any.
-  Optional<Reply> askerOf(String cursor) {
-    return asker.filter(reply -> reply.isCauseOf(cursor));
+  Optional<Reply> replyFor(String cursor) {
+    return labeledReply.filter(reply -> reply.isCauseOf(cursor));
   }
 
   /// Returns the prefix of this connection's request ids.
   private String connectionPrefix() {
-    return account.map(own -> devicePrefix() + own.connection() + ".").orElse(REQUESTS);
+    return account.map(own -> devicePrefix() + own.connection() + ".").orElse(REQUEST_PREFIX);
   }
 
   /// Returns the prefix of this device's request ids, on all its connections.
   private String devicePrefix() {
-    return account.map(own -> REQUESTS + own.device() + ".").orElse(REQUESTS);
+    return account.map(own -> REQUEST_PREFIX + own.device() + ".").orElse(REQUEST_PREFIX);
   }
 
   /// Returns whether this connection sent the request.
@@ -241,12 +241,12 @@ final class IrcClient {
 
   /// Runs a command on the calling thread, after the queued tasks.
   void runCommand(Runnable command) {
-    turn.lock();
+    commandLock.lock();
     try {
       runWaiting();
       command.run();
     } finally {
-      turn.unlock();
+      commandLock.unlock();
     }
   }
 
@@ -271,7 +271,7 @@ final class IrcClient {
   }
 
   /// Queues work that sends unsolicited lines and needs requests to build them. Never blocks.
-  void tell(Consumer<Reply> work) {
+  void sendUnsolicited(Consumer<Reply> work) {
     execute(() -> new Reply(this, 0).run(work));
   }
 

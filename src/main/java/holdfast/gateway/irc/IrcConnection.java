@@ -25,7 +25,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   public static final int LINE_BYTES_MAX = 64 << 10;
 
   /// Estimated memory of this connection's objects, and of the input it may retain before sign-in.
-  private static final int OWN_BYTES = 6 << 10;
+  private static final int OVERHEAD_BYTES = 6 << 10;
 
   /// HTTP methods close the connection, so that a web page cannot make a browser send commands to
   /// this port.
@@ -36,7 +36,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
 
   /// The delay before closing the connection after a notice, so that the notice is sent first.
-  private static final long LEAVE_PAUSE_MS = 100;
+  private static final long CLOSE_DELAY_MS = 100;
 
   /// Commands that are allowed before the welcome, and may send requests.
   private static final Set<String> BEFORE_WELCOME =
@@ -107,10 +107,10 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
         case NOT_UTF_8 -> reply.fail("*", "INVALID_UTF8", "Your line was skipped: it is not UTF-8");
       }
     } else if (command.isEmpty() || command.equals("PONG")) {
-      if (client.isWelcome() && !command.isEmpty() && !line.params().isEmpty()) {
-        events.place().onPong(line.params().getLast());
+      if (client.isRegistered() && !command.isEmpty() && !line.params().isEmpty()) {
+        events.deviceCursor().onPong(line.params().getLast());
       }
-    } else if (client.isWelcome() || BEFORE_WELCOME.contains(command)) {
+    } else if (client.isRegistered() || BEFORE_WELCOME.contains(command)) {
       client.runCommand(() -> reply.run(_ -> run(line, reply)));
     } else if (HTTP.contains(command)) {
       reply.end("this port speaks IRC");
@@ -119,7 +119,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
     }
     reply.finish();
     channel.flush();
-    if (client.isWelcome() && keepAlive.isEmpty()) {
+    if (client.isRegistered() && keepAlive.isEmpty()) {
       keepAlive = Optional.of(keepAlive());
     }
   }
@@ -136,33 +136,33 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
       case "PASS" -> signIn.pass(line, reply);
       case "NICK" -> signIn.nick(line, reply);
       case "USER" -> signIn.user(line, reply);
-      case "JOIN" -> new Rooms(reply).join(line);
-      case "PART" -> new Rooms(reply).part(line);
-      case "TOPIC" -> new Rooms(reply).topic(line);
-      case "NAMES" -> new Rooms(reply).names(line);
-      case "LIST" -> new Rooms(reply).list(line);
-      case "KICK" -> new Rooms(reply).kick(line);
-      case "INVITE" -> new Rooms(reply).invite(line);
-      case "MODE" -> new Rooms(reply).mode(line);
+      case "JOIN" -> new RoomCommands(reply).join(line);
+      case "PART" -> new RoomCommands(reply).part(line);
+      case "TOPIC" -> new RoomCommands(reply).topic(line);
+      case "NAMES" -> new RoomCommands(reply).names(line);
+      case "LIST" -> new RoomCommands(reply).list(line);
+      case "KICK" -> new RoomCommands(reply).kick(line);
+      case "INVITE" -> new RoomCommands(reply).invite(line);
+      case "MODE" -> new RoomCommands(reply).mode(line);
       case "BATCH" -> multiline.batch(line, reply);
       case "PRIVMSG" -> {
         if (!multiline.add(line, reply)) {
-          new Messages(reply).privmsg(line);
+          new MessageCommands(reply).privmsg(line);
         }
       }
-      case "NOTICE" -> new Messages(reply).notice(line);
-      case "TAGMSG" -> new Messages(reply).tagmsg(line);
-      case "REDACT" -> new Messages(reply).redact(line);
+      case "NOTICE" -> new MessageCommands(reply).notice(line);
+      case "TAGMSG" -> new MessageCommands(reply).tagmsg(line);
+      case "REDACT" -> new MessageCommands(reply).redact(line);
       case "CHATHISTORY" -> History.chathistory(line, reply);
       case "MARKREAD" -> History.markread(line, reply);
-      case "WHO" -> new People(reply).who(line);
-      case "WHOIS" -> new People(reply).whois(line);
-      case "WHOWAS" -> new People(reply).whowas(line);
-      case "ISON" -> new People(reply).ison(line);
-      case "USERHOST" -> new People(reply).userhost(line);
-      case "AWAY" -> new People(reply).away(line);
-      case "SETNAME" -> new People(reply).setname(line);
-      case "MONITOR" -> new People(reply).monitor(line);
+      case "WHO" -> new UserCommands(reply).who(line);
+      case "WHOIS" -> new UserCommands(reply).whois(line);
+      case "WHOWAS" -> new UserCommands(reply).whowas(line);
+      case "ISON" -> new UserCommands(reply).ison(line);
+      case "USERHOST" -> new UserCommands(reply).userhost(line);
+      case "AWAY" -> new UserCommands(reply).away(line);
+      case "SETNAME" -> new UserCommands(reply).setname(line);
+      case "MONITOR" -> new UserCommands(reply).monitor(line);
       case "PING" -> ServerQueries.ping(line, reply);
       case "QUIT" -> ServerQueries.quit(reply);
       case "HELP", "HELPOP" -> ServerQueries.help(line, reply);
@@ -195,7 +195,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   }
 
   @Override
-  public void onPlainRefused() {
+  public void onPlainRejected() {
     endWith(
         ErrorCode.TLS_REQUIRED,
         "this server accepts only encrypted connections from other machines: enable TLS");
@@ -224,8 +224,8 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   }
 
   @Override
-  public int ownBytes() {
-    return OWN_BYTES;
+  public int overheadBytes() {
+    return OVERHEAD_BYTES;
   }
 
   // ---- output
@@ -239,7 +239,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   /// reconnect on their own.
   @Override
   public byte[] notice(Response.Rejected notice) {
-    IrcClient.later(LEAVE_PAUSE_MS, session::end);
+    IrcClient.later(CLOSE_DELAY_MS, session::end);
     return error(notice);
   }
 

@@ -36,7 +36,7 @@ final class Multiline {
       String text = String.join("", open.get().parts());
       open = Optional.empty();
       reply.setLabel(begin.tag("label"));
-      new Messages(reply).send(begin, List.of(begin.params().get(2)), text);
+      new MessageCommands(reply).send(begin, List.of(begin.params().get(2)), text);
     }
   }
 

@@ -91,11 +91,11 @@ final class Profiles {
             .orElse(new ServerLine(client.source(), "AWAY"));
     accounts.values().stream()
         .flatMap(connected -> connected.clients().stream())
-        .filter(other -> isToldOf(client, other))
+        .filter(other -> shouldNotify(client, other))
         .forEach(other -> other.send(line));
   }
 
-  private static boolean isToldOf(IrcClient client, IrcClient other) {
+  private static boolean shouldNotify(IrcClient client, IrcClient other) {
     boolean isWatching =
         other.has(Capability.EXTENDED_MONITOR) && other.monitored().contains(client.nick());
     return other.has(Capability.AWAY_NOTIFY)

@@ -1,6 +1,6 @@
 package holdfast.gateway.irc;
 
-import holdfast.gateway.irc.Reply.Refusal;
+import holdfast.gateway.irc.Reply.RejectedException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,7 +48,7 @@ final class ReadMarkers {
             new History(reply, conversation)
                 .atOrBefore(marker.seq())
                 .map(m -> ServerLine.time(m.time()));
-      } catch (Refusal _) {
+      } catch (RejectedException _) {
         return;
       }
     }

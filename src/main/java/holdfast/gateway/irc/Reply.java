@@ -31,20 +31,20 @@ final class Reply {
   static final int PAGE = 200;
 
   /// How long a request is retried.
-  private static final Duration REPEAT_MAX = Duration.ofMinutes(1);
+  private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(1);
 
-  private static final long REPEAT_PAUSE_MS = 200;
+  private static final long RETRY_INTERVAL_MS = 200;
 
   /// The retry interval of a login while the password hashers are busy.
-  private static final long LOGIN_PAUSE_MS = 1_000;
+  private static final long LOGIN_RETRY_INTERVAL_MS = 1_000;
 
-  private static final long LOGIN_PAUSE_MAX_MS = 5_000;
+  private static final long LOGIN_DELAY_MAX_MS = 5_000;
 
   /// A partial reply is sent once it has this many lines.
   private static final int PART_LINES = 200;
 
   /// Time allowed for delivering the last line of a connection.
-  private static final Duration LAST_LINE_MAX = Duration.ofSeconds(1);
+  private static final Duration LAST_LINE_TIMEOUT = Duration.ofSeconds(1);
 
   private static final byte[] NOTHING = {};
 
@@ -72,14 +72,14 @@ final class Reply {
   private volatile boolean isFinished;
 
   /// Thrown if a request is rejected. The message is meant for the user.
-  static final class Refusal extends Exception {
+  static final class RejectedException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
 
-    private Refusal(Response.Rejected refused) {
-      super(ErrorMessages.of(refused), null, false, false);
-      this.code = refused.code();
+    private RejectedException(Response.Rejected rejected) {
+      super(ErrorMessages.of(rejected), null, false, false);
+      this.code = rejected.code();
     }
 
     ErrorCode code() {
@@ -172,7 +172,7 @@ final class Reply {
     if (!isFinished) {
       isFinished = true;
       if (index.isPresent()) {
-        client.setAsker(Optional.empty());
+        client.setLabeledReply(Optional.empty());
       }
       List<ServerLine> lines = take(true);
       lines.addAll(after);
@@ -185,7 +185,7 @@ final class Reply {
     queuePart();
     client
         .channel()
-        .closeAfterFlush(client.encode(List.of(ServerLine.closing(why))), LAST_LINE_MAX);
+        .closeAfterFlush(client.encode(List.of(ServerLine.closing(why))), LAST_LINE_TIMEOUT);
   }
 
   /// Removes the collected lines, and returns them with their label.
@@ -225,15 +225,15 @@ final class Reply {
   // ---- requests
 
   /// Sends a request, and waits for its OK.
-  <P extends OkPayload> P ask(ClientRequest request, Class<P> type) throws Refusal {
-    return type.cast(ask(request, () -> {}));
+  <P extends OkPayload> P request(ClientRequest request, Class<P> type) throws RejectedException {
+    return type.cast(request(request, () -> {}));
   }
 
   /// Sends a request like `request`, but returns empty if it is rejected.
-  <P extends OkPayload> Optional<P> tryAsk(ClientRequest request, Class<P> type) {
+  <P extends OkPayload> Optional<P> tryRequest(ClientRequest request, Class<P> type) {
     try {
-      return Optional.of(ask(request, type));
-    } catch (Refusal _) {
+      return Optional.of(request(request, type));
+    } catch (RejectedException _) {
       return Optional.empty();
     }
   }
@@ -242,7 +242,7 @@ final class Reply {
   ///
   /// @param beforeEvents runs when the OK arrives, before any later event is delivered to the
   ///   client. It often runs on the replica thread, so it must not block.
-  OkPayload ask(ClientRequest request, Runnable beforeEvents) throws Refusal {
+  OkPayload request(ClientRequest request, Runnable beforeEvents) throws RejectedException {
     if (hasGivenUp) {
       throw new CancellationException();
     }
@@ -255,7 +255,7 @@ final class Reply {
         case Response.Ok ok -> {
           return ok.payload();
         }
-        case Response.Rejected refused -> pauseOrGiveUp(request, refused, begun);
+        case Response.Rejected rejected -> awaitRetry(request, rejected, begun);
       }
     }
   }
@@ -267,12 +267,12 @@ final class Reply {
             .submit(
                 request,
                 bytes,
-                answer -> {
-                  if (answer instanceof Response.Ok ok) {
+                response -> {
+                  if (response instanceof Response.Ok ok) {
                     expectEvents(ok.payload());
                     beforeEvents.run();
                   }
-                  result.complete(answer);
+                  result.complete(response);
                   return NOTHING;
                 }));
   }
@@ -287,24 +287,24 @@ final class Reply {
         };
     if (label.isPresent() && written.isPresent()) {
       index = written;
-      client.setAsker(Optional.of(this));
+      client.setLabeledReply(Optional.of(this));
     }
   }
 
   /// Waits until a rejected request may be retried, or throws if it may not.
-  private void pauseOrGiveUp(ClientRequest request, Response.Rejected refused, long begunNanos)
-      throws Refusal {
+  private void awaitRetry(ClientRequest request, Response.Rejected rejected, long begunNanos)
+      throws RejectedException {
     boolean isLogin = request instanceof ClientRequest.Login;
-    long wantedMs = refused.retryAfterMs().orElse(0);
+    long wantedMs = rejected.retryAfterMs().orElse(0);
     // After wrong passwords, the required delay is longer than clients are willing to wait.
-    if (!refused.code().retry()
-        || (isLogin && wantedMs > LOGIN_PAUSE_MAX_MS)
-        || System.nanoTime() - begunNanos >= REPEAT_MAX.toNanos()) {
-      hasGivenUp = request instanceof ClientRequest.Write && refused.code().retry();
-      throw new Refusal(refused);
+    if (!rejected.code().retry()
+        || (isLogin && wantedMs > LOGIN_DELAY_MAX_MS)
+        || System.nanoTime() - begunNanos >= RETRY_TIMEOUT.toNanos()) {
+      hasGivenUp = request instanceof ClientRequest.Write && rejected.code().retry();
+      throw new RejectedException(rejected);
     }
-    long pauseMs = Math.max(wantedMs, isLogin ? LOGIN_PAUSE_MS : REPEAT_PAUSE_MS);
-    client.<Boolean>await(over -> over.completeOnTimeout(true, pauseMs, TimeUnit.MILLISECONDS));
+    long delayMs = Math.max(wantedMs, isLogin ? LOGIN_RETRY_INTERVAL_MS : RETRY_INTERVAL_MS);
+    client.<Boolean>await(over -> over.completeOnTimeout(true, delayMs, TimeUnit.MILLISECONDS));
   }
 
   /// Waits until all events caused by the client's earlier requests have been delivered.
@@ -316,9 +316,9 @@ final class Reply {
             .session()
             .submitAfterEvents(
                 bytes,
-                answer -> {
+                response -> {
                   then.run();
-                  result.complete(answer);
+                  result.complete(response);
                   return NOTHING;
                 }));
   }

@@ -4,7 +4,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerStatus;
-import holdfast.gateway.irc.Reply.Refusal;
+import holdfast.gateway.irc.Reply.RejectedException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -59,7 +59,7 @@ final class ServerQueries {
 
   static void lusers(Reply reply) {
     Optional<OkPayload.Status> status =
-        reply.tryAsk(new ClientRequest.Status(RequestHeader.PLAIN), OkPayload.Status.class);
+        reply.tryRequest(new ClientRequest.Status(RequestHeader.PLAIN), OkPayload.Status.class);
     if (status.isEmpty()) {
       return;
     }
@@ -124,13 +124,13 @@ final class ServerQueries {
   /// the callback.
   static void quit(Reply reply) {
     try {
-      reply.ask(
+      reply.request(
           new ClientRequest.Quit(RequestHeader.PLAIN),
           () -> {
             reply.line(ServerLine.closing("you have quit"));
             reply.finish();
           });
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       reply.end(e.getMessage());
     }
   }

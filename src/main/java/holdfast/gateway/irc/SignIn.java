@@ -8,7 +8,7 @@ import holdfast.api.InvalidRequestException;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import holdfast.gateway.irc.Reply.Refusal;
+import holdfast.gateway.irc.Reply.RejectedException;
 import holdfast.wire.ErrorMessages;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -72,13 +72,13 @@ final class SignIn {
     String what = line.param(0).orElse("").toUpperCase(Locale.ROOT);
     switch (what) {
       case "LS" -> {
-        isNegotiating |= !client.isWelcome();
+        isNegotiating |= !client.isRegistered();
         boolean withValues = line.param(1).filter(v -> v.matches("\\d{3,}")).isPresent();
         cap(reply, "LS", Capability.offered(withValues));
       }
       case "LIST" -> cap(reply, "LIST", Capability.join(client.capabilities()));
       case "REQ" -> {
-        isNegotiating |= !client.isWelcome();
+        isNegotiating |= !client.isRegistered();
         request(line.param(1).orElse(""), reply);
       }
       case "END" -> {
@@ -160,9 +160,9 @@ final class SignIn {
   /// Signs in, and reports the result with SASL numerics. Returns false if the sign-in was
   /// rejected.
   private boolean logInAsSasl(Reply reply, String who, String secret) {
-    Optional<String> refusal = logIn(reply, who, secret);
-    refusal.ifPresentOrElse(why -> saslFailed(reply, why), () -> loggedIn(reply));
-    return refusal.isEmpty();
+    Optional<String> rejection = logIn(reply, who, secret);
+    rejection.ifPresentOrElse(why -> saslFailed(reply, why), () -> loggedIn(reply));
+    return rejection.isEmpty();
   }
 
   private void loggedIn(Reply reply) {
@@ -190,17 +190,18 @@ final class SignIn {
       return Optional.empty();
     } catch (InvalidRequestException e) {
       return Optional.of(ErrorMessages.of(e));
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       return Optional.of(e.getMessage());
     }
   }
 
-  private void logIn(Reply reply, ClientRequest.Login login, String device) throws Refusal {
+  private void logIn(Reply reply, ClientRequest.Login login, String device)
+      throws RejectedException {
     // This client name appears in the account's list of sessions.
     Optional<String> program = Optional.of(device.equals(DEVICE) ? "IRC" : "IRC, " + device);
-    reply.ask(
+    reply.request(
         new ClientRequest.Hello(RequestHeader.PLAIN, program, Optional.empty()), OkPayload.class);
-    OkPayload.LoggedIn ok = reply.ask(login, OkPayload.LoggedIn.class);
+    OkPayload.LoggedIn ok = reply.request(login, OkPayload.LoggedIn.class);
     String connection = Long.toString(connections.incrementAndGet(), Character.MAX_RADIX);
     client.signIn(
         new IrcClient.SignedIn(
@@ -235,13 +236,13 @@ final class SignIn {
 
   private void register(Reply reply, String name, String secret) {
     try {
-      reply.ask(
+      reply.request(
           new ClientRequest.Register(client.newWrite(), name, secret, Optional.empty(), true),
           OkPayload.class);
     } catch (InvalidRequestException e) {
       reply.fail("REGISTER", "WEAK_PASSWORD", name, ErrorMessages.of(e));
       return;
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       if (e.code() == ErrorCode.USERNAME_TAKEN) {
         reply.fail("REGISTER", "ACCOUNT_EXISTS", name, "An account with this name already exists");
       } else {
@@ -261,7 +262,7 @@ final class SignIn {
   // ---- PASS, NICK, USER
 
   void pass(ClientLine line, Reply reply) {
-    if (client.isWelcome()) {
+    if (client.isRegistered()) {
       reply.numeric(Numeric.ALREADY_REGISTERED);
     } else if (line.param(0).isEmpty()) {
       reply.numeric(Numeric.MORE_PARAMS, "PASS");
@@ -281,7 +282,7 @@ final class SignIn {
       reply.numeric(Numeric.BAD_NICK, "*");
     } else if (!wanted.get().matches("[^\\s,*?!@#:$&+%~.][^\\s,*?!@#:]*")) {
       reply.numeric(Numeric.BAD_NICK, wanted.get().replace(' ', '_'));
-    } else if (!client.isWelcome()) {
+    } else if (!client.isRegistered()) {
       nick = wanted;
       client.setNick(wanted.get());
       completeIfReady(reply);
@@ -295,7 +296,7 @@ final class SignIn {
     boolean isTaken =
         NameSyntax.account(wanted)
             .flatMap(name ->
-                reply.tryAsk(
+                reply.tryRequest(
                     new ClientRequest.Exists(RequestHeader.PLAIN, name), OkPayload.Existence.class))
             .filter(OkPayload.Existence::exists)
             .isPresent();
@@ -307,7 +308,7 @@ final class SignIn {
   }
 
   void user(ClientLine line, Reply reply) {
-    if (client.isWelcome()) {
+    if (client.isRegistered()) {
       reply.numeric(Numeric.ALREADY_REGISTERED);
     } else if (line.param(0).isEmpty() || line.param(3).isEmpty()) {
       reply.numeric(Numeric.MORE_PARAMS, "USER");
@@ -324,19 +325,19 @@ final class SignIn {
   }
 
   private void completeIfReady(Reply reply) {
-    if (isNegotiating || nick.isEmpty() || !hasUser || client.isWelcome()) {
+    if (isNegotiating || nick.isEmpty() || !hasUser || client.isRegistered()) {
       return;
     }
     if (client.account().isEmpty() && password.isPresent()) {
-      enterWithPassword(reply, password.get());
+      signInWithPassword(reply, password.get());
     } else if (client.account().isEmpty()) {
-      enterAsGuest(reply, nick.get());
+      signInAsGuest(reply, nick.get());
     }
     password = Optional.empty();
     if (client.account().isPresent()) {
       try {
         welcome(reply, client.account().get());
-      } catch (Refusal e) {
+      } catch (RejectedException e) {
         reply.end(e.getMessage());
       }
     }
@@ -344,25 +345,25 @@ final class SignIn {
 
   /// Signs in with the value of PASS: either `NAME:PASSWORD`, or the password of the account that
   /// NICK names.
-  private void enterWithPassword(Reply reply, String given) {
+  private void signInWithPassword(Reply reply, String given) {
     String[] parts = given.split(":", 2);
     boolean hasName =
         parts.length == 2 && NameSyntax.account(parts[0].split("@", 2)[0]).isPresent();
-    Optional<String> refusal =
+    Optional<String> rejection =
         hasName ? logIn(reply, parts[0], parts[1]) : logIn(reply, nick.orElseThrow(), given);
-    if (refusal.isPresent()) {
-      reply.numeric(Numeric.BAD_PASSWORD, "Not signed in: " + refusal.get());
+    if (rejection.isPresent()) {
+      reply.numeric(Numeric.BAD_PASSWORD, "Not signed in: " + rejection.get());
       reply.end("the password was rejected");
     }
   }
 
   /// Signs in as a guest under the nick. If the nick is taken, the client may send another one.
-  private void enterAsGuest(Reply reply, String wanted) {
+  private void signInAsGuest(Reply reply, String wanted) {
     for (String name : guestNames(wanted)) {
       try {
         logIn(reply, ClientRequest.Login.asGuest(RequestHeader.PLAIN, name), DEVICE);
         return;
-      } catch (Refusal e) {
+      } catch (RejectedException e) {
         if (e.code() == ErrorCode.FORBIDDEN) {
           reply.numeric(
               Numeric.BAD_PASSWORD,
@@ -402,14 +403,14 @@ final class SignIn {
 
   /// Sends the greeting, the account's rooms and the missed messages, and then starts delivering
   /// events.
-  private void welcome(Reply reply, IrcClient.SignedIn own) throws Refusal {
+  private void welcome(Reply reply, IrcClient.SignedIn own) throws RejectedException {
     client.setNick(own.username());
-    client.welcome();
+    client.markRegistered();
     ServerQueries.greet(reply);
-    Optional<String> place =
-        DevicePlace.of(
+    Optional<String> storedCursor =
+        DeviceCursor.of(
             reply
-                .ask(
+                .request(
                     new ClientRequest.Preferences(RequestHeader.PLAIN), OkPayload.Preferences.class)
                 .preferences(),
             own.device());
@@ -425,17 +426,17 @@ final class SignIn {
     client.rooms().addAll(rooms);
     for (String room : rooms) {
       reply.line(EventLines.of(client).join(client.nick(), own.guest(), room));
-      new Rooms(reply).topicAndNames(room);
+      new RoomCommands(reply).topicAndNames(room);
     }
-    boolean keepsOwnPlace = client.has(Capability.CHATHISTORY);
-    if (!keepsOwnPlace && place.isEmpty()) {
+    boolean tracksOwnCursor = client.has(Capability.CHATHISTORY);
+    if (!tracksOwnCursor && storedCursor.isEmpty()) {
       conversations.stream().filter(row -> row.unread() > 0).forEach(row -> unread(reply, row));
-      events.place().onShown(own.cursor()).ifPresent(reply::line);
+      events.deviceCursor().onWritten(own.cursor()).ifPresent(reply::line);
     }
     // Resume the events after this cursor. The events since the sign-in have not been delivered
     // yet.
-    String cursor = keepsOwnPlace ? own.cursor() : place.orElse(own.cursor());
-    reply.ask(
+    String cursor = tracksOwnCursor ? own.cursor() : storedCursor.orElse(own.cursor());
+    reply.request(
         new ClientRequest.Login(
             RequestHeader.PLAIN,
             Optional.empty(),
@@ -455,7 +456,7 @@ final class SignIn {
     ClientRequest newest =
         new ClientRequest.History(
             RequestHeader.PLAIN, row.conversation(), Optional.empty(), Optional.empty(), count);
-    reply.tryAsk(newest, OkPayload.History.class).stream()
+    reply.tryRequest(newest, OkPayload.History.class).stream()
         .flatMap(page -> page.messages().stream())
         .filter(message -> !message.deleted())
         .flatMap(message -> EventLines.of(client).message(row.conversation(), message).stream())

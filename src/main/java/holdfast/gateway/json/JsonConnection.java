@@ -42,28 +42,28 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
       RequestFrame frame = ClientCodec.parse(line);
       invalidLines.onFrame();
       Optional<String> id = frame.id();
-      session.submit(frame.request(), line.length, answer -> format.answer(id, answer));
+      session.submit(frame.request(), line.length, response -> format.response(id, response));
     } catch (FrameException e) {
-      refuse(line, e);
+      reject(line, e);
     }
     session.awaitReady();
   }
 
-  private void refuse(byte[] line, FrameException e) {
+  private void reject(byte[] line, FrameException e) {
     Optional<String> id = e.id();
     if (e.code() != ErrorCode.BAD_FRAME) {
       invalidLines.onFrame();
-    } else if (invalidLines.endsWith(line)) {
+    } else if (invalidLines.shouldClose(line)) {
       session.endWithError(
           new Response.Rejected(ErrorCode.BAD_FRAME, e.getMessage() + CLOSED),
-          last -> format.answer(id, last));
+          last -> format.response(id, last));
       return;
     }
     session.reject(
         new Response.Rejected(e.code(), e.getMessage()),
         e.type().map(RequestTypes::needsLogin).orElse(false),
         line.length,
-        refusal -> format.answer(id, refusal));
+        rejection -> format.response(id, rejection));
   }
 
   @Override
@@ -73,7 +73,7 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   }
 
   @Override
-  public void onPlainRefused() {
+  public void onPlainRejected() {
     endWith(
         ErrorCode.TLS_REQUIRED,
         "this server accepts only encrypted connections from other machines: use a client that speaks TLS 1.3, or `openssl s_client -quiet -connect HOST:PORT`. An older Holdfast client must be upgraded; until then the operator can set client.plaintext=yes");
@@ -81,7 +81,7 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
 
   private void endWith(ErrorCode code, String message) {
     session.endWithError(
-        new Response.Rejected(code, message), last -> format.answer(Optional.empty(), last));
+        new Response.Rejected(code, message), last -> format.response(Optional.empty(), last));
   }
 
   @Override
@@ -92,7 +92,7 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   /// Returns true, because `printf '{…}' | nc` sends no final newline. A truncated JSON object is
   /// never valid.
   @Override
-  public boolean takesOpenLine() {
+  public boolean acceptsUnterminatedLine() {
     return true;
   }
 
@@ -115,7 +115,7 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
 
   @Override
   public byte[] notice(Response.Rejected notice) {
-    return format.answer(Optional.empty(), notice);
+    return format.response(Optional.empty(), notice);
   }
 
   /// Decides when to close a connection that sends invalid lines. A malicious web page can make a
@@ -125,23 +125,23 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
     /// Consecutive invalid lines after which the connection is closed.
     static final int LINES_MAX = 10;
 
-    private boolean isKnown;
-    private int inARow;
+    private boolean hasSeenFrame;
+    private int consecutive;
 
     /// Records a line that is a frame of this protocol, even if the request in it is invalid.
     void onFrame() {
-      isKnown = true;
-      inARow = 0;
+      hasSeenFrame = true;
+      consecutive = 0;
     }
 
     /// Records an invalid line. Returns true if the connection must be closed: if no valid frame
     /// has arrived yet, or after `LINES_MAX` consecutive invalid lines. Blank lines are ignored.
-    boolean endsWith(byte[] line) {
+    boolean shouldClose(byte[] line) {
       if (isBlank(line)) {
         return false;
       }
-      inARow++;
-      return !isKnown || inARow >= LINES_MAX;
+      consecutive++;
+      return !hasSeenFrame || consecutive >= LINES_MAX;
     }
 
     private static boolean isBlank(byte[] line) {

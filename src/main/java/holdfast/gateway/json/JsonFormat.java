@@ -21,12 +21,12 @@ public interface JsonFormat extends SharedEvent.Format {
 
   /// Encodes the response to the request `id`. An empty `id` denotes a notice that belongs to no
   /// request.
-  default byte[] answer(Optional<String> id, Response answer) {
+  default byte[] response(Optional<String> id, Response response) {
     return frame(
-        switch (answer) {
+        switch (response) {
           case Response.Ok ok -> ClientCodec.ok(id, ok.payload());
-          case Response.Rejected refused ->
-              ClientCodec.error(id, refused.code(), refused.message(), refused.retryAfterMs());
+          case Response.Rejected rejected ->
+              ClientCodec.error(id, rejected.code(), rejected.message(), rejected.retryAfterMs());
         });
   }
 }

@@ -83,7 +83,7 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private void handle(Exchange exchange) {
-    if (exchange.closing().refuseUnlessRead()) {
+    if (exchange.closing().rejectUnlessRead()) {
       return;
     }
     switch (exchange.path()) {

@@ -203,10 +203,10 @@ public final class ServerMetrics {
 
   private void certificates(Values value) {
     from.certificates()
-        .map(ServerCertificates::ends)
+        .map(ServerCertificates::expiry)
         .ifPresent(ends -> {
           value.add(ends.own().getEpochSecond(), "own");
-          ends.shown().ifPresent(end -> value.add(end.getEpochSecond(), "public"));
+          ends.publicCertificate().ifPresent(end -> value.add(end.getEpochSecond(), "public"));
         });
   }
 

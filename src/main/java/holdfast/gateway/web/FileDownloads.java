@@ -32,13 +32,13 @@ public final class FileDownloads {
   private static final int GUEST_DOWNLOADS_MAX = 128;
 
   /// The base timeout of a download. The transfer time at `BYTES_PER_SECOND_MIN` is added to it.
-  private static final Duration DOWNLOAD_MAX = Duration.ofMinutes(2);
+  private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(2);
 
   /// 100 kbit/s.
   private static final long BYTES_PER_SECOND_MIN = 12_500;
 
   /// A client that accepts no chunk for this long is disconnected.
-  private static final Duration STALLED_MAX = Duration.ofSeconds(30);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   private final FileLinks links;
   private final FileService files;
@@ -131,22 +131,22 @@ public final class FileDownloads {
       exchange.end();
       return;
     }
-    Optional<List<ByteRange>> asked =
+    Optional<List<ByteRange>> requested =
         exchange
             .header("Range")
             .filter(range -> range.startsWith("bytes=") && !range.contains(","))
             .filter(_ -> exchange.header("If-Range").orElse(modified).equals(modified))
             .map(range -> ByteRange.parse(List.of(range), size));
-    if (asked.isPresent() && asked.get().isEmpty()) {
+    if (requested.isPresent() && requested.get().isEmpty()) {
       exchange
           .with("Content-Range", ByteRange.toNonSatisfiableHeaderValue(size))
           .respondText(416, "the file has no such range");
       return;
     }
-    ByteRange range = asked.map(List::getFirst).orElse(new ByteRange(0, size - 1));
-    asked.ifPresent(_ -> exchange.with("Content-Range", range.toHeaderValue(size)));
+    ByteRange range = requested.map(List::getFirst).orElse(new ByteRange(0, size - 1));
+    requested.ifPresent(_ -> exchange.with("Content-Range", range.toHeaderValue(size)));
     describe(exchange.with("Last-Modified", modified), granted, type);
-    exchange.begin(asked.isPresent() ? 206 : 200, range.getLength());
+    exchange.begin(requested.isPresent() ? 206 : 200, range.getLength());
     if (!exchange.method().equals("HEAD")) {
       stream(exchange, account, granted.file(), range);
     }
@@ -173,7 +173,7 @@ public final class FileDownloads {
       throws IOException, InterruptedException {
     long deadline =
         System.nanoTime()
-            + DOWNLOAD_MAX.plusSeconds(range.getLength() / BYTES_PER_SECOND_MIN).toNanos();
+            + DOWNLOAD_TIMEOUT.plusSeconds(range.getLength() / BYTES_PER_SECOND_MIN).toNanos();
     exchange.connection().memory().add(CHUNK_BYTES);
     try {
       for (long at = range.first(); at <= range.last(); at += CHUNK_BYTES) {
@@ -181,7 +181,7 @@ public final class FileDownloads {
           throw new IOException("the receiver is too slow");
         }
         int length = (int) Math.min(range.last() + 1 - at, CHUNK_BYTES);
-        exchange.write(ByteBuffer.wrap(files.read(account, file, at, length)), STALLED_MAX);
+        exchange.write(ByteBuffer.wrap(files.read(account, file, at, length)), STALL_TIMEOUT);
       }
     } catch (RequestRejectedException e) {
       throw new IOException("the file cannot be read now", e);

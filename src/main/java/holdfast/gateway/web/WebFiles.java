@@ -43,7 +43,7 @@ import java.util.zip.GZIPOutputStream;
 /// all files. So browsers can cache them indefinitely, and a page never mixes files of two
 /// versions.
 final class WebFiles implements AutoCloseable {
-  private static final String FOLDER = "holdfast/web/";
+  private static final String DIRECTORY = "holdfast/web/";
 
   private static final Map<String, String> TYPES =
       Map.of(
@@ -256,7 +256,7 @@ final class WebFiles implements AutoCloseable {
     }
     SortedSet<String> all = new TreeSet<>(WebLibraries.paths());
     for (String name : names()) {
-      String source = "/" + name.substring(FOLDER.length());
+      String source = "/" + name.substring(DIRECTORY.length());
       all.add(source.endsWith(".json") ? source + ".js" : source);
     }
     StringBuilder tags = new StringBuilder();
@@ -288,11 +288,11 @@ final class WebFiles implements AutoCloseable {
   private List<String> names() throws IOException {
     if (jar.isPresent()) {
       return jar.get().stream()
-          .filter(entry -> entry.getName().startsWith(FOLDER) && !entry.isDirectory())
+          .filter(entry -> entry.getName().startsWith(DIRECTORY) && !entry.isDirectory())
           .map(JarEntry::getName)
           .toList();
     }
-    try (Stream<Path> found = Files.walk(program.resolve(FOLDER))) {
+    try (Stream<Path> found = Files.walk(program.resolve(DIRECTORY))) {
       return found
           .filter(Files::isRegularFile)
           .map(file -> program.relativize(file).toString().replace('\\', '/'))
@@ -301,7 +301,7 @@ final class WebFiles implements AutoCloseable {
   }
 
   private static byte[] read(String path) throws IOException {
-    String name = FOLDER + path.substring(1);
+    String name = DIRECTORY + path.substring(1);
     try (InputStream content = WebFiles.class.getClassLoader().getResourceAsStream(name)) {
       if (content == null) {
         throw new IOException("missing resource " + name);
@@ -315,9 +315,9 @@ final class WebFiles implements AutoCloseable {
     try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
       gzip.write(content);
     }
-    String ending = source.substring(source.lastIndexOf('.') + 1);
+    String extension = source.substring(source.lastIndexOf('.') + 1);
     return new WebFile(
-        TYPES.getOrDefault(ending, "application/octet-stream"),
+        TYPES.getOrDefault(extension, "application/octet-stream"),
         tag(content),
         cacheControl(source),
         content,

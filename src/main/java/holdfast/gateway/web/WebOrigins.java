@@ -43,10 +43,10 @@ public final class WebOrigins {
   /// Returns all addresses for a browser that reaches this server as `host`. Servers on the same
   /// machine as this one are also reachable at that host, on their own ports.
   private Stream<String> all(String host) {
-    Optional<String> asked = HostCheck.name(host);
+    Optional<String> requested = HostCheck.name(host);
     Optional<String> here = own.get().map(URI::create).map(URI::getHost);
     Stream<String> neighbours =
-        asked.isEmpty()
+        requested.isEmpty()
             ? Stream.empty()
             : all()
                 .map(URI::create)
@@ -54,7 +54,7 @@ public final class WebOrigins {
                 .flatMap(known ->
                     Stream.of("http", "https")
                         .map(scheme ->
-                            "%s://%s:%d".formatted(scheme, asked.get(), known.getPort())));
+                            "%s://%s:%d".formatted(scheme, requested.get(), known.getPort())));
     return Stream.concat(all(), neighbours);
   }
 
@@ -62,10 +62,10 @@ public final class WebOrigins {
   ///
   /// @param host the request's `Host` header
   boolean allows(String origin, String host) {
-    String asked = uniform(origin);
-    return asked.equals("http://" + uniform(host))
-        || asked.equals("https://" + uniform(host))
-        || all(host).anyMatch(known -> uniform(known).equals(asked));
+    String requested = normalize(origin);
+    return requested.equals("http://" + normalize(host))
+        || requested.equals("https://" + normalize(host))
+        || all(host).anyMatch(known -> normalize(known).equals(requested));
   }
 
   /// Returns a request's `Origin` in a form that is safe to log and to echo.
@@ -73,7 +73,7 @@ public final class WebOrigins {
     return ORIGIN.matcher(origin).matches() ? origin : "an invalid origin";
   }
 
-  private static String uniform(String address) {
+  private static String normalize(String address) {
     return address
         .toLowerCase(Locale.ROOT)
         .replace("//localhost", "//127.0.0.1")

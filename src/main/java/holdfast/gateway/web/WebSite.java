@@ -29,7 +29,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WebSite.class);
 
   /// Minimum interval between log lines about rejected WebSockets.
-  private static final Duration REFUSAL_LOG_PAUSE = Duration.ofMinutes(1);
+  private static final Duration REJECTION_LOG_INTERVAL = Duration.ofMinutes(1);
 
   /// The header with the version of the web client that this server has.
   private static final String WEB_VERSION = "Holdfast-Web-Version";
@@ -50,7 +50,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   private final BooleanSupplier showsOwnCertificate;
   private final WebFiles files;
   private final WorkerPool webhookParsers = WebhookPost.newParsers();
-  private final LogThrottle refusalLog = new LogThrottle(REFUSAL_LOG_PAUSE);
+  private final LogThrottle rejectionLog = new LogThrottle(REJECTION_LOG_INTERVAL);
 
   /// @param idleMax the time after which a silent WebSocket is closed
   /// @param ready whether the server can serve clients
@@ -81,7 +81,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
       upgrade(exchange);
     } else if (exchange.method().equals("POST") && path.startsWith(WebhookPost.PREFIX)) {
       new WebhookPost(exchange, webhookParsers).run(chat);
-    } else if (!exchange.refuseUnlessRead()) {
+    } else if (!exchange.rejectUnlessRead()) {
       get(exchange, path);
     }
   }
@@ -153,15 +153,15 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   /// scripts, so the web client repeats the request as a POST to read it.
   private void upgrade(Exchange exchange) {
     String origin = exchange.header("Origin").orElse("");
-    boolean isCut = !origin.isEmpty() && !exchange.has("Upgrade", "websocket");
+    boolean isUpgradeStripped = !origin.isEmpty() && !exchange.has("Upgrade", "websocket");
     if (!origin.isEmpty() && !origins.allows(origin, exchange.host())) {
-      refusePage(
+      rejectAndLog(
           exchange,
           403,
           "pages from %s may not connect to %s: set web.url to the page's address, or make the proxy forward the Host header"
               .formatted(WebOrigins.printable(origin), exchange.host()));
-    } else if (isCut) {
-      refusePage(
+    } else if (isUpgradeStripped) {
+      rejectAndLog(
           exchange.offeringUpgrade("websocket"),
           426,
           "a proxy does not forward WebSockets: make it forward the Upgrade and Connection headers for /ws");
@@ -169,12 +169,12 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
       exchange
           .offeringUpgrade("websocket")
           .with("Sec-WebSocket-Version", "13")
-          .refuse(426, "this endpoint requires WebSocket version 13");
+          .reject(426, "this endpoint requires WebSocket version 13");
     } else if (!WEBSOCKET_KEY.matcher(exchange.header("Sec-WebSocket-Key").orElse("")).matches()) {
-      exchange.refuse(400, "Sec-WebSocket-Key is not 16 bytes in base64");
+      exchange.reject(400, "Sec-WebSocket-Key is not 16 bytes in base64");
     } else if (origin.isEmpty()) {
-      exchange.refuse(403, "the Origin header is missing");
-    } else if (!exchange.refuseUnlessRead()) {
+      exchange.reject(403, "the Origin header is missing");
+    } else if (!exchange.rejectUnlessRead()) {
       exchange.upgrade(new WebSocketChannel(exchange.connection(), chat, idleMax));
     }
   }
@@ -186,11 +186,11 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
         && exchange.has("Sec-WebSocket-Version", "13");
   }
 
-  private void refusePage(Exchange exchange, int status, String why) {
-    refusalLog
+  private void rejectAndLog(Exchange exchange, int status, String why) {
+    rejectionLog
         .next(System.nanoTime())
         .ifPresent(more -> log.warn("rejected a web client's connection: {}{}", why, more));
-    exchange.refuse(status, why);
+    exchange.reject(status, why);
   }
 
   @Override

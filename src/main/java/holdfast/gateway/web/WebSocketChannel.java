@@ -40,13 +40,13 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   private static final int QUEUE_BYTES_MAX = 4 << 20;
 
   /// Time allowed for an unauthenticated client to complete a message.
-  private static final Duration STRANGER_MESSAGE_MAX = Duration.ofSeconds(60);
+  private static final Duration UNAUTHENTICATED_MESSAGE_TIMEOUT = Duration.ofSeconds(60);
 
   /// Time allowed for delivering the last message of an evicted connection.
   private static final Duration EVICTED_DRAIN = Duration.ofSeconds(1);
 
   /// How often a blocked reader checks whether there is memory for the rest of a long message.
-  private static final Duration STARVED_PAUSE = Duration.ofSeconds(1);
+  private static final Duration MEMORY_POLL_INTERVAL = Duration.ofSeconds(1);
 
   private static final LinePacer PACER = new LinePacer();
 
@@ -80,7 +80,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   private volatile int closeCode = CloseStatus.SHUTDOWN;
 
   /// The callback that responds to the client's close frame, if the client has sent one.
-  private volatile Optional<Callback> closeAnswer = Optional.empty();
+  private volatile Optional<Callback> closeCallback = Optional.empty();
 
   /// @param idleMax the time after which a silent connection is closed
   WebSocketChannel(ClientEndPoint connection, ChatService chat, Duration idleMax) {
@@ -137,7 +137,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     if (opcode == OpCode.CLOSE && !writer.isFinishing()) {
       // Jetty echoes the close frame when the callback completes. Delay that until all responses
       // are sent.
-      closeAnswer = Optional.of(callback);
+      closeCallback = Optional.of(callback);
     } else {
       callback.succeeded();
     }
@@ -183,7 +183,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
       throws IOException, InterruptedException {
     switch (opcode) {
       case OpCode.TEXT, OpCode.CONTINUATION -> onText(isFinal, payload);
-      case OpCode.BINARY -> refuse(CloseStatus.BAD_DATA, json::onEnd);
+      case OpCode.BINARY -> reject(CloseStatus.BAD_DATA, json::onEnd);
       case OpCode.PING -> writeFrame(new Frame(OpCode.PONG, ByteBuffer.wrap(payload)), false);
       case OpCode.CLOSE -> json.onEnd();
       default -> {}
@@ -192,7 +192,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
   private void onText(boolean isFinal, byte[] part) throws InterruptedException {
     if (message.size() + part.length > ClientCodec.LINE_BYTES_MAX) {
-      refuse(CloseStatus.MESSAGE_TOO_LARGE, json::onTooLarge);
+      reject(CloseStatus.MESSAGE_TOO_LARGE, json::onTooLarge);
       return;
     }
     if (isFinal && message.size() == 0) {
@@ -215,7 +215,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
   private void onMessage(byte[] text) {
     if (!Utf8.isValid(text)) {
-      refuse(CloseStatus.BAD_PAYLOAD, json::onEnd);
+      reject(CloseStatus.BAD_PAYLOAD, json::onEnd);
       return;
     }
     connection.suspendDeadline();
@@ -226,7 +226,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   private void awaitMemory() throws InterruptedException {
     while (!connection.memory().allowsInput(message.size()) && !isClosed()) {
       renewDeadline();
-      Thread.sleep(STARVED_PAUSE);
+      Thread.sleep(MEMORY_POLL_INTERVAL);
     }
   }
 
@@ -235,7 +235,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     message = new ByteArrayOutputStream(0);
   }
 
-  private void refuse(int code, Runnable endSession) {
+  private void reject(int code, Runnable endSession) {
     isBroken = true;
     closeCode = code;
     dropMessage();
@@ -243,14 +243,16 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   }
 
   private void renewDeadline() {
-    Duration left = STRANGER_MESSAGE_MAX.minusNanos(System.nanoTime() - messageBegunNanos);
-    boolean owesRest = message.size() > 0 && !memory().isAuthenticated();
-    connection.setDeadline(owesRest && left.compareTo(silenceMax) < 0 ? left : silenceMax);
+    Duration left =
+        UNAUTHENTICATED_MESSAGE_TIMEOUT.minusNanos(System.nanoTime() - messageBegunNanos);
+    boolean hasMessageDeadline = message.size() > 0 && !memory().isAuthenticated();
+    connection.setDeadline(
+        hasMessageDeadline && left.compareTo(silenceMax) < 0 ? left : silenceMax);
   }
 
   @Override
-  public void setIdleTimeout(Duration most) {
-    silenceMax = most.compareTo(idleMax) < 0 ? most : idleMax;
+  public void setIdleTimeout(Duration timeout) {
+    silenceMax = timeout.compareTo(idleMax) < 0 ? timeout : idleMax;
   }
 
   // ---- writing
@@ -283,7 +285,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
     @Override
     public void shutdownOutput() {
-      closeAnswer.ifPresentOrElse(Callback::succeeded, WebSocketChannel.this::sendClose);
+      closeCallback.ifPresentOrElse(Callback::succeeded, WebSocketChannel.this::sendClose);
     }
 
     @Override
@@ -334,8 +336,8 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     finish(last, true, limit);
   }
 
-  private void finish(byte[] last, boolean discards, Duration limit) {
-    if (writer.finish(last, discards, () -> {})) {
+  private void finish(byte[] last, boolean discardQueued, Duration limit) {
+    if (writer.finish(last, discardQueued, () -> {})) {
       connection.closeWithin(limit.multipliedBy(2));
     }
   }

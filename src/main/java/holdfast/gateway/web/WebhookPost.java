@@ -35,7 +35,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   public static final int BODY_BYTES_MAX = 256 << 10;
 
   /// Time allowed for a body to arrive.
-  private static final Duration BODY_TIME_MAX = Duration.ofSeconds(10);
+  private static final Duration BODY_TIMEOUT = Duration.ofSeconds(10);
 
   /// The number of threads that parse bodies. They leave at least half of the CPUs to the chat.
   private static final int PARSER_THREADS =
@@ -64,7 +64,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   private final WorkerPool parsers;
   private final String secret;
   private final RequestHeader header;
-  private final CompletableFuture<Response> answer = new CompletableFuture<>();
+  private final CompletableFuture<Response> result = new CompletableFuture<>();
 
   /// The HTTP status to send for BAD_REQUEST.
   private volatile int badRequestStatus = 400;
@@ -97,16 +97,16 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
       ClientRequest.PostWebhook.checkSecret(secret);
       exchange.checkBodyLength(BODY_BYTES_MAX);
     } catch (InvalidRequestException e) {
-      exchange.refuse(400, ErrorMessages.of(e));
+      exchange.reject(400, ErrorMessages.of(e));
       return;
     } catch (Exchange.BodyException e) {
-      exchange.refuse(e.status(), e.getMessage());
+      exchange.reject(e.status(), e.getMessage());
       return;
     }
     ChatSession session = chat.open(this, this);
     try {
-      session.submitPost(header, secret, this::readPost, this::onAnswer);
-      respond(answer.join());
+      session.submitPost(header, secret, this::readPost, this::onResponse);
+      respond(result.join());
       exchange.awaitEnd();
     } finally {
       session.onClosed("the post has ended");
@@ -116,7 +116,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   private ClientRequest.PostWebhook readPost()
       throws RequestRejectedException, InterruptedException {
     try {
-      byte[] body = exchange.readBody(BODY_BYTES_MAX, BODY_TIME_MAX);
+      byte[] body = exchange.readBody(BODY_BYTES_MAX, BODY_TIMEOUT);
       if (body.length == 0) {
         throw new RequestRejectedException(ErrorCode.BAD_REQUEST, "the request has no body");
       }
@@ -139,25 +139,25 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
     }
   }
 
-  private byte[] onAnswer(Response given) {
-    answer.complete(given);
+  private byte[] onResponse(Response response) {
+    result.complete(response);
     return NOTHING;
   }
 
   /// Sends the HTTP response. Never uses status 429, after which Alertmanager gives up until its
   /// next interval.
-  private void respond(Response given) {
-    if (!(given instanceof Response.Rejected refused)) {
+  private void respond(Response response) {
+    if (!(response instanceof Response.Rejected rejected)) {
       exchange.closing().with("Content-Type", "text/plain").respond(200, POSTED);
-    } else if (refused.code() == ErrorCode.BAD_CREDENTIALS) {
-      exchange.refuse(404, Webhook.NOT_VALID);
-    } else if (refused.code() == ErrorCode.BAD_REQUEST) {
-      exchange.refuse(badRequestStatus, refused.message());
-    } else if (refused.code() == ErrorCode.UNKNOWN_TYPE) {
-      exchange.refuse(415, refused.message());
+    } else if (rejected.code() == ErrorCode.BAD_CREDENTIALS) {
+      exchange.reject(404, Webhook.NOT_VALID);
+    } else if (rejected.code() == ErrorCode.BAD_REQUEST) {
+      exchange.reject(badRequestStatus, rejected.message());
+    } else if (rejected.code() == ErrorCode.UNKNOWN_TYPE) {
+      exchange.reject(415, rejected.message());
     } else {
-      long seconds = TimeUnit.MILLISECONDS.toSeconds(refused.retryAfterMs().orElse(0)) + 1;
-      exchange.with("Retry-After", Long.toString(seconds)).refuse(503, ErrorMessages.of(refused));
+      long seconds = TimeUnit.MILLISECONDS.toSeconds(rejected.retryAfterMs().orElse(0)) + 1;
+      exchange.with("Retry-After", Long.toString(seconds)).reject(503, ErrorMessages.of(rejected));
     }
   }
 
@@ -172,7 +172,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
 
   @Override
   public void close() {
-    answer.complete(CLOSED);
+    result.complete(CLOSED);
   }
 
   @Override
@@ -229,5 +229,5 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   }
 
   @Override
-  public void setIdleTimeout(Duration most) {}
+  public void setIdleTimeout(Duration timeout) {}
 }

@@ -44,5 +44,5 @@ public interface Host extends Workers {
   void onDatabaseLost();
 
   /// Stops this server, because the cluster refuses it.
-  void onRefused(PeerLinks.Refusal refusal);
+  void onRefused(PeerLinks.Rejection refusal);
 }

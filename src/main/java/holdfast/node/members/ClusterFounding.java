@@ -143,7 +143,7 @@ public final class ClusterFounding {
   }
 
   /// A proven server that belongs to a cluster refuses this one.
-  public void onRefused(ServerId peer, PeerIdentity identity, PeerLinks.Refusal refusal) {
+  public void onRefused(ServerId peer, PeerIdentity identity, PeerLinks.Rejection refusal) {
     founded.put(peer, new FoundingDecision.Founded(identity, Optional.of(refusal)));
   }
 

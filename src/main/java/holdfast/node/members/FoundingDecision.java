@@ -28,7 +28,7 @@ sealed interface FoundingDecision {
   /// A server that belongs to a cluster.
   ///
   /// @param refusal why it refuses this server; empty: it accepts it as a member
-  record Founded(PeerIdentity identity, Optional<PeerLinks.Refusal> refusal) {}
+  record Founded(PeerIdentity identity, Optional<PeerLinks.Rejection> refusal) {}
 
   /// Why server `self` waits; empty if it does not.
   default Optional<Condition> condition(

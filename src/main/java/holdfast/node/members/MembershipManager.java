@@ -9,7 +9,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.replication.member.MemberRules.ChangeStep;
-import holdfast.transport.PeerLinks.Refusal;
+import holdfast.transport.PeerLinks.Rejection;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
@@ -56,7 +56,7 @@ public final class MembershipManager {
   private final ClusterClock clock;
   private final RequestFreeze freeze;
   private final LongSupplier nanoTime;
-  private final Consumer<Refusal> onRefused;
+  private final Consumer<Rejection> onRefused;
   private final Map<Long, PendingChange> pendingChanges = new LinkedHashMap<>();
   private final Map<ServerId, String> keysShown = new TreeMap<>();
 
@@ -105,7 +105,7 @@ public final class MembershipManager {
       RequestFreeze freeze,
       CommandVersions versions,
       LongSupplier nanoTime,
-      Consumer<Refusal> onRefused) {
+      Consumer<Rejection> onRefused) {
     this.nanoTime = nanoTime;
     this.self = replica.self();
     this.replica = replica;
@@ -405,7 +405,7 @@ public final class MembershipManager {
 
   /// `peer` refuses this server permanently: it was removed, or its data directory is not the one
   /// it joined with.
-  public void onRefusedBy(ServerId peer, Refusal refusal) {
+  public void onRefusedBy(ServerId peer, Rejection refusal) {
     refusals.add(peer, refusal, nanoTime.getAsLong());
   }
 
@@ -432,7 +432,7 @@ public final class MembershipManager {
             othersOf(replica.membership()), replica.primary().isPresent(), replica.isSolo(), now)
         .ifPresent(why ->
             onRefused.accept(
-                new Refusal(
+                new Rejection(
                     why.code(),
                     why.sentence()
                         + (replica.isSolo()

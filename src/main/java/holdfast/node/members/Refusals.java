@@ -1,7 +1,7 @@
 package holdfast.node.members;
 
 import holdfast.replication.log.ServerId;
-import holdfast.transport.PeerLinks.Refusal;
+import holdfast.transport.PeerLinks.Rejection;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -28,9 +28,9 @@ final class Refusals {
   private long sinceNanos;
 
   /// @param nanos when it was last heard
-  private record Heard(Refusal refusal, long nanos) {}
+  private record Heard(Rejection refusal, long nanos) {}
 
-  void add(ServerId peer, Refusal refusal, long now) {
+  void add(ServerId peer, Rejection refusal, long now) {
     if (refusedBy.isEmpty()) {
       sinceNanos = now;
     }
@@ -55,8 +55,8 @@ final class Refusals {
   }
 
   /// Forgets all and returns them.
-  Map<ServerId, Refusal> clear() {
-    Map<ServerId, Refusal> all = new TreeMap<>();
+  Map<ServerId, Rejection> clear() {
+    Map<ServerId, Rejection> all = new TreeMap<>();
     refusedBy.forEach((peer, heard) -> all.put(peer, heard.refusal()));
     refusedBy.clear();
     return all;
@@ -72,14 +72,14 @@ final class Refusals {
   ///
   /// @param others the members whose word counts
   /// @param leads whether this server has a primary; itself, if it leads alone
-  Optional<Refusal> reasonToStop(
+  Optional<Rejection> reasonToStop(
       Collection<ServerId> others, boolean leads, boolean solo, long now) {
-    long refusing = others.stream().filter(peer -> says(peer, Refusal.COPY, false)).count();
+    long refusing = others.stream().filter(peer -> says(peer, Rejection.COPY, false)).count();
     boolean isLong = now - sinceNanos >= LEAVE_NANOS_MAX;
     boolean isRemoved =
         solo
             && others.stream().noneMatch(linked::contains)
-            && others.stream().anyMatch(peer -> says(peer, Refusal.REMOVED, true));
+            && others.stream().anyMatch(peer -> says(peer, Rejection.REMOVED, true));
     return 2 * refusing > others.size() || (isLong && (!leads || isRemoved))
         ? refusedBy.values().stream().map(Heard::refusal).findFirst()
         : Optional.empty();

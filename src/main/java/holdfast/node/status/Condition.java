@@ -641,7 +641,7 @@ public sealed interface Condition {
       Optional<Member> address,
       ServerId peer,
       PeerIdentity identity,
-      Optional<PeerLinks.Refusal> refusal)
+      Optional<PeerLinks.Rejection> refusal)
       implements Condition {
     @Override
     public String text() {
@@ -650,7 +650,7 @@ public sealed interface Condition {
         return "server %s has no data yet: %s, and its primary will send a copy"
             .formatted(server, there);
       }
-      if (!refusal.get().code().equals(PeerLinks.Refusal.NOT_A_MEMBER)) {
+      if (!refusal.get().code().equals(PeerLinks.Rejection.NOT_A_MEMBER)) {
         return "server %s has no data and founds no cluster: %s, and refuses it: %s"
             .formatted(server, there, refusal.get().sentence());
       }
@@ -675,7 +675,7 @@ public sealed interface Condition {
   }
 
   /// The server refuses this one, although the rest of the cluster accepts it.
-  record Refuses(ServerId server, PeerLinks.Refusal refusal) implements Condition {
+  record Refuses(ServerId server, PeerLinks.Rejection refusal) implements Condition {
     @Override
     public String text() {
       return refusal.sentence();

@@ -107,7 +107,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     this.reads = node.reads();
     this.views = node.views();
     this.replica = node.executor();
-    certificates.prove(this::proof);
+    certificates.setChallengeCertificate(this::proof);
   }
 
   /// What an operator should know, for STATUS.
@@ -231,7 +231,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
 
   private X509Certificate show(PrivateKey key, AcmeState state) {
     ClusterAuthority.Identity identity = new ClusterAuthority.Identity(key, state.certificates());
-    certificates.show(identity);
+    certificates.usePublic(identity);
     return identity.certificate();
   }
 
@@ -341,7 +341,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     AcmeState state = state();
     return state.challenged().isEmpty()
         ? Optional.empty()
-        : Optional.of(keys.authority().proof(state.challenged(), state.answer()));
+        : Optional.of(keys.authority().challengeCertificate(state.challenged(), state.answer()));
   }
 
   /// acme4j turns an interruption into a failure.

@@ -208,7 +208,7 @@ public record AcmeState(
     List<String> missing = new ArrayList<>(names);
     used.ifPresent(present -> missing.removeAll(namesOf(present)));
     boolean isNearEnd =
-        used.filter(present -> PublicCertificate.isEndNear(present, now)).isPresent();
+        used.filter(present -> PublicCertificate.isRenewalOverdue(present, now)).isPresent();
     if (fault.isEmpty() || (missing.isEmpty() && !isNearEnd)) {
       return Optional.empty();
     }

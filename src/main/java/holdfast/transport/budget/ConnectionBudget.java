@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 /// most memory. Thread-safe.
 public final class ConnectionBudget {
   /// The bytes that each connection may hold even when memory is low.
-  public static final int SHARE_BYTES = 64 << 10;
+  public static final int GUARANTEED_BYTES = 64 << 10;
 
   /// A client is stalled if one write to it takes this long.
   public static final long STALLED_WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -35,10 +35,10 @@ public final class ConnectionBudget {
 
   /// The bytes that a connection may hold without being charged, so that most requests do not touch
   /// the shared counters.
-  static final int FREE_BYTES = 2 << 10;
+  static final int UNCHARGED_BYTES = 2 << 10;
 
   /// The bytes of one line that an unauthenticated client may send even when memory is low.
-  static final int STRANGER_LINE_BYTES = 16 << 10;
+  static final int UNAUTHENTICATED_LINE_BYTES = 16 << 10;
 
   /// Reservations are counted in steps of this size.
   static final int STEP_BYTES = 4 << 10;
@@ -50,26 +50,26 @@ public final class ConnectionBudget {
   private static final int REFERENCE_BYTES = 16;
 
   /// Each round of evictions frees 1/n at once, because it has to scan all reservations.
-  private static final int FREED = 8;
+  private static final int EVICTION_DIVISOR = 8;
 
   /// Unauthenticated clients keep 1/n of their quota, no matter how much signed-in users hold.
-  private static final int RESERVED = 8;
+  private static final int RESERVE_DIVISOR = 8;
 
   /// Maximum number of connections evicted at once to admit new ones. Evicted connections take a
   /// moment to close, and meanwhile the new ones need file descriptors too.
-  private static final int PLACES_MAX = 256;
+  private static final int EVICTION_BATCH_MAX = 256;
 
   /// The number of connections that one user may keep even when the connection limit is reached.
   static final int USER_CONNECTIONS = 64;
 
   /// The minimum time that an unauthenticated client has to sign in before a new connection from
   /// the same address may evict it.
-  private static final long STAY_MIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long SIGN_IN_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final long bytesMax;
-  private final long strangersBytesMax;
+  private final long unauthenticatedBytesMax;
   private final AtomicLong used = new AtomicLong();
-  private final AtomicLong usedByStrangers = new AtomicLong();
+  private final AtomicLong usedByUnauthenticated = new AtomicLong();
 
   /// The number of queues that hold each frame, keyed by the frame's identity. Maintained only
   /// while more than half of the budget is used, so that it usually costs nothing.
@@ -80,12 +80,12 @@ public final class ConnectionBudget {
   private final ReentrantLock evicting = new ReentrantLock();
 
   /// Slots that evictions have freed and new connections have not taken yet. Guarded by `evicting`.
-  private int places;
+  private int freeSlots;
 
   /// @param unauthenticatedBytesMax the part of `bytesMax` that unauthenticated clients may use
-  public ConnectionBudget(long bytesMax, long strangersBytesMax) {
+  public ConnectionBudget(long bytesMax, long unauthenticatedBytesMax) {
     this.bytesMax = bytesMax;
-    this.strangersBytesMax = strangersBytesMax;
+    this.unauthenticatedBytesMax = unauthenticatedBytesMax;
   }
 
   /// Opens the reservation of a new connection.
@@ -102,18 +102,18 @@ public final class ConnectionBudget {
     return used.get();
   }
 
-  private boolean isShort() {
-    return used.get() > bytesMax - bytesMax / FREED;
+  private boolean isLow() {
+    return used.get() > bytesMax - bytesMax / EVICTION_DIVISOR;
   }
 
   /// Returns the bytes that unauthenticated clients hold beyond their reserve.
   private long beyondReserve() {
-    return Math.max(0, usedByStrangers.get() - strangersBytesMax / RESERVED);
+    return Math.max(0, usedByUnauthenticated.get() - unauthenticatedBytesMax / RESERVE_DIVISOR);
   }
 
   /// Returns whether memory would be low even after evicting unauthenticated clients.
-  private boolean isShortForUsers() {
-    return used.get() - beyondReserve() > bytesMax - bytesMax / FREED;
+  private boolean isLowForUsers() {
+    return used.get() - beyondReserve() > bytesMax - bytesMax / EVICTION_DIVISOR;
   }
 
   /// Makes room for a new connection from `origin` by evicting an eighth of the unauthenticated
@@ -125,33 +125,35 @@ public final class ConnectionBudget {
       return true;
     }
     try {
-      if (places > 0) {
-        places--;
+      if (freeSlots > 0) {
+        freeSlots--;
         return true;
       }
       long now = System.nanoTime();
-      List<Candidate> candidates = strangers();
-      boolean isOfOthers = !candidates.isEmpty() && !candidates.getFirst().isOf(origin);
-      List<Candidate> passable =
+      List<Candidate> candidates = unauthenticated();
+      boolean isOtherOrigin = !candidates.isEmpty() && !candidates.getFirst().isOf(origin);
+      List<Candidate> evictable =
           candidates.stream()
-              .filter(one -> isOfOthers || now - one.reservation.openedNanos > STAY_MIN_NANOS)
+              .filter(candidate ->
+                  isOtherOrigin || now - candidate.reservation.openedNanos > SIGN_IN_GRACE_NANOS)
               .toList();
-      return evictSome(passable) || evictSome(ofTheUserWithMost());
+      return evictSome(evictable) || evictSome(connectionsOfBusiestUser());
     } finally {
       evicting.unlock();
     }
   }
 
   private boolean evictSome(List<Candidate> candidates) {
-    int count = Math.min((candidates.size() + FREED - 1) / FREED, PLACES_MAX);
-    candidates.stream().limit(count).forEach(one -> one.reservation.evict());
-    places = Math.max(0, count - 1);
+    int count =
+        Math.min((candidates.size() + EVICTION_DIVISOR - 1) / EVICTION_DIVISOR, EVICTION_BATCH_MAX);
+    candidates.stream().limit(count).forEach(candidate -> candidate.reservation.evict());
+    freeSlots = Math.max(0, count - 1);
     return count > 0;
   }
 
-  private List<Candidate> ofTheUserWithMost() {
-    return members().stream()
-        .collect(Collectors.groupingBy(one -> one.reservation.user))
+  private List<Candidate> connectionsOfBusiestUser() {
+    return authenticated().stream()
+        .collect(Collectors.groupingBy(candidate -> candidate.reservation.user))
         .values()
         .stream()
         .filter(all -> all.size() > USER_CONNECTIONS)
@@ -160,35 +162,37 @@ public final class ConnectionBudget {
   }
 
   private void evictIfFull() {
-    boolean isFull = used.get() > bytesMax || usedByStrangers.get() > strangersBytesMax;
+    boolean isFull = used.get() > bytesMax || usedByUnauthenticated.get() > unauthenticatedBytesMax;
     if (!isFull || evicting.isHeldByCurrentThread() || !evicting.tryLock()) {
       return;
     }
     try {
-      long strangersGoal = strangersBytesMax - strangersBytesMax / FREED;
-      for (Candidate one : strangers()) {
-        if (usedByStrangers.get() <= strangersGoal && !(isShort() && beyondReserve() > 0)) {
+      long unauthenticatedTarget =
+          unauthenticatedBytesMax - unauthenticatedBytesMax / EVICTION_DIVISOR;
+      for (Candidate candidate : unauthenticated()) {
+        if (usedByUnauthenticated.get() <= unauthenticatedTarget
+            && !(isLow() && beyondReserve() > 0)) {
           break;
         }
-        one.reservation.evict();
+        candidate.reservation.evict();
       }
-      if (isShort()) {
-        evictWhileShort(slowReaders());
+      if (isLow()) {
+        evictWhileLow(slowReaders());
       }
       if (used.get() > bytesMax) {
-        evictWhileShort(members());
+        evictWhileLow(authenticated());
       }
     } finally {
       evicting.unlock();
     }
   }
 
-  private void evictWhileShort(List<Candidate> candidates) {
-    for (Candidate one : candidates) {
-      if (!isShort()) {
+  private void evictWhileLow(List<Candidate> candidates) {
+    for (Candidate candidate : candidates) {
+      if (!isLow()) {
         return;
       }
-      one.reservation.evict();
+      candidate.reservation.evict();
     }
   }
 
@@ -196,12 +200,12 @@ public final class ConnectionBudget {
   ///
   /// @param ownerBytes the total held by the same user or, for an unauthenticated client, by the
   ///   same address
-  private record Candidate(Reservation reservation, long bytes, long ofOwner) {
+  private record Candidate(Reservation reservation, long bytes, long ownerBytes) {
     static final Comparator<Candidate> ORDER =
-        Comparator.comparingLong(Candidate::ofOwner)
+        Comparator.comparingLong(Candidate::ownerBytes)
             .thenComparingLong(Candidate::bytes)
             .reversed()
-            .thenComparingLong(one -> one.reservation.openedNanos);
+            .thenComparingLong(candidate -> candidate.reservation.openedNanos);
 
     boolean isOf(String origin) {
       return reservation.origin.equals(origin);
@@ -216,13 +220,13 @@ public final class ConnectionBudget {
 
   /// Returns the unauthenticated connections, ordered by the total of their address, then largest
   /// first, then oldest first.
-  private List<Candidate> strangers() {
+  private List<Candidate> unauthenticated() {
     return candidates(reservation -> !reservation.isTrusted, reservation -> reservation.origin);
   }
 
   /// Returns the signed-in connections, ordered by the total of their user, then largest first,
   /// then oldest first.
-  private List<Candidate> members() {
+  private List<Candidate> authenticated() {
     return candidates(reservation -> reservation.isTrusted, reservation -> reservation.user);
   }
 
@@ -236,8 +240,11 @@ public final class ConnectionBudget {
         byOwner.merge(owner.apply(reservation), reservation.counted, Long::sum);
       }
     }
-    found.replaceAll(one ->
-        new Candidate(one.reservation, one.bytes, byOwner.get(owner.apply(one.reservation))));
+    found.replaceAll(candidate ->
+        new Candidate(
+            candidate.reservation,
+            candidate.bytes,
+            byOwner.get(owner.apply(candidate.reservation))));
     found.sort(Candidate.ORDER);
     return found;
   }
@@ -287,14 +294,14 @@ public final class ConnectionBudget {
     /// Returns whether the connection holds more than `GUARANTEED_BYTES` and its current write has
     /// taken at least `nanos`.
     private boolean hasBacklog(long nanos) {
-      return held.get() > SHARE_BYTES && writeNanos.getAsLong() >= nanos;
+      return held.get() > GUARANTEED_BYTES && writeNanos.getAsLong() >= nanos;
     }
 
     /// Charges an increase at once. A decrease reaches the budget only at the next `releaseUnused`.
     @Override
     public void add(long bytes) {
       long now = held.addAndGet(bytes);
-      if ((now > FREE_BYTES && now > steps) || (isClosed && now < steps)) {
+      if ((now > UNCHARGED_BYTES && now > steps) || (isClosed && now < steps)) {
         count();
       }
     }
@@ -372,18 +379,18 @@ public final class ConnectionBudget {
       user = newUser;
       if (!isTrusted) {
         isTrusted = true;
-        usedByStrangers.addAndGet(-counted);
+        usedByUnauthenticated.addAndGet(-counted);
       }
     }
 
     /// Counts the connection as unauthenticated again.
-    public void distrust() {
+    public void markUnauthenticated() {
       synchronized (this) {
         if (!isTrusted) {
           return;
         }
         isTrusted = false;
-        usedByStrangers.addAndGet(counted);
+        usedByUnauthenticated.addAndGet(counted);
       }
       evictIfFull();
     }
@@ -395,7 +402,7 @@ public final class ConnectionBudget {
 
     @Override
     public boolean allows(long bytes) {
-      return bytes <= SHARE_BYTES || !isShort();
+      return bytes <= GUARANTEED_BYTES || !isLow();
     }
 
     /// Returns whether the connection may read more of a line of which it already holds `bytes`.
@@ -404,7 +411,8 @@ public final class ConnectionBudget {
     public boolean allowsInput(long bytes) {
       return isTrusted
           ? allows(bytes)
-          : bytes <= STRANGER_LINE_BYTES || usedByStrangers.get() < strangersBytesMax / 2;
+          : bytes <= UNAUTHENTICATED_LINE_BYTES
+              || usedByUnauthenticated.get() < unauthenticatedBytesMax / 2;
     }
 
     /// Returns freed memory to the budget. While memory is low, also evicts this connection if it
@@ -414,7 +422,7 @@ public final class ConnectionBudget {
       if (held.get() < steps) {
         count();
       }
-      if (isShortForUsers() && hasBacklog(STALLED_WRITE_NANOS)) {
+      if (isLowForUsers() && hasBacklog(STALLED_WRITE_NANOS)) {
         evict();
       }
     }
@@ -438,12 +446,12 @@ public final class ConnectionBudget {
 
     private synchronized void recount() {
       long now = isEvicted ? 0 : held.get();
-      steps = now <= FREE_BYTES ? 0 : (now + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
+      steps = now <= UNCHARGED_BYTES ? 0 : (now + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
       long before = counted;
       counted = isEvicted ? 0 : overhead + steps;
       used.addAndGet(counted - before);
       if (!isTrusted) {
-        usedByStrangers.addAndGet(counted - before);
+        usedByUnauthenticated.addAndGet(counted - before);
       }
       if (isEvicted || isClosed) {
         untrackAll();

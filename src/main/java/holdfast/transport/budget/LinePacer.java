@@ -11,14 +11,14 @@ public final class LinePacer {
   /// The number of lines per turn of a signed-in connection.
   static final int TURN_LINES = 256;
 
-  static final int STRANGER_TURN_LINES = 16;
+  static final int UNAUTHENTICATED_TURN_LINES = 16;
 
   /// A line counts as one extra line per this many bytes.
   private static final int LINE_BYTES = 1 << 10;
 
   /// The cost of one line under the rate limit that unauthenticated clients share: 20,000 lines per
   /// second.
-  private static final long STRANGER_LINE_NANOS = 50_000;
+  private static final long UNAUTHENTICATED_LINE_NANOS = 50_000;
 
   /// Maximum time that a thread spends handling lines before it lets others run, even in the middle
   /// of a turn.
@@ -43,9 +43,9 @@ public final class LinePacer {
 
     /// Counts a line, and sleeps if it ends a turn.
     ///
-    /// @param isTrusted whether the client is authenticated
-    public void onLine(int bytes, boolean isTrusted) {
-      long pauseNanos = pauseAfter(bytes, isTrusted, System.nanoTime());
+    /// @param isAuthenticated whether the client is authenticated
+    public void onLine(int bytes, boolean isAuthenticated) {
+      long pauseNanos = pauseAfter(bytes, isAuthenticated, System.nanoTime());
       if (pauseNanos > 0) {
         LockSupport.parkNanos(pauseNanos);
       }
@@ -68,15 +68,15 @@ public final class LinePacer {
       return true;
     }
 
-    long pauseAfter(int bytes, boolean isTrusted, long nowNanos) {
+    long pauseAfter(int bytes, boolean isAuthenticated, long nowNanos) {
       lines += 1 + bytes / LINE_BYTES;
-      if (lines < (isTrusted ? TURN_LINES : STRANGER_TURN_LINES)) {
+      if (lines < (isAuthenticated ? TURN_LINES : UNAUTHENTICATED_TURN_LINES)) {
         return 0;
       }
-      long turnNanos = lines * STRANGER_LINE_NANOS;
+      long turnNanos = lines * UNAUTHENTICATED_LINE_NANOS;
       lines = 0;
       workNanos = 0;
-      if (isTrusted) {
+      if (isAuthenticated) {
         return 1;
       }
       return reservedNanos.updateAndGet(end -> (end - nowNanos > 0 ? end : nowNanos) + turnNanos)

@@ -89,7 +89,8 @@ public final class ClusterAuthority {
   private static final String CURVE = "secp256r1";
 
   /// The extension that carries the response to an ACME challenge (RFC 8737, id-pe-acmeIdentifier).
-  private static final ASN1ObjectIdentifier PROOF = new ASN1ObjectIdentifier("1.3.6.1.5.5.7.1.31");
+  private static final ASN1ObjectIdentifier ACME_IDENTIFIER =
+      new ASN1ObjectIdentifier("1.3.6.1.5.5.7.1.31");
 
   private static final int SERIAL_BITS = 127;
   private static final int PEM_COLUMNS = 64;
@@ -303,11 +304,11 @@ public final class ClusterAuthority {
   /// (RFC 8737).
   ///
   /// @param digest the digest that the ACME server expects
-  public Identity proof(String host, byte[] answer) {
+  public Identity challengeCertificate(String host, byte[] digest) {
     try {
       ExtensionsGenerator extensions = new ExtensionsGenerator();
       extensions.addExtension(Extension.subjectAlternativeName, false, names(List.of(host)));
-      add(extensions, PROOF, new DEROctetString(answer));
+      add(extensions, ACME_IDENTIFIER, new DEROctetString(digest));
       X509Certificate signed =
           sign(name, publicKey, salt.serialNumber(), AUTHORITY_SINCE, AUTHORITY_UNTIL, extensions);
       return new Identity(keys(scalar).getPrivate(), List.of(signed));
@@ -409,7 +410,7 @@ public final class ClusterAuthority {
   /// the old authority then trusts this one too, and can pin it.
   public ClusterAuthority replacing(ClusterAuthority before) {
     try {
-      X509Certificate vouched =
+      X509Certificate crossSigned =
           before.sign(
               name,
               publicKey,
@@ -417,7 +418,7 @@ public final class ClusterAuthority {
               AUTHORITY_SINCE,
               AUTHORITY_UNTIL,
               authorityExtensions());
-      return new ClusterAuthority(this, List.of(vouched, before.chain.getFirst()));
+      return new ClusterAuthority(this, List.of(crossSigned, before.chain.getFirst()));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot issue a certificate", e);
     }

@@ -14,7 +14,7 @@ public final class HandshakeSlots {
   private static final long HANDSHAKE_MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// The timeout for the client's next message while other handshakes are waiting for a slot.
-  private static final long AWAITED_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long CLIENT_WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   // Guarded by this object's lock.
   private final FairQueue<Slot> waiting = new FairQueue<>(Integer.MAX_VALUE);
@@ -23,7 +23,7 @@ public final class HandshakeSlots {
   /// The slot of one handshake.
   public final class Slot {
     private final String origin;
-    private final Runnable begin;
+    private final Runnable onGranted;
     private boolean isTaken;
     private boolean isReleased;
     private long sinceNanos;
@@ -32,9 +32,9 @@ public final class HandshakeSlots {
     /// count against the client.
     private long awaitedNanos;
 
-    private Slot(String origin, Runnable begin) {
+    private Slot(String origin, Runnable onGranted) {
       this.origin = origin;
-      this.begin = begin;
+      this.onGranted = onGranted;
     }
 
     /// Returns whether the slot has been granted, so that the handshake may proceed.
@@ -45,7 +45,7 @@ public final class HandshakeSlots {
     }
 
     /// Starts the client's timeout, once the server has computed its part.
-    public void awaitOther(long nowNanos) {
+    public void awaitClient(long nowNanos) {
       synchronized (HandshakeSlots.this) {
         awaitedNanos = nowNanos;
       }
@@ -64,7 +64,7 @@ public final class HandshakeSlots {
           awaitedNanos = nowNanos;
         }
         return nowNanos - sinceNanos > HANDSHAKE_MAX_NANOS
-            || (!waiting.isEmpty() && nowNanos - awaitedNanos > AWAITED_MAX_NANOS);
+            || (!waiting.isEmpty() && nowNanos - awaitedNanos > CLIENT_WAIT_MAX_NANOS);
       }
     }
 
@@ -81,13 +81,13 @@ public final class HandshakeSlots {
         }
         taken--;
       }
-      giveNext();
+      grantNext();
     }
   }
 
   /// Requests a slot. If it cannot be granted at once, `onGranted` runs when it is.
-  public Slot slot(String origin, Runnable begin) {
-    Slot slot = new Slot(origin, begin);
+  public Slot slot(String origin, Runnable onGranted) {
+    Slot slot = new Slot(origin, onGranted);
     synchronized (this) {
       if (taken < SLOTS) {
         take(slot);
@@ -105,7 +105,7 @@ public final class HandshakeSlots {
     slot.awaitedNanos = slot.sinceNanos;
   }
 
-  private void giveNext() {
+  private void grantNext() {
     Slot next;
     synchronized (this) {
       if (taken >= SLOTS || waiting.isEmpty()) {
@@ -114,6 +114,6 @@ public final class HandshakeSlots {
       next = waiting.poll().orElseThrow();
       take(next);
     }
-    next.begin.run();
+    next.onGranted.run();
   }
 }

@@ -45,16 +45,16 @@ public final class KnownClusters {
   }
 
   /// Appends a line, unless the last line for the address has the same keys.
-  synchronized void remember(String address, List<String> keys) throws IOException {
+  synchronized void pin(String address, List<String> keys) throws IOException {
     if (keys(List.of(address)).equals(keys)) {
       return;
     }
     Files.createDirectories(file.toAbsolutePath().getParent());
-    boolean isCut = Files.exists(file) && !TextFile.read(file).matches("(?s)(.*\\R)?");
+    boolean lacksFinalNewline = Files.exists(file) && !TextFile.read(file).matches("(?s)(.*\\R)?");
     // Append, so that concurrent clients do not overwrite each other's lines.
     Files.writeString(
         file,
-        (isCut ? "\n" : "") + address + " " + String.join(" ", keys) + "\n",
+        (lacksFinalNewline ? "\n" : "") + address + " " + String.join(" ", keys) + "\n",
         StandardOpenOption.CREATE,
         StandardOpenOption.APPEND);
   }

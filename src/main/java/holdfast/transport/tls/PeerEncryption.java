@@ -21,12 +21,12 @@ import javax.net.ssl.SSLSocket;
 ///   machine
 /// @param isLocal tests whether an address needs no encryption
 public record PeerEncryption(
-    Optional<ServerCertificates> certificates, Predicate<InetAddress> isHere) {
+    Optional<ServerCertificates> certificates, Predicate<InetAddress> isLocal) {
   /// The first byte of a TLS connection.
   public static final byte FIRST_BYTE = TlsSettings.FIRST_BYTE;
 
   public PeerEncryption(Optional<ServerCertificates> certificates) {
-    this(certificates, ServerTrust::isHere);
+    this(certificates, ServerTrust::isLocal);
   }
 
   /// Performs the dialing side of the TLS handshake. Accepts any certificate; see `isIssuedBy`.
@@ -44,13 +44,13 @@ public record PeerEncryption(
   /// Returns whether one of the given authorities has signed the peer's certificate chain.
   ///
   /// @param fingerprints returns the fingerprints of the trusted authorities for a salt
-  public static boolean isVouchedFor(SSLSocket tls, Function<KeySalt, List<String>> fingerprints)
+  public static boolean isIssuedBy(SSLSocket tls, Function<KeySalt, List<String>> fingerprints)
       throws IOException {
     List<X509Certificate> chain =
         Stream.of(tls.getSession().getPeerCertificates()).map(X509Certificate.class::cast).toList();
-    List<String> shown = ClusterAuthority.of(chain);
-    return !shown.isEmpty()
-        && !Collections.disjoint(shown, fingerprints.apply(KeySalt.of(chain.get(1))));
+    List<String> presented = ClusterAuthority.of(chain);
+    return !presented.isEmpty()
+        && !Collections.disjoint(presented, fingerprints.apply(KeySalt.of(chain.get(1))));
   }
 
   /// Returns whether a handshake failed because the peer does not speak TLS.

@@ -38,7 +38,7 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 public record PublicCertificate(Path certificate, Path key) {
   /// The server warns this long before the certificate expires: it should have been renewed by
   /// then.
-  private static final Duration END_IS_NEAR = Duration.ofDays(21);
+  private static final Duration EXPIRY_WARNING = Duration.ofDays(21);
 
   /// A short-lived certificate causes a warning in the last quarter of its lifetime. Renewal is due
   /// in the last third.
@@ -58,12 +58,13 @@ public record PublicCertificate(Path certificate, Path key) {
   }
 
   /// The modification times of the two files.
-  record Written(FileTime certificate, FileTime key) {}
+  record ModifiedTimes(FileTime certificate, FileTime key) {}
 
-  Optional<Written> written() {
+  Optional<ModifiedTimes> modifiedTimes() {
     try {
       return Optional.of(
-          new Written(Files.getLastModifiedTime(certificate), Files.getLastModifiedTime(key)));
+          new ModifiedTimes(
+              Files.getLastModifiedTime(certificate), Files.getLastModifiedTime(key)));
     } catch (IOException e) {
       return Optional.empty();
     }
@@ -77,7 +78,7 @@ public record PublicCertificate(Path certificate, Path key) {
     List<X509Certificate> chain = chain(text(certificate));
     X509Certificate own = chain.getFirst();
     PrivateKey privateKey = privateKey(text(key));
-    if (!fits(privateKey, own)) {
+    if (!matches(privateKey, own)) {
       throw new UnusableException(key + " is not the key of the certificate in " + certificate);
     }
     if (now.isAfter(own.getNotAfter().toInstant())) {
@@ -93,17 +94,17 @@ public record PublicCertificate(Path certificate, Path key) {
   }
 
   /// Returns whether a certificate should have been renewed by now.
-  public static boolean isEndNear(X509Certificate used, Instant now) {
+  public static boolean isRenewalOverdue(X509Certificate used, Instant now) {
     Instant end = used.getNotAfter().toInstant();
     Duration part = Duration.between(used.getNotBefore().toInstant(), end).dividedBy(LIFE_PARTS);
-    return now.isAfter(end.minus(part.compareTo(END_IS_NEAR) < 0 ? part : END_IS_NEAR));
+    return now.isAfter(end.minus(part.compareTo(EXPIRY_WARNING) < 0 ? part : EXPIRY_WARNING));
   }
 
   /// Returns a warning if the certificate is about to expire or has expired, or if other users can
   /// read the key.
   Optional<String> warning(X509Certificate used, Instant now) {
     Instant end = used.getNotAfter().toInstant();
-    if (isEndNear(used, now)) {
+    if (isRenewalOverdue(used, now)) {
       return Optional.of(
           now.isAfter(end)
               ? "%s expired at %s: renew it".formatted(certificate, end)
@@ -189,7 +190,7 @@ public record PublicCertificate(Path certificate, Path key) {
     }
   }
 
-  private static boolean fits(PrivateKey key, X509Certificate certificate) {
+  private static boolean matches(PrivateKey key, X509Certificate certificate) {
     String algorithm =
         switch (key.getAlgorithm()) {
           case "EC" -> "SHA256withECDSA";

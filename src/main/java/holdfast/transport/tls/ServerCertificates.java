@@ -42,10 +42,10 @@ public final class ServerCertificates {
   // Written under this object's lock. Readers do not take it: `refresh` holds it during file I/O.
   private volatile ClusterAuthority authority;
   private volatile ClusterAuthority.Identity own;
-  private volatile Optional<ClusterAuthority.Identity> shown = Optional.empty();
+  private volatile Optional<ClusterAuthority.Identity> publicIdentity = Optional.empty();
 
   // Guarded by `this`.
-  private Optional<PublicCertificate.Written> written = Optional.empty();
+  private Optional<PublicCertificate.ModifiedTimes> modifiedTimes = Optional.empty();
   private Optional<ForBrowsers> forBrowsers = Optional.empty();
 
   private volatile SSLContext context;
@@ -53,7 +53,7 @@ public final class ServerCertificates {
   private volatile Optional<String> warning = Optional.empty();
 
   /// Supplies the certificate for a pending ACME challenge (RFC 8737), or empty if there is none.
-  private volatile Supplier<Optional<ClusterAuthority.Identity>> proof = Optional::empty;
+  private volatile Supplier<Optional<ClusterAuthority.Identity>> challenge = Optional::empty;
 
   /// The certificate for browsers, with the inputs that it was derived from.
   private record ForBrowsers(
@@ -82,13 +82,13 @@ public final class ServerCertificates {
   public synchronized void issueFrom(ClusterAuthority next, Instant now) {
     authority = next;
     own = next.issue(server, hosts, now);
-    context = context(own, shown);
+    context = context(own, publicIdentity);
   }
 
   /// Presents this public certificate to new connections.
-  public synchronized void show(ClusterAuthority.Identity identity) {
-    if (!shown.equals(Optional.of(identity))) {
-      shown = Optional.of(identity);
+  public synchronized void usePublic(ClusterAuthority.Identity identity) {
+    if (!publicIdentity.equals(Optional.of(identity))) {
+      publicIdentity = Optional.of(identity);
       renewContexts();
       log.info(
           "using the public certificate, valid until {}",
@@ -97,13 +97,14 @@ public final class ServerCertificates {
   }
 
   /// Sets the supplier of the certificate that responds to ACME challenges.
-  public void prove(Supplier<Optional<ClusterAuthority.Identity>> next) {
-    proof = next;
+  public void setChallengeCertificate(Supplier<Optional<ClusterAuthority.Identity>> next) {
+    challenge = next;
   }
 
   private void renewContexts() {
-    context = context(own, shown);
-    browserContext = forBrowsers.map(last -> context(last.identity(), shown)).orElse(context);
+    context = context(own, publicIdentity);
+    browserContext =
+        forBrowsers.map(last -> context(last.identity(), publicIdentity)).orElse(context);
   }
 
   /// Issues a new certificate for browsers if the authority, the hosts or the period have changed.
@@ -122,7 +123,7 @@ public final class ServerCertificates {
     if (!isCurrent) {
       ClusterAuthority.Identity identity = authority.issueForBrowsers(names, now);
       forBrowsers = Optional.of(new ForBrowsers(authority.salt(), names, period, identity));
-      browserContext = context(identity, shown);
+      browserContext = context(identity, publicIdentity);
     }
   }
 
@@ -150,29 +151,29 @@ public final class ServerCertificates {
 
   /// Reloads the public certificate if necessary. Returns true if a new one was loaded.
   private boolean read(PublicCertificate from, Instant now) {
-    Optional<PublicCertificate.Written> latest = from.written();
+    Optional<PublicCertificate.ModifiedTimes> latest = from.modifiedTimes();
     boolean isNew = false;
     Optional<String> fault = Optional.empty();
-    if (shown.isEmpty() || !latest.equals(written)) {
+    if (publicIdentity.isEmpty() || !latest.equals(modifiedTimes)) {
       try {
-        shown = Optional.of(from.read(now));
-        written = latest;
+        publicIdentity = Optional.of(from.read(now));
+        modifiedTimes = latest;
         isNew = true;
         log.info(
             "using the public certificate in {}, valid until {}",
             from.certificate(),
-            shown.get().certificate().getNotAfter().toInstant());
+            publicIdentity.get().certificate().getNotAfter().toInstant());
       } catch (PublicCertificate.UnusableException e) {
         fault =
             Optional.of(
                 e.getMessage()
-                    + (shown.isPresent()
+                    + (publicIdentity.isPresent()
                         ? "; the previous certificate is still in use"
                         : "; using the cluster's own certificate instead"));
       }
     }
     Optional<String> next =
-        fault.or(() -> shown.flatMap(used -> from.warning(used.certificate(), now)));
+        fault.or(() -> publicIdentity.flatMap(used -> from.warning(used.certificate(), now)));
     if (next.isPresent() && !next.equals(warning)) {
       log.warn("public certificate: {}", next.get());
     }
@@ -186,14 +187,14 @@ public final class ServerCertificates {
   }
 
   /// Returns when the certificates in use expire.
-  public Ends ends() {
-    return new Ends(end(own), shown.map(ServerCertificates::end));
+  public Expiry expiry() {
+    return new Expiry(notAfter(own), publicIdentity.map(ServerCertificates::notAfter));
   }
 
   /// The expiry times of this server's own certificate and of the public one, if any.
-  public record Ends(Instant own, Optional<Instant> shown) {}
+  public record Expiry(Instant own, Optional<Instant> publicCertificate) {}
 
-  private static Instant end(ClusterAuthority.Identity identity) {
+  private static Instant notAfter(ClusterAuthority.Identity identity) {
     return identity.certificate().getNotAfter().toInstant();
   }
 
@@ -218,8 +219,8 @@ public final class ServerCertificates {
 
   /// Chooses the application protocol (ALPN). An empty result means none, which is allowed.
   private String chooseProtocol(List<String> offered, String... own) {
-    if (offered.contains(TlsSettings.PROOF_PROTOCOL) && proof.get().isPresent()) {
-      return TlsSettings.PROOF_PROTOCOL;
+    if (offered.contains(TlsSettings.ACME_PROTOCOL) && challenge.get().isPresent()) {
+      return TlsSettings.ACME_PROTOCOL;
     }
     return Stream.of(own).filter(offered::contains).findFirst().orElse("");
   }
@@ -237,8 +238,9 @@ public final class ServerCertificates {
   }
 
   private SSLContext context(
-      ClusterAuthority.Identity own, Optional<ClusterAuthority.Identity> shown) {
-    return TlsSettings.context(new KeyManager[] {new Keys(own, shown, () -> proof.get())});
+      ClusterAuthority.Identity own, Optional<ClusterAuthority.Identity> publicIdentity) {
+    return TlsSettings.context(
+        new KeyManager[] {new Keys(own, publicIdentity, () -> challenge.get())});
   }
 
   /// Reports the end of the stream with an `EOFException`, which `SSLSocket` also treats as end of
@@ -263,25 +265,25 @@ public final class ServerCertificates {
   private static final class Keys extends X509ExtendedKeyManager {
     private static final String OWN = "own";
     private static final String PUBLIC = "public";
-    private static final String PROOF = "proof";
+    private static final String CHALLENGE = "proof";
 
     private final ClusterAuthority.Identity own;
-    private final Optional<ClusterAuthority.Identity> shown;
-    private final Supplier<Optional<ClusterAuthority.Identity>> proof;
+    private final Optional<ClusterAuthority.Identity> publicIdentity;
+    private final Supplier<Optional<ClusterAuthority.Identity>> challenge;
 
     Keys(
         ClusterAuthority.Identity own,
-        Optional<ClusterAuthority.Identity> shown,
-        Supplier<Optional<ClusterAuthority.Identity>> proof) {
+        Optional<ClusterAuthority.Identity> publicIdentity,
+        Supplier<Optional<ClusterAuthority.Identity>> challenge) {
       this.own = own;
-      this.shown = shown;
-      this.proof = proof;
+      this.publicIdentity = publicIdentity;
+      this.challenge = challenge;
     }
 
     private ClusterAuthority.Identity identity(String alias) {
       return switch (alias) {
-        case PUBLIC -> shown.orElse(own);
-        case PROOF -> proof.get().orElse(own);
+        case PUBLIC -> publicIdentity.orElse(own);
+        case CHALLENGE -> challenge.get().orElse(own);
         default -> own;
       };
     }
@@ -300,8 +302,8 @@ public final class ServerCertificates {
       String alias =
           switch (protocol) {
             case TlsSettings.APPLICATION_PROTOCOL -> OWN;
-            case TlsSettings.PROOF_PROTOCOL -> PROOF;
-            case null, default -> shown.isEmpty() ? OWN : PUBLIC;
+            case TlsSettings.ACME_PROTOCOL -> CHALLENGE;
+            case null, default -> publicIdentity.isEmpty() ? OWN : PUBLIC;
           };
       // The JDK tries one key type after another until it gets an alias.
       return identity(alias).key().getAlgorithm().equals(keyType) ? alias : null;

@@ -34,14 +34,14 @@ public final class ServerTrust {
 
     record Derived(Function<KeySalt, List<String>> fingerprints) implements Source {}
 
-    record Remembered(KnownClusters file, List<String> addresses) implements Source {}
+    record Pinned(KnownClusters file, List<String> addresses) implements Source {}
   }
 
   private final Source source;
 
   /// The keys that the cluster presented last: its authority's key, followed by the previous
   /// authority's key during a secret rotation. Guarded by `this`.
-  private List<String> shown = List.of();
+  private List<String> presented = List.of();
 
   /// The newest key that each address has presented.
   private final Map<String, String> newest = new ConcurrentHashMap<>();
@@ -114,18 +114,18 @@ public final class ServerTrust {
 
   /// Trusts on first use, like `pinned`, with the current user's file.
   public static ServerTrust ofUser(List<String> addresses) {
-    return remembered(KnownClusters.ofUser(System.getenv()), addresses);
+    return pinned(KnownClusters.ofUser(System.getenv()), addresses);
   }
 
   /// Trusts on first use: accepts any cluster on the first connection to one of `addresses`
   /// (`host:port`), and only that cluster afterwards.
-  public static ServerTrust remembered(KnownClusters file, List<String> addresses) {
-    return new ServerTrust(new Source.Remembered(file, List.copyOf(addresses)));
+  public static ServerTrust pinned(KnownClusters file, List<String> addresses) {
+    return new ServerTrust(new Source.Pinned(file, List.copyOf(addresses)));
   }
 
   /// Returns whether a connection to this address stays on this machine, and so needs no
   /// encryption.
-  public static boolean isHere(InetAddress address) {
+  public static boolean isLocal(InetAddress address) {
     return address.isLoopbackAddress();
   }
 
@@ -147,14 +147,14 @@ public final class ServerTrust {
     return switch (source) {
       case Source.Unencrypted() -> true;
       case Source.Given _, Source.Derived _ -> false;
-      case Source.Remembered known ->
-          isHere(remote) && !forwarded.contains(address) && remembered(known).isEmpty();
+      case Source.Pinned known ->
+          isLocal(remote) && !forwarded.contains(address) && pinned(known).isEmpty();
     };
   }
 
-  private List<String> remembered(Source.Remembered known) throws UntrustedException {
+  private List<String> pinned(Source.Pinned known) throws UntrustedException {
     try {
-      List<String> last = shown();
+      List<String> last = presented();
       return last.isEmpty() ? known.file().keys(known.addresses()) : last;
     } catch (IOException e) {
       throw new UntrustedException(
@@ -163,13 +163,13 @@ public final class ServerTrust {
     }
   }
 
-  private synchronized List<String> shown() {
-    return shown;
+  private synchronized List<String> presented() {
+    return presented;
   }
 
   /// Returns the fingerprint of the cluster's key, or empty if no server has been reached over TLS.
   public Optional<String> clusterKey() {
-    return shown().stream().findFirst();
+    return presented().stream().findFirst();
   }
 
   /// Returns whether the server at `address` knows only the old secret of a rotation, judging by
@@ -184,22 +184,22 @@ public final class ServerTrust {
   /// @param address `host:port` as the user knows it
   /// @param timeout the read timeout during the handshake
   /// @throws UntrustedException if another cluster or a man in the middle responds
-  public SecuredSocket secure(Socket connected, String address, Duration within)
+  public SecuredSocket secure(Socket connected, String address, Duration timeout)
       throws IOException {
     return isPlain(connected.getInetAddress(), address)
         ? SecuredSocket.plain(connected)
-        : encrypt(connected, address, within);
+        : encrypt(connected, address, timeout);
   }
 
-  SecuredSocket encrypt(Socket connected, String address, Duration within) throws IOException {
+  SecuredSocket encrypt(Socket connected, String address, Duration timeout) throws IOException {
     Check check = new Check(address);
-    int timeout = connected.getSoTimeout();
-    connected.setSoTimeout(Math.toIntExact(within.toMillis()));
+    int previousTimeout = connected.getSoTimeout();
+    connected.setSoTimeout(Math.toIntExact(timeout.toMillis()));
     try {
       SecuredSocket secured =
           SecuredSocket.handshake(
               connected, TlsSettings.client(connected, new ChainCheck(check::check)));
-      connected.setSoTimeout(timeout);
+      connected.setSoTimeout(previousTimeout);
       return secured;
     } catch (SSLException e) {
       throw check.reason(e);
@@ -211,18 +211,18 @@ public final class ServerTrust {
     return switch (source) {
       case Source.Unencrypted() -> List.of();
       case Source.Given(var fingerprint) -> {
-        List<String> last = shown();
+        List<String> last = presented();
         yield last.isEmpty() ? List.of(fingerprint) : last;
       }
       case Source.Derived(var fingerprints) -> fingerprints.apply(salt);
-      case Source.Remembered known -> remembered(known);
+      case Source.Pinned known -> pinned(known);
     };
   }
 
   /// Checks a server's keys against the expected ones, and records them.
   ///
   /// @param keys the fingerprints of the authorities that signed the server's chain, issuer first
-  private void judge(String address, KeySalt salt, List<String> keys) throws IOException {
+  private void verify(String address, KeySalt salt, List<String> keys) throws IOException {
     if (!salt.isOfCluster() && !(source instanceof Source.Derived)) {
       throw new NoClusterException(address + " has no cluster yet");
     }
@@ -238,19 +238,19 @@ public final class ServerTrust {
             case Source.Given _, Source.Derived _, Source.Unencrypted() ->
                 "%s presented the key %s instead of the expected %s: it belongs to another cluster, or the connection is being intercepted"
                     .formatted(address, keys.getFirst(), known.getFirst());
-            case Source.Remembered(var file, _) ->
+            case Source.Pinned(var file, _) ->
                 "%s presented the key %s, but on the first connection its key was %s. Either the cluster has a new cluster.secret, or the connection is being intercepted. Ask the operator for the key that `status` prints; if it matches the new key, remove the old key from %s"
                     .formatted(address, keys.getFirst(), known.getFirst(), file.file());
           });
     }
     if (salt.isOfCluster()) {
       synchronized (this) {
-        shown = keys;
+        presented = keys;
       }
     }
-    if (source instanceof Source.Remembered(var file, _)) {
+    if (source instanceof Source.Pinned(var file, _)) {
       try {
-        file.remember(address, keys);
+        file.pin(address, keys);
       } catch (IOException e) {
         log.warn(
             "cannot write {}, so the next start will trust any key; set HOME to a writable directory: {}",
@@ -263,7 +263,7 @@ public final class ServerTrust {
   /// Verifies the certificate of one server.
   private final class Check {
     private final String address;
-    private Optional<IOException> refusal = Optional.empty();
+    private Optional<IOException> rejection = Optional.empty();
 
     Check(String address) {
       this.address = address;
@@ -272,14 +272,14 @@ public final class ServerTrust {
     /// Returns the exception to report for a failed handshake.
     IOException reason(SSLException e) {
       boolean isPlain = TlsSettings.isNotTls(e);
-      return refusal.orElse(
+      return rejection.orElse(
           isPlain
               ? new NotEncryptedException(address + " does not use TLS: " + reasonOfPlain())
               : e);
     }
 
     private String reasonOfPlain() {
-      return source instanceof Source.Remembered(var file, _)
+      return source instanceof Source.Pinned(var file, _)
           ? "if this address used to belong to another cluster, remove its line from " + file.file()
           : "check that it is a Holdfast server that accepts connections from other machines";
     }
@@ -304,9 +304,9 @@ public final class ServerTrust {
               "%s shows a certificate valid from %s to %s, but today is %s: check this machine's clock and the server's clock"
                   .formatted(address, since, until, LocalDate.ofInstant(now, ZoneOffset.UTC)));
         }
-        judge(address, KeySalt.of(chain[1]), keys);
+        verify(address, KeySalt.of(chain[1]), keys);
       } catch (IOException e) {
-        refusal = Optional.of(e);
+        rejection = Optional.of(e);
         throw new CertificateException(e.getMessage());
       }
     }

@@ -58,7 +58,7 @@ public final class TlsPort {
 
   /// Limits the handshakes that use a CPU at the same time. Thousands of clients may connect at
   /// once, and established connections need CPU time too.
-  private final Semaphore processors =
+  private final Semaphore cpuPermits =
       new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
   /// @param allowsPlain tests whether a connection may use plain text
@@ -68,10 +68,10 @@ public final class TlsPort {
   }
 
   /// Returns true if the other end is on this machine.
-  public static boolean isFromHere(Socket socket) {
+  public static boolean isLocal(Socket socket) {
     InetAddress remote = socket.getInetAddress();
     return remote != null
-        && (ServerTrust.isHere(remote) || remote.equals(socket.getLocalAddress()));
+        && (ServerTrust.isLocal(remote) || remote.equals(socket.getLocalAddress()));
   }
 
   /// Returns whether this connection may use plain text.
@@ -133,14 +133,14 @@ public final class TlsPort {
   }
 
   private SecuredSocket compute(Socket socket, RecordInput records) throws IOException {
-    processors.acquireUninterruptibly();
+    cpuPermits.acquireUninterruptibly();
     try {
       SecuredSocket secured = SecuredSocket.handshake(socket, certificates.socket(socket, records));
       return new SecuredSocket(
           socket, secured.in(), new SmallRecords(secured.out()), secured.tls());
     } finally {
       records.handshake = Optional.empty();
-      processors.release();
+      cpuPermits.release();
     }
   }
 
@@ -178,19 +178,19 @@ public final class TlsPort {
         pace.onLine(0, reservation.isAuthenticated());
         return in.read(bytes, offset, length);
       }
-      processors.release();
+      cpuPermits.release();
       long begun = System.nanoTime();
       try {
         return readHandshake(handshake.get(), bytes, offset, length);
       } finally {
         waitedNanos += System.nanoTime() - begun;
-        processors.acquireUninterruptibly();
+        cpuPermits.acquireUninterruptibly();
       }
     }
 
     private int readHandshake(HandshakeSlots.Slot slot, byte[] bytes, int offset, int length)
         throws IOException {
-      slot.awaitOther(System.nanoTime() - waitedNanos);
+      slot.awaitClient(System.nanoTime() - waitedNanos);
       while (!slot.isOverdue(System.nanoTime(), true)) {
         try {
           return in.read(bytes, offset, length);

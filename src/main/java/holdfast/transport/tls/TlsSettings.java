@@ -25,7 +25,7 @@ public final class TlsSettings {
   public static final String HTTP_2 = "h2";
 
   /// The ALPN name with which an ACME server validates a domain name (RFC 8737).
-  static final String PROOF_PROTOCOL = "acme-tls/1";
+  static final String ACME_PROTOCOL = "acme-tls/1";
 
   private static final List<String> CIPHER_SUITES =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");

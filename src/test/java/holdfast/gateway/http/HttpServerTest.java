@@ -63,7 +63,7 @@ final class HttpServerTest {
       exchange.checkBodyLength(BODY_BYTES_MAX);
       exchange.closing().respond(200, exchange.readBody(BODY_BYTES_MAX, bodyTimeMax));
     } catch (Exchange.BodyException e) {
-      exchange.refuse(e.status(), e.getMessage());
+      exchange.reject(e.status(), e.getMessage());
     }
   }
 
@@ -76,8 +76,8 @@ final class HttpServerTest {
     return sockets.getLast();
   }
 
-  private static void assertStatus(int status, String answer) {
-    assertTrue(answer.startsWith("HTTP/1.1 " + status + " "), answer);
+  private static void assertStatus(int status, String response) {
+    assertTrue(response.startsWith("HTTP/1.1 " + status + " "), response);
   }
 
   @AfterEach
@@ -135,10 +135,10 @@ final class HttpServerTest {
     // An unauthenticated connection could be evicted for a new one after a few seconds.
     waiting.get().connection().memory().markAuthenticated(1);
     // A rejected connection has two seconds, which a handshake on a busy machine may exceed.
-    String answer =
+    String response =
         await().ignoreExceptions().until(() -> ask(connect(true), GET), text -> !text.isEmpty());
-    assertStatus(503, answer);
-    assertTrue(answer.contains("Retry-After: 1\r\n"), answer);
+    assertStatus(503, response);
+    assertTrue(response.contains("Retry-After: 1\r\n"), response);
     waiting.get().respondText(200, "still served");
     assertStatus(200, ask(first, ""));
   }
@@ -213,8 +213,8 @@ final class HttpServerTest {
     start(Limits.AMPLE);
     for (String head :
         List.of("GET /evil HTTP/1.1\nevil", "GET /evil evil", "GET / HTTP/1.1\nHost: evil:evil")) {
-      String answer = ask(connect(false), head + "\n\n");
-      assertFalse(answer.startsWith("HTTP/1.1 200") || answer.contains("evil"), answer);
+      String response = ask(connect(false), head + "\n\n");
+      assertFalse(response.startsWith("HTTP/1.1 200") || response.contains("evil"), response);
     }
     assertStatus(431, ask(connect(false), POST + "X:y\n".repeat(1_000) + "\n"));
   }
@@ -222,9 +222,9 @@ final class HttpServerTest {
   @Test
   void chunksAreJoinedAndNoRequestFollowsThem() throws Exception {
     start(Limits.AMPLE);
-    String answer =
+    String response =
         ask(connect(false), POST + CHUNKED + "\n\n7;a=b\nbackup \n4\ndone\n0\n\n" + GET);
-    assertTrue(answer.endsWith("\r\n\r\nbackup done"), answer);
+    assertTrue(response.endsWith("\r\n\r\nbackup done"), response);
   }
 
   @Test
@@ -234,9 +234,9 @@ final class HttpServerTest {
     try (HttpClient client = server.client()) {
       HttpRequest post =
           server.request("/").POST(HttpRequest.BodyPublishers.ofString(body)).build();
-      HttpResponse<String> answer = client.send(post, HttpResponse.BodyHandlers.ofString());
-      assertEquals(HttpClient.Version.HTTP_2, answer.version());
-      assertEquals(body, answer.body());
+      HttpResponse<String> response = client.send(post, HttpResponse.BodyHandlers.ofString());
+      assertEquals(HttpClient.Version.HTTP_2, response.version());
+      assertEquals(body, response.body());
     }
   }
 
@@ -376,7 +376,7 @@ final class HttpServerTest {
     assertFalse(exchange.isAbandoned());
     socket.close();
     await().until(exchange::isAbandoned);
-    exchange.refuse(503, "too late");
+    exchange.reject(503, "too late");
   }
 
   /// Reads the head of a response.

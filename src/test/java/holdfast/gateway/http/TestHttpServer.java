@@ -47,7 +47,7 @@ public final class TestHttpServer implements AutoCloseable {
   private Listener port;
 
   /// @param isLocal whether the server treats its clients as local
-  public TestHttpServer(HttpServer.Handler handler, Limits limits, boolean isFromHere)
+  public TestHttpServer(HttpServer.Handler handler, Limits limits, boolean isLocal)
       throws IOException, GeneralSecurityException {
     Instant now = Instant.now();
     ServerCertificates certificates =
@@ -72,7 +72,7 @@ public final class TestHttpServer implements AutoCloseable {
                 () -> "too many",
                 0,
                 limits.idle(),
-                Optional.of(new HttpServer.Tls(certificates::browserEngine, _ -> isFromHere)),
+                Optional.of(new HttpServer.Tls(certificates::browserEngine, _ -> isLocal)),
                 new HostCheck(Stream::of)),
             handler);
     port = server.listen(HOST, 0, false);

@@ -51,8 +51,8 @@ class IrcClientTest {
   }
 
   private void ask() {
-    client.tell(
-        reply -> reply.tryAsk(new ClientRequest.Status(RequestHeader.PLAIN), OkPayload.class));
+    client.sendUnsolicited(
+        reply -> reply.tryRequest(new ClientRequest.Status(RequestHeader.PLAIN), OkPayload.class));
   }
 
   @Test

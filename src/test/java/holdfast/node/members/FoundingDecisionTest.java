@@ -106,7 +106,8 @@ final class FoundingDecisionTest {
     founded.put(
         new ServerId(1),
         new FoundingDecision.Founded(
-            FULL, Optional.of(new PeerLinks.Refusal(PeerLinks.Refusal.NOT_A_MEMBER, "no member"))));
+            FULL,
+            Optional.of(new PeerLinks.Rejection(PeerLinks.Rejection.NOT_A_MEMBER, "no member"))));
     String sentence = sentence();
     assertTrue(
         sentence.contains("cluster ab12cd34 with 51,204 log entries and 12 accounts"), sentence);
@@ -118,7 +119,7 @@ final class FoundingDecisionTest {
     founded.put(
         new ServerId(1),
         new FoundingDecision.Founded(
-            FULL, Optional.of(new PeerLinks.Refusal("LOST_DISK", "replace it"))));
+            FULL, Optional.of(new PeerLinks.Rejection("LOST_DISK", "replace it"))));
     assertTrue(sentence().endsWith("replace it"), this::sentence);
     founded.put(new ServerId(3), new FoundingDecision.Founded(FULL, Optional.empty()));
     assertTrue(sentence().contains("will send a copy"), this::sentence);

@@ -17,7 +17,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.server.TestCore;
-import holdfast.transport.PeerLinks.Refusal;
+import holdfast.transport.PeerLinks.Rejection;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
@@ -36,7 +36,7 @@ final class MembershipManagerTest {
 
   private final TestCore core = new TestCore(ReplicaSettings.defaults(), 1, "1 2 3");
   private final List<String> ended = new ArrayList<>();
-  private Refusal refusal = new Refusal(PeerLinkHandler.LOST_DISK, "another data directory");
+  private Rejection refusal = new Rejection(PeerLinkHandler.LOST_DISK, "another data directory");
   private long now;
   private boolean isFrozen;
   private boolean mayFreeze;
@@ -174,7 +174,7 @@ final class MembershipManagerTest {
   /// The third server is dead, and will never say anything.
   @Test
   void aLastSurvivorThatWasRemovedEndsWhenNobodyWhoAnswersAcceptsIt() {
-    refusal = new Refusal(Refusal.REMOVED, "removed");
+    refusal = new Rejection(Rejection.REMOVED, "removed");
     MembershipManager manager = lastSurvivor();
     manager.onShown(THREE, TestIdentities.of(Optional.of("c"), "key3", "boot"));
     pass(manager, 2 * LEAVE, TWO);
@@ -187,7 +187,7 @@ final class MembershipManagerTest {
   /// It may be the server itself, which has just restarted.
   @Test
   void aCopyOfAServersDataEndsWhenItIsRefusedForLong() {
-    refusal = new Refusal(Refusal.COPY, "a copy");
+    refusal = new Rejection(Rejection.COPY, "a copy");
     pass(LEAVE, TWO, THREE);
     assertEquals(List.of(), ended);
     pass(LAPSE / 5, TWO, THREE);

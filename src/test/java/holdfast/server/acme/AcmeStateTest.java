@@ -27,7 +27,8 @@ final class AcmeStateTest {
 
   /// Valid from 2020 to the end of 2999.
   private static final ClusterAuthority.Identity IDENTITY =
-      ClusterAuthority.of("test", KeySalt.ofCluster("1"), SECRET).proof(NAME, SECRET);
+      ClusterAuthority.of("test", KeySalt.ofCluster("1"), SECRET)
+          .challengeCertificate(NAME, SECRET);
 
   private static final Optional<X509Certificate> USED = Optional.of(IDENTITY.certificate());
 

@@ -88,7 +88,7 @@ final class ConnectionBudgetTest {
     assertTrue(one.allows(MB));
     member("b", "other").add(7 * MB + MB / 2);
     assertFalse(one.allows(MB));
-    assertTrue(one.allows(ConnectionBudget.SHARE_BYTES));
+    assertTrue(one.allows(ConnectionBudget.GUARANTEED_BYTES));
   }
 
   @Test

@@ -56,7 +56,7 @@ final class HandshakeSlotsTest {
     assertFalse(first.isOverdue(later, true));
     slot("home");
     assertTrue(first.isOverdue(later, true));
-    first.awaitOther(later);
+    first.awaitClient(later);
     assertFalse(first.isOverdue(later, true));
     first.release();
     assertFalse(first.isOverdue(later, true));

@@ -142,7 +142,7 @@ final class TlsPortTest {
     }
 
     @Override
-    public void onPlainRefused() {
+    public void onPlainRejected() {
       line.closeAfterFlush(REFUSAL, LONG);
     }
 
@@ -254,7 +254,7 @@ final class TlsPortTest {
     serveInBackground(2);
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
     int address = listener.getLocalPort();
-    ServerTrust trust = ServerTrust.remembered(file, List.of("127.0.0.1:" + address));
+    ServerTrust trust = ServerTrust.pinned(file, List.of("127.0.0.1:" + address));
     try (DirectClient client = DirectClient.open("127.0.0.1", address, trust, LONG)) {
       for (String line : List.of("one", "two")) {
         client.send((line + "\n").getBytes(UTF_8));
@@ -269,10 +269,9 @@ final class TlsPortTest {
     int address = listener.getLocalPort();
     String name = "127.0.0.1:" + address;
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
-    file.remember(name, List.of(AUTHORITY.fingerprint()));
+    file.pin(name, List.of(AUTHORITY.fingerprint()));
     for (ServerTrust trust :
-        List.of(
-            ServerTrust.of(AUTHORITY.fingerprint()), ServerTrust.remembered(file, List.of(name)))) {
+        List.of(ServerTrust.of(AUTHORITY.fingerprint()), ServerTrust.pinned(file, List.of(name)))) {
       CompletableFuture<Integer> firstByte = new CompletableFuture<>();
       Thread.ofVirtual()
           .start(() -> {
@@ -295,20 +294,20 @@ final class TlsPortTest {
   @Test
   void unreadableKnownKeysFileTrustsNoServer() throws Exception {
     KnownClusters file = new KnownClusters(Files.createDirectory(folder.resolve("known_clusters")));
-    IOException refusal =
+    IOException rejection =
         assertThrows(
             ServerTrust.UntrustedException.class,
-            () -> encrypted(ServerTrust.remembered(file, List.of("chat.example:8091"))));
-    assertTrue(refusal.getMessage().contains(file.file().toString()), refusal.getMessage());
+            () -> encrypted(ServerTrust.pinned(file, List.of("chat.example:8091"))));
+    assertTrue(rejection.getMessage().contains(file.file().toString()), rejection.getMessage());
   }
 
   @Test
   void lineIsAppendedToTheKnownKeysEvenWithoutAFinalNewline() throws Exception {
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
     Files.writeString(file.file(), "a:1 x\nb:2 y");
-    file.remember("c:3", List.of("z"));
-    file.remember("d:4", List.of("z", "y"));
-    file.remember("b:2", List.of("y"));
+    file.pin("c:3", List.of("z"));
+    file.pin("d:4", List.of("z", "y"));
+    file.pin("b:2", List.of("y"));
     assertEquals("a:1 x\nb:2 y\nc:3 z\nd:4 z y\n", Files.readString(file.file()));
   }
 
@@ -336,16 +335,16 @@ final class TlsPortTest {
   void keyIsPinnedOnFirstUseAndAnotherKeyIsRejected() throws Exception {
     KnownClusters file = new KnownClusters(folder.resolve("a/known_clusters"));
     List<String> addresses = List.of("other.example:1", "chat.example:8091");
-    encrypted(ServerTrust.remembered(file, addresses)).close();
+    encrypted(ServerTrust.pinned(file, addresses)).close();
     assertEquals(
         "chat.example:8091 " + AUTHORITY.fingerprint() + "\n", Files.readString(file.file()));
-    encrypted(ServerTrust.remembered(file, addresses)).close();
+    encrypted(ServerTrust.pinned(file, addresses)).close();
 
     show(authority("of a man in the middle", SALT));
-    ServerTrust again = ServerTrust.remembered(file, addresses);
-    IOException refusal =
+    ServerTrust again = ServerTrust.pinned(file, addresses);
+    IOException rejection =
         assertThrows(ServerTrust.UntrustedException.class, () -> encrypted(again));
-    assertTrue(refusal.getMessage().contains("first connection"), refusal.getMessage());
+    assertTrue(rejection.getMessage().contains("first connection"), rejection.getMessage());
   }
 
   /// Some servers already have the new secret, and cross-sign its key with the old one.
@@ -354,18 +353,18 @@ final class TlsPortTest {
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
     List<String> addresses = List.of("chat.example:8091");
     ClusterAuthority next = authority("the next secret", SALT);
-    ServerTrust open = ServerTrust.remembered(file, addresses);
+    ServerTrust open = ServerTrust.pinned(file, addresses);
     ServerTrust given = ServerTrust.of(AUTHORITY.fingerprint());
     for (ClusterAuthority shown :
         List.of(AUTHORITY, next.replacing(AUTHORITY), AUTHORITY, next.replacing(AUTHORITY), next)) {
       show(shown);
       encrypted(open).close();
       encrypted(given).close();
-      encrypted(ServerTrust.remembered(file, addresses)).close();
+      encrypted(ServerTrust.pinned(file, addresses)).close();
       assertEquals(Optional.of(shown.fingerprint()), open.clusterKey());
     }
     show(AUTHORITY);
-    for (ServerTrust trust : List.of(open, given, ServerTrust.remembered(file, addresses))) {
+    for (ServerTrust trust : List.of(open, given, ServerTrust.pinned(file, addresses))) {
       assertThrows(ServerTrust.OtherKeyException.class, () -> encrypted(trust));
     }
     show(authority("of a man in the middle", SALT));
@@ -391,7 +390,7 @@ final class TlsPortTest {
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
     show(authority("a secret of this test", KeySalt.ofServer()));
     for (ServerTrust user :
-        List.of(ServerTrust.of(AUTHORITY.fingerprint()), ServerTrust.remembered(file, List.of()))) {
+        List.of(ServerTrust.of(AUTHORITY.fingerprint()), ServerTrust.pinned(file, List.of()))) {
       assertThrows(ServerTrust.NoClusterException.class, () -> encrypted(user));
     }
     assertFalse(Files.exists(file.file()));

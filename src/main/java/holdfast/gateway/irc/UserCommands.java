@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Handles WHO, WHOIS, WHOWAS, ISON, USERHOST, AWAY, SETNAME and MONITOR.
-final class People {
+final class UserCommands {
   /// The away message of an account that is not connected.
   private static final String OFFLINE = "is not connected, and will get messages later";
 
@@ -40,7 +40,7 @@ final class People {
   /// @param prefix the prefix for the account's role in that room
   private record Row(String room, String name, boolean online, String prefix, boolean guest) {}
 
-  People(Reply reply) {
+  UserCommands(Reply reply) {
     this.reply = reply;
     this.client = reply.client();
     this.profiles = client.shared().profiles();
@@ -55,7 +55,7 @@ final class People {
         row(fields, new Row("*", user.username(), user.online(), "", user.guest()));
       }
     } else if (room.isPresent()) {
-      new Rooms(reply)
+      new RoomCommands(reply)
           .members(
               room.get(),
               m ->
@@ -65,7 +65,7 @@ final class People {
                           room.get(),
                           m.username(),
                           m.online(),
-                          Rooms.prefix(m.role()),
+                          RoomCommands.prefix(m.role()),
                           m.guest())));
     }
     reply.numeric(Numeric.END_OF_WHO, mask);
@@ -121,7 +121,7 @@ final class People {
         new ClientRequest.Users(
             RequestHeader.PLAIN, folded.replaceAll("\\*+", "*"), Optional.empty(), limit);
     return reply
-        .tryAsk(request, OkPayload.Users.class)
+        .tryRequest(request, OkPayload.Users.class)
         .map(OkPayload.Users::users)
         .orElse(List.of());
   }
@@ -147,7 +147,7 @@ final class People {
           "*",
           user.name().orElse(profile.realName()));
       reply.numeric(Numeric.WHOIS_SERVER, name, client.server(), "Holdfast");
-      tellIfAway(user);
+      reportIfAway(user);
       if (!user.guest()) {
         reply.numeric(Numeric.WHOIS_ACCOUNT, name, name);
       }
@@ -156,11 +156,11 @@ final class People {
   }
 
   /// Adds an AWAY numeric if the account is away or not connected.
-  void tellIfAway(String account) {
-    users(account, 1).forEach(this::tellIfAway);
+  void reportIfAway(String account) {
+    users(account, 1).forEach(this::reportIfAway);
   }
 
-  private void tellIfAway(OkPayload.User user) {
+  private void reportIfAway(OkPayload.User user) {
     (user.online() ? profiles.of(user.username()).away() : Optional.of(OFFLINE))
         .ifPresent(why -> reply.numeric(Numeric.AWAY, user.username(), why));
   }
@@ -220,13 +220,13 @@ final class People {
   /// Sets the account's real name. The resulting event confirms the change to the client.
   void setname(ClientLine line) {
     try {
-      reply.ask(
+      reply.request(
           new ClientRequest.SetProfile(
               RequestHeader.PLAIN, Optional.of(line.param(0).orElse("")), Optional.empty()),
           OkPayload.Written.class);
     } catch (InvalidRequestException e) {
       reply.fail("SETNAME", "INVALID_REALNAME", ErrorMessages.of(e));
-    } catch (Reply.Refusal e) {
+    } catch (Reply.RejectedException e) {
       reply.fail("SETNAME", "CANNOT_CHANGE_REALNAME", e.getMessage());
     }
   }

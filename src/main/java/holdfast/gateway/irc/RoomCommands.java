@@ -5,7 +5,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import holdfast.gateway.irc.Reply.Refusal;
+import holdfast.gateway.irc.Reply.RejectedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /// Handles JOIN, PART, TOPIC, NAMES, LIST, KICK, INVITE and MODE. A successful change is confirmed
 /// by its event, which all members receive.
-final class Rooms {
+final class RoomCommands {
   /// Maximum number of rooms per JOIN or PART.
   private static final int ROOMS_MAX = 100;
 
@@ -33,7 +33,7 @@ final class Rooms {
   private final Reply reply;
   private final IrcClient client;
 
-  Rooms(Reply reply) {
+  RoomCommands(Reply reply) {
     this.reply = reply;
     this.client = reply.client();
   }
@@ -59,21 +59,21 @@ final class Rooms {
   /// Sends a write that concerns a room. If it is rejected, adds the reason to the reply and
   /// returns false.
   ///
-  /// @param about the user that the write affects, or the client's own nick
+  /// @param roomInfo the user that the write affects, or the client's own nick
   private boolean write(ClientRequest.RoomWrite write, String room, String about) {
     try {
-      reply.ask(write, OkPayload.class);
+      reply.request(write, OkPayload.class);
       return true;
-    } catch (Refusal e) {
-      refused(room, about, e);
+    } catch (RejectedException e) {
+      reportRejection(room, about, e);
       return false;
     }
   }
 
   /// Reports a rejection as a numeric, which clients show in the room's window.
-  private void refused(String room, String about, Refusal refusal) {
+  private void reportRejection(String room, String about, RejectedException rejection) {
     boolean isIn = client.rooms().contains(room);
-    switch (refusal.code()) {
+    switch (rejection.code()) {
       case NO_SUCH_USER ->
           reply.numeric(isIn ? Numeric.NO_SUCH_NICK : Numeric.NOT_ON_CHANNEL, isIn ? about : room);
       case NO_SUCH_ROOM -> reply.numeric(Numeric.NO_SUCH_CHANNEL, room);
@@ -84,8 +84,8 @@ final class Rooms {
           reply.numeric(Numeric.NOT_IN_CHANNEL, about, room);
         }
       }
-      case FORBIDDEN -> reply.numeric(Numeric.NOT_OPERATOR, room, refusal.getMessage());
-      default -> reply.numeric(Numeric.CANNOT_SEND, room, "Failed. " + refusal.getMessage());
+      case FORBIDDEN -> reply.numeric(Numeric.NOT_OPERATOR, room, rejection.getMessage());
+      default -> reply.numeric(Numeric.CANNOT_SEND, room, "Failed. " + rejection.getMessage());
     }
   }
 
@@ -109,24 +109,24 @@ final class Rooms {
       } else {
         reply.numeric(Numeric.INVITE_ONLY, room);
       }
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       switch (e.code()) {
         // A private room is invisible to non-members, so a visible room implies a ban.
         case FORBIDDEN ->
-            reply.numeric(about(room).isPresent() ? Numeric.BANNED : Numeric.INVITE_ONLY, room);
+            reply.numeric(roomInfo(room).isPresent() ? Numeric.BANNED : Numeric.INVITE_ONLY, room);
         case LIMIT -> reply.numeric(Numeric.TOO_MANY_CHANNELS, room, e.getMessage());
-        default -> refused(room, client.nick(), e);
+        default -> reportRejection(room, client.nick(), e);
       }
     }
   }
 
   /// Joins or creates a room. Returns false if the room to join does not exist, or the room to
   /// create already does.
-  private boolean enter(ClientRequest.RoomWrite write, String room) throws Refusal {
+  private boolean enter(ClientRequest.RoomWrite write, String room) throws RejectedException {
     try {
       // The OK precedes the event. The event then finds the room in `client.rooms()` and is
       // suppressed.
-      reply.ask(
+      reply.request(
           write,
           () -> {
             client.rooms().add(room);
@@ -134,7 +134,7 @@ final class Rooms {
             reply.queuePart();
           });
       return true;
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       if (e.code() != ErrorCode.NO_SUCH_ROOM && e.code() != ErrorCode.ROOM_EXISTS) {
         throw e;
       }
@@ -144,7 +144,7 @@ final class Rooms {
 
   /// Sends the topic and the members of a room that the client has joined.
   void topicAndNames(String room) {
-    Optional<OkPayload.RoomInfo> info = about(room);
+    Optional<OkPayload.RoomInfo> info = roomInfo(room);
     info.map(OkPayload.RoomInfo::topic)
         .filter(topic -> !topic.isEmpty())
         .ifPresent(topic -> reply.numeric(Numeric.TOPIC, room, topic));
@@ -172,9 +172,9 @@ final class Rooms {
 
   /// Returns the information about a room, or empty if it does not exist or is hidden from the
   /// client.
-  private Optional<OkPayload.RoomInfo> about(String room) {
+  private Optional<OkPayload.RoomInfo> roomInfo(String room) {
     return reply
-        .tryAsk(
+        .tryRequest(
             new ClientRequest.Rooms(RequestHeader.PLAIN, room, Optional.empty(), 1),
             OkPayload.Rooms.class)
         .flatMap(page -> page.rooms().stream().findFirst());
@@ -185,7 +185,7 @@ final class Rooms {
     Optional<String> after = Optional.empty();
     do {
       Optional<OkPayload.Members> found =
-          reply.tryAsk(
+          reply.tryRequest(
               new ClientRequest.Members(RequestHeader.PLAIN, room, after, Reply.PAGE),
               OkPayload.Members.class);
       found.ifPresent(page -> page.members().forEach(each));
@@ -215,7 +215,7 @@ final class Rooms {
       write(new ClientRequest.SetTopic(client.newWrite(), room, topic), room, client.nick());
       return;
     }
-    Optional<OkPayload.RoomInfo> info = about(room);
+    Optional<OkPayload.RoomInfo> info = roomInfo(room);
     if (info.isEmpty()) {
       reply.numeric(Numeric.NO_SUCH_CHANNEL, room);
     } else if (info.get().topic().isEmpty()) {
@@ -231,7 +231,7 @@ final class Rooms {
     if (room.isEmpty()) {
       reply.numeric(Numeric.END_OF_NAMES, line.param(0).orElse("*"));
     } else {
-      names(room.get(), about(room.get()));
+      names(room.get(), roomInfo(room.get()));
     }
   }
 
@@ -258,8 +258,8 @@ final class Rooms {
   }
 
   /// The filter of a LIST command: names, a pattern, or bounds on the number of members.
-  private record Wanted(List<String> names, String pattern, long above, long below) {
-    static Wanted of(List<String> words) {
+  private record ListFilter(List<String> names, String pattern, long above, long below) {
+    static ListFilter of(List<String> words) {
       long above = -1;
       long below = Long.MAX_VALUE;
       String pattern = "*";
@@ -274,7 +274,7 @@ final class Rooms {
         }
       }
       List<String> names = words.stream().flatMap(word -> NameSyntax.room(word).stream()).toList();
-      return new Wanted(names, pattern, above, below);
+      return new ListFilter(names, pattern, above, below);
     }
 
     boolean fits(OkPayload.RoomInfo room) {
@@ -286,16 +286,16 @@ final class Rooms {
 
   void list(ClientLine line) {
     reply.numeric(Numeric.LIST_START, "Channel");
-    Wanted wanted = Wanted.of(line.list(0, ROOMS_MAX));
-    String pattern = wanted.names().size() == 1 ? wanted.names().getFirst() : wanted.pattern();
+    ListFilter filter = ListFilter.of(line.list(0, ROOMS_MAX));
+    String pattern = filter.names().size() == 1 ? filter.names().getFirst() : filter.pattern();
     Optional<String> after = Optional.empty();
     do {
       Optional<OkPayload.Rooms> found =
-          reply.tryAsk(
+          reply.tryRequest(
               new ClientRequest.Rooms(RequestHeader.PLAIN, pattern, after, Reply.PAGE),
               OkPayload.Rooms.class);
       for (OkPayload.RoomInfo room : found.map(OkPayload.Rooms::rooms).orElse(List.of())) {
-        if ((!room.isPrivate() || room.member()) && wanted.fits(room)) {
+        if ((!room.isPrivate() || room.member()) && filter.fits(room)) {
           reply.numeric(Numeric.LIST, room.room(), "" + room.members(), room.description());
         }
       }
@@ -310,8 +310,8 @@ final class Rooms {
 
   /// Handles KICK, which names either one room for all users or one room per user.
   void kick(ClientLine line) {
-    List<String> rooms = line.list(0, Messages.TARGETS_MAX);
-    List<String> names = line.list(1, Messages.TARGETS_MAX);
+    List<String> rooms = line.list(0, MessageCommands.TARGETS_MAX);
+    List<String> names = line.list(1, MessageCommands.TARGETS_MAX);
     if (rooms.isEmpty() || names.isEmpty()) {
       reply.numeric(Numeric.MORE_PARAMS, "KICK");
       return;
@@ -366,7 +366,7 @@ final class Rooms {
 
   private void mode(ClientLine line, String room) {
     if (line.param(1).isEmpty()) {
-      about(room)
+      roomInfo(room)
           .ifPresentOrElse(
               info -> reply.numeric(Numeric.CHANNEL_MODE, room, info.isPrivate() ? "+int" : "+nt"),
               () -> reply.numeric(Numeric.NO_SUCH_CHANNEL, room));
@@ -429,7 +429,7 @@ final class Rooms {
     try {
       do {
         OkPayload.Bans page =
-            reply.ask(
+            reply.request(
                 new ClientRequest.Bans(RequestHeader.PLAIN, room, after, Reply.PAGE),
                 OkPayload.Bans.class);
         for (OkPayload.BanInfo ban : page.bans()) {
@@ -438,11 +438,11 @@ final class Rooms {
         }
         after = Reply.nextPage(page.more(), page.bans(), OkPayload.BanInfo::username);
       } while (after.isPresent());
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       // Clients request the ban list automatically when they join, and would show FORBIDDEN as an
       // error.
       if (e.code() != ErrorCode.FORBIDDEN) {
-        refused(room, client.nick(), e);
+        reportRejection(room, client.nick(), e);
         return;
       }
     }

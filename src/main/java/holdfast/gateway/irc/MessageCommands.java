@@ -6,20 +6,20 @@ import holdfast.api.InvalidRequestException;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import holdfast.gateway.irc.Reply.Refusal;
+import holdfast.gateway.irc.Reply.RejectedException;
 import holdfast.wire.ErrorMessages;
 import java.util.List;
 import java.util.Optional;
 
 /// Handles PRIVMSG, NOTICE, TAGMSG and REDACT: messages, reactions, typing and deletion.
-final class Messages {
+final class MessageCommands {
   /// Maximum number of targets per line, as advertised in ISUPPORT (005).
   static final int TARGETS_MAX = 4;
 
   private final Reply reply;
   private final IrcClient client;
 
-  Messages(Reply reply) {
+  MessageCommands(Reply reply) {
     this.reply = reply;
     this.client = reply.client();
   }
@@ -50,7 +50,7 @@ final class Messages {
         if (to.isPresent() && text.isPresent()) {
           send(to.get(), text.get(), repliedTo(line, to.get()), true);
         }
-      } catch (InvalidRequestException | Refusal _) {
+      } catch (InvalidRequestException | RejectedException _) {
         // NOTICE gets no error reply either.
       }
     }
@@ -74,7 +74,7 @@ final class Messages {
       try {
         send(to.get(), text.get(), repliedTo(line, to.get()), false);
         if (to.get().startsWith("@")) {
-          new People(reply).tellIfAway(to.get().substring(1));
+          new UserCommands(reply).reportIfAway(to.get().substring(1));
         }
       } catch (InvalidRequestException e) {
         if (text.get().isBlank()) {
@@ -83,7 +83,7 @@ final class Messages {
           reply.numeric(Numeric.CANNOT_SEND, target, "Not sent. " + ErrorMessages.of(e));
         }
         return;
-      } catch (Refusal e) {
+      } catch (RejectedException e) {
         // Clients show these numerics in the target's window.
         switch (e.code()) {
           case NO_SUCH_USER -> reply.numeric(Numeric.NO_SUCH_NICK, target);
@@ -96,12 +96,12 @@ final class Messages {
 
   /// Sends a message. A reply to a message that does not exist is sent as a plain message.
   private void send(String to, String text, Optional<Long> repliedTo, boolean isNotice)
-      throws Refusal {
+      throws RejectedException {
     try {
-      reply.ask(
+      reply.request(
           new ClientRequest.Send(client.newWrite(), to, text, repliedTo, isNotice),
           OkPayload.class);
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       if (e.code() != ErrorCode.NO_SUCH_MESSAGE || repliedTo.isEmpty()) {
         throw e;
       }
@@ -133,16 +133,16 @@ final class Messages {
     String emoji = line.tag("+draft/react").or(() -> removed).orElse("");
     try {
       if (seq.isPresent() && !emoji.isEmpty()) {
-        reply.ask(
+        reply.request(
             new ClientRequest.React(
                 client.newWrite(), to.get(), seq.get(), emoji, removed.isPresent()),
             OkPayload.class);
       } else if (line.tag("+typing").orElse("").equals("active")) {
-        reply.tryAsk(new ClientRequest.Typing(RequestHeader.PLAIN, to.get()), OkPayload.class);
+        reply.tryRequest(new ClientRequest.Typing(RequestHeader.PLAIN, to.get()), OkPayload.class);
       }
     } catch (InvalidRequestException e) {
       reply.numeric(Numeric.CANNOT_SEND, to.get(), "Failed. " + ErrorMessages.of(e));
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       reply.numeric(Numeric.CANNOT_SEND, to.get(), "Failed. " + e.getMessage());
     }
   }
@@ -167,11 +167,11 @@ final class Messages {
     }
     Optional<String> reason = line.param(2).flatMap(ClientLine::reason);
     try {
-      reply.ask(
+      reply.request(
           new ClientRequest.Delete(
               client.newWrite(), conversation.get(), List.of(seq.get()), false, reason),
           OkPayload.class);
-    } catch (Refusal e) {
+    } catch (RejectedException e) {
       switch (e.code()) {
         case NO_SUCH_MESSAGE ->
             reply.fail("REDACT", "UNKNOWN_MSGID", target, msgid, e.getMessage());

@@ -14,30 +14,30 @@ import java.util.concurrent.TimeUnit;
 /// account, so the next sign-in on any server can resume there.
 ///
 /// Thread-safe.
-final class DevicePlace {
+final class DeviceCursor {
   /// Minimum interval between PINGs. irssi holds back its user's input until it has sent no other
   /// line, not even a PONG, for 2.2 s.
-  private static final long ASK_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(4);
+  private static final long PING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   /// Minimum interval between writes of the cursor. If the server crashes, the client receives the
   /// messages of the last PING interval and the last store interval again.
-  private static final long STORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long STORE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final String PREFERENCE = "irc.";
 
   private final IrcClient client;
 
   // Guarded by this object's lock.
-  private String shown = "";
-  private String asked = "";
+  private String written = "";
+  private String pinged = "";
   private String confirmed = "";
   private String stored = "";
-  private long askedNanos = System.nanoTime() - ASK_PAUSE_NANOS;
-  private long storedNanos = askedNanos;
-  private boolean isAskPlanned;
-  private boolean isStorePlanned;
+  private long pingedNanos = System.nanoTime() - PING_INTERVAL_NANOS;
+  private long storedNanos = pingedNanos;
+  private boolean isPingScheduled;
+  private boolean isStoreScheduled;
 
-  DevicePlace(IrcClient client) {
+  DeviceCursor(IrcClient client) {
     this.client = client;
   }
 
@@ -48,50 +48,50 @@ final class DevicePlace {
 
   /// Records that everything up to `cursor` was written. Returns the PING to send next, or empty if
   /// the PING is deferred or not needed.
-  Optional<ServerLine> onShown(String cursor) {
+  Optional<ServerLine> onWritten(String cursor) {
     if (client.isGuest()) {
       // A guest never signs in again.
       return Optional.empty();
     }
     synchronized (this) {
-      shown = cursor;
-      long wait = askedNanos + ASK_PAUSE_NANOS - System.nanoTime();
+      written = cursor;
+      long wait = pingedNanos + PING_INTERVAL_NANOS - System.nanoTime();
       if (wait <= 0) {
         return Optional.of(ping());
       }
-      if (!isAskPlanned) {
-        isAskPlanned = true;
+      if (!isPingScheduled) {
+        isPingScheduled = true;
         IrcClient.later(
-            TimeUnit.NANOSECONDS.toMillis(wait) + 1, () -> plannedPing().ifPresent(client::send));
+            TimeUnit.NANOSECONDS.toMillis(wait) + 1, () -> scheduledPing().ifPresent(client::send));
       }
       return Optional.empty();
     }
   }
 
   private ServerLine ping() {
-    asked = shown;
-    askedNanos = System.nanoTime();
-    return new ServerLine("", "PING", asked);
+    pinged = written;
+    pingedNanos = System.nanoTime();
+    return new ServerLine("", "PING", pinged);
   }
 
-  private synchronized Optional<ServerLine> plannedPing() {
-    isAskPlanned = false;
-    return shown.equals(asked) ? Optional.empty() : Optional.of(ping());
+  private synchronized Optional<ServerLine> scheduledPing() {
+    isPingScheduled = false;
+    return written.equals(pinged) ? Optional.empty() : Optional.of(ping());
   }
 
   /// Records the cursor that the client has confirmed with PONG.
   synchronized void onPong(String cursor) {
-    boolean isNews =
-        !asked.isEmpty()
-            && (cursor.equals(asked) || !EventCursor.isAfter(cursor, asked))
+    boolean isNewer =
+        !pinged.isEmpty()
+            && (cursor.equals(pinged) || !EventCursor.isAfter(cursor, pinged))
             && (confirmed.isEmpty() || EventCursor.isAfter(cursor, confirmed));
-    if (!isNews) {
+    if (!isNewer) {
       return;
     }
     confirmed = cursor;
-    if (!isStorePlanned) {
-      isStorePlanned = true;
-      long wait = storedNanos + STORE_PAUSE_NANOS - System.nanoTime();
+    if (!isStoreScheduled) {
+      isStoreScheduled = true;
+      long wait = storedNanos + STORE_INTERVAL_NANOS - System.nanoTime();
       IrcClient.later(Math.max(0, TimeUnit.NANOSECONDS.toMillis(wait)), this::store);
     }
   }
@@ -99,21 +99,21 @@ final class DevicePlace {
   /// Stores the confirmed cursor. Runs on its own thread, so that the connection stays responsive
   /// while the cluster has no primary.
   private void store() {
-    String place;
+    String cursor;
     synchronized (this) {
-      isStorePlanned = false;
-      place = confirmed;
-      if (place.equals(stored)) {
+      isStoreScheduled = false;
+      cursor = confirmed;
+      if (cursor.equals(stored)) {
         return;
       }
-      stored = place;
+      stored = cursor;
       storedNanos = System.nanoTime();
     }
     String key = PREFERENCE + client.account().orElseThrow().device();
     new Reply(client, 0)
         .run(reply ->
-            reply.tryAsk(
-                new ClientRequest.SetPreference(RequestHeader.PLAIN, key, Optional.of(place)),
+            reply.tryRequest(
+                new ClientRequest.SetPreference(RequestHeader.PLAIN, key, Optional.of(cursor)),
                 OkPayload.class));
   }
 }
