@@ -179,7 +179,7 @@ final class BackupCommand extends ConfiguredCommand {
   /// Downloads each file from the first server that has it: only a majority is sure to.
   private int downloadFiles(ServerConfig config, List<Member> sources, Path file)
       throws IOException, ConfigException {
-    List<StoredFile> named = BackupFiles.namedBy(file);
+    List<StoredFile> named = BackupFiles.referencedBy(file);
     if (named.isEmpty()) {
       return 0;
     }
@@ -196,9 +196,7 @@ final class BackupCommand extends ConfiguredCommand {
       }
       missing = left;
     }
-    say(
-        "%s: %d of %d files"
-            .formatted(folder.folder(), named.size() - missing.size(), named.size()));
+    say("%s: %d of %d files".formatted(folder.root(), named.size() - missing.size(), named.size()));
     if (!missing.isEmpty()) {
       say(
           "incomplete: the servers asked lack the others, or they were deleted meanwhile; see `status`");
@@ -209,7 +207,7 @@ final class BackupCommand extends ConfiguredCommand {
   /// Returns false if the server has no intact copy.
   private static boolean download(DirectClient link, StoredFile stored, FileDirectory target)
       throws IOException {
-    FileDirectory.Draft draft = target.draft();
+    FileDirectory.PartialFile draft = target.createPartial();
     try {
       while (draft.length() < stored.size()) {
         ServerAdmin.BackupFile request =

@@ -111,9 +111,9 @@ final class CheckCommand extends ConfiguredCommand {
 
   /// Verifies the files that a backup names, where `restore` would look for them.
   private boolean hasAllFiles(Path backup) throws IOException {
-    List<FileDirectory> places = new ArrayList<>(BackupFiles.placesOf(backup));
+    List<FileDirectory> places = new ArrayList<>(BackupFiles.directoriesOf(backup));
     filesFolder.map(FileDirectory::new).ifPresent(places::addFirst);
-    List<StoredFile> named = BackupFiles.namedBy(backup);
+    List<StoredFile> named = BackupFiles.referencedBy(backup);
     int missing = BackupFiles.missing(named, places).size();
     if (missing > 0) {
       say(
@@ -122,7 +122,7 @@ final class CheckCommand extends ConfiguredCommand {
                   missing,
                   named.size(),
                   places.stream()
-                      .map(place -> place.folder().toString())
+                      .map(place -> place.root().toString())
                       .collect(Collectors.joining(" and "))));
     } else if (!named.isEmpty()) {
       say("%d of %1$d files are intact".formatted(named.size()));

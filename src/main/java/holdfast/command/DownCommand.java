@@ -8,7 +8,7 @@ import holdfast.operate.PidFile;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.sqlite.DirectoryUser;
+import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.FileOwner;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ final class DownCommand extends ConfiguredCommand {
   private Optional<ProcessHandle> running(ServerConfig config, ServerId id) throws IOException {
     PidFile file = PidFile.of(config, id);
     Optional<ProcessHandle> process = file.running();
-    Optional<DirectoryUser> other = file.startedElsewhere();
+    Optional<LockHolder> other = file.startedElsewhere();
     if (other.isPresent()) {
       say(
           "server %s is still running: %s was not started by up; %s"

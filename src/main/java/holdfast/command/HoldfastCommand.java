@@ -269,8 +269,8 @@ public final class HoldfastCommand implements Runnable {
       case StoreException e -> {
         say(command, e.getMessage());
         yield switch (e.kind()) {
-          case TAKEN -> ExitStatus.IN_USE;
-          case REFUSED -> ExitStatus.REFUSED;
+          case IN_USE -> ExitStatus.IN_USE;
+          case REJECTED -> ExitStatus.REFUSED;
           case DISK -> ExitStatus.FAILED;
         };
       }

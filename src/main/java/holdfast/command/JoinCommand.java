@@ -87,7 +87,7 @@ final class JoinCommand extends ConfiguredCommand {
       BackgroundProcess.stop(before, before.servers(), this::say);
     }
     for (Path directory : unused) {
-      DirectorySeeder.checkAtRest(directory);
+      DirectorySeeder.checkStopped(directory);
     }
     write(given);
     giveDirectoriesToServiceUser(before, given.id());
@@ -181,7 +181,7 @@ final class JoinCommand extends ConfiguredCommand {
         "nothing was changed: %s has %s. If nobody needs it, move it away and repeat this; or name"
             + " another data.dir in the configuration";
     try {
-      return DirectorySummary.look(directory)
+      return DirectorySummary.inspect(directory)
           .filter(summary -> summary.accounts() > 0)
           .map(summary ->
               kept.formatted(

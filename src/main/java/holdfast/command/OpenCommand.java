@@ -18,7 +18,7 @@ import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.server.acme.AcmeState;
-import holdfast.storage.sqlite.DirectoryUser;
+import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.LocalHost;
 import io.nayuki.qrcodegen.QrCode;
 import java.io.IOException;
@@ -126,7 +126,7 @@ final class OpenCommand extends ConfiguredCommand {
     boolean runs = false;
     for (Member member : here) {
       PidFile file = PidFile.of(config, member.id());
-      Optional<DirectoryUser> other = file.startedElsewhere();
+      Optional<LockHolder> other = file.startedElsewhere();
       if (other.isPresent()) {
         say(
             "server %s still runs with the old settings; %s, then run `open` again"

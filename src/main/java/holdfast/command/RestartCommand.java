@@ -13,7 +13,7 @@ import holdfast.operate.SilentServers;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.sqlite.DirectoryUser;
+import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.ProcessEnd;
 import java.io.IOException;
 import java.time.Duration;
@@ -91,7 +91,7 @@ final class RestartCommand extends ConfiguredCommand {
     List<Member> running = new ArrayList<>();
     for (Member member : LocalAddresses.wanted(config, ids)) {
       PidFile file = PidFile.of(config, member.id());
-      Optional<DirectoryUser> other = file.startedElsewhere();
+      Optional<LockHolder> other = file.startedElsewhere();
       if (file.running().isPresent()) {
         running.add(member);
       } else if (other.isPresent()) {

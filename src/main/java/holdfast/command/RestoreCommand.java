@@ -21,7 +21,7 @@ import holdfast.storage.snapshot.SqliteRescuedWrites;
 import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,7 +89,7 @@ final class RestoreCommand extends ConfiguredCommand {
   /// Restores a backup, or what can be read of a damaged database.
   private int fromFile(ServerConfig config, Path file) throws Exception {
     if (file.endsWith(DataDirectory.MAIN)) {
-      DirectorySeeder.checkAtRest(file.toAbsolutePath().getParent());
+      DirectorySeeder.checkStopped(file.toAbsolutePath().getParent());
     }
     if (!Salvage.isNeeded(file)) {
       return fromBackup(config, StateFile.verified(file), false);
@@ -117,7 +117,8 @@ final class RestoreCommand extends ConfiguredCommand {
     }
     try {
       long later =
-          LogFiles.look(directory, _ -> Optional.empty()).last().index() - state.position().index();
+          LogFiles.inspect(directory, _ -> Optional.empty()).last().index()
+              - state.position().index();
       return Optional.of(
               "the last %d entries of the log, which the database had not applied".formatted(later))
           .filter(_ -> later > 0);
@@ -160,9 +161,9 @@ final class RestoreCommand extends ConfiguredCommand {
     for (Member member : here) {
       Path directory = config.directory(member.id());
       try {
-        if (DirectorySummary.look(directory).filter(found -> found.accounts() > 0).isPresent()) {
+        if (DirectorySummary.inspect(directory).filter(found -> found.accounts() > 0).isPresent()) {
           isUsed = true;
-          say(loss(directory, DirectorySummary.later(directory, backup.time())));
+          say(loss(directory, DirectorySummary.messagesAfter(directory, backup.time())));
         }
       } catch (StoreException e) {
         isUsed = true;
@@ -174,7 +175,7 @@ final class RestoreCommand extends ConfiguredCommand {
     return isUsed;
   }
 
-  private static String loss(Path directory, DirectorySummary.Later later) {
+  private static String loss(Path directory, DirectorySummary.LaterMessages later) {
     return later.messages() == 0
         ? "%s has no later message".formatted(directory)
         : "would be lost: %,d later %s in %s, the newest of %s"
@@ -273,16 +274,16 @@ final class RestoreCommand extends ConfiguredCommand {
       if (Files.isDirectory(source)) {
         from.add(FileDirectory.in(source));
       } else {
-        from.addAll(BackupFiles.placesOf(source));
+        from.addAll(BackupFiles.directoriesOf(source));
       }
     }
     made.putAside().forEach(old -> from.add(FileDirectory.in(old)));
     Path first = config.directory(made.seeded().getFirst().id());
-    List<StoredFile> named = BackupFiles.namedBy(first.resolve("holdfast.db"));
+    List<StoredFile> named = BackupFiles.referencedBy(first.resolve("holdfast.db"));
     int missing = 0;
     for (Member member : made.seeded()) {
       FileDirectory target = FileDirectory.in(config.directory(member.id()));
-      missing = BackupFiles.collect(named, from, target, SpareRoom.RESERVE_BYTES).size();
+      missing = BackupFiles.collect(named, from, target, SpareSpace.RESERVE_BYTES).size();
       from.addFirst(target);
     }
     if (missing > 0) {

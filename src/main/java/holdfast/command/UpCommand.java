@@ -7,7 +7,7 @@ import holdfast.operate.OperatorLock;
 import holdfast.operate.PidFile;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.sqlite.DirectoryUser;
+import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.FileOwner;
 import java.io.IOException;
 import java.net.BindException;
@@ -95,7 +95,7 @@ final class UpCommand extends ConfiguredCommand {
       say("server " + member.id() + " is already running (pid " + running.get().pid() + ")");
       return true;
     }
-    Optional<DirectoryUser> other = file.startedElsewhere();
+    Optional<LockHolder> other = file.startedElsewhere();
     if (other.isPresent()) {
       say(
           "server %s is already running: %s was not started by up"

@@ -126,7 +126,8 @@ public final class MattermostWriter {
             new BufferedWriter(
                 new OutputStreamWriter(OwnerOnly.newFile(part), StandardCharsets.UTF_8))) {
       summary =
-          new MattermostWriter(backup, BackupFiles.placesOf(backupFile), folder, out).writeAll();
+          new MattermostWriter(backup, BackupFiles.directoriesOf(backupFile), folder, out)
+              .writeAll();
     }
     Files.move(part, folder.resolve("import.jsonl"));
     return summary;

@@ -159,7 +159,7 @@ public final class Node {
   /// Gives up a damaged database if the cluster can spare this server. Otherwise the rest of it is
   /// better than none.
   private void onReadFailure(DiskFailedException failure) {
-    if (views().current().failuresTolerated() > 0 && DatabaseFile.condemnIfDamaged(failure)) {
+    if (views().current().failuresTolerated() > 0 && DatabaseFile.markIfCorrupt(failure)) {
       host.restart();
     }
   }

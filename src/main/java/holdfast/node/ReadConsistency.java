@@ -132,7 +132,7 @@ public final class ReadConsistency {
 
   /// Waits until reads include everything that `connection` may have seen.
   public void awaitVisible(ClientConnection connection) {
-    reads.awaitTold(connection.visibleId());
+    reads.awaitVisible(connection.visibleId());
   }
 
   /// Waits until the log is applied here up to `index`. Fails with BEHIND after `within`.

@@ -131,7 +131,8 @@ public final class ReplicaDriver {
         new RequestRouter(
             replica, applier, peers, host, route, settings.requestTimeout(), events::add);
     rescueReplayer =
-        new RescuedWriteReplayer(store.rescue(), requests.writes(), applier::machine, nanoTime);
+        new RescuedWriteReplayer(
+            store.rescuedWrites(), requests.writes(), applier::machine, nanoTime);
     electionLog = new ElectionLog(self, nanoTime, views.elections());
     transfers =
         new PrimaryTransfers(replica, settings.preference(), this::syncMs, snapshots::suspects);
@@ -182,7 +183,7 @@ public final class ReplicaDriver {
 
   /// Whether any member may have writes of a lost timeline left to log again.
   private boolean mayRescue() {
-    return store.rescue().waiting() > 0 || statusTable.mayRescue(replica);
+    return store.rescuedWrites().waiting() > 0 || statusTable.mayRescue(replica);
   }
 
   // ---- for tasks of other threads

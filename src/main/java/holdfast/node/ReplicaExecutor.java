@@ -184,7 +184,7 @@ public final class ReplicaExecutor {
     try {
       runLoop(store.reads());
     } catch (RuntimeException e) {
-      boolean isDiscarded = e instanceof DiskFailedException failed && store.discardDamaged(failed);
+      boolean isDiscarded = e instanceof DiskFailedException failed && store.discardCorrupt(failed);
       if (!isDiscarded && !store.discardSuspected(e)) {
         throw e;
       }

@@ -280,7 +280,7 @@ public final class ReplicaLoop {
         driver.writeRows();
       }
       if (!replica.mayHaveLostEntries()) {
-        store.endDoubt(); // only now that the entry which ended it is on disk
+        store.clearLostTail(); // only now that the entry which ended it is on disk
       }
     } catch (DiskFullException e) {
       onDiskFull(applied);
@@ -349,7 +349,7 @@ public final class ReplicaLoop {
       return false;
     }
     diskTriedNanos = now;
-    if (!store.hasRoom()) {
+    if (!store.hasFreeSpace()) {
       return false;
     }
     try {

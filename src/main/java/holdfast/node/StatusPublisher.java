@@ -122,7 +122,7 @@ final class StatusPublisher {
     warnings.addAll(driver.takeover().warnings());
     warnings.addAll(driver.snapshots().warnings());
     warnings.addAll(driver.rescue().warnings(self));
-    store.logEvidence().ifPresent(path -> warnings.add(new Condition.LogDamaged(self, path)));
+    store.logQuarantine().ifPresent(path -> warnings.add(new Condition.LogDamaged(self, path)));
     return warnings;
   }
 

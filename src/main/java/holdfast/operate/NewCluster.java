@@ -7,7 +7,7 @@ import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.NewDirectories;
 import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.DiskFullException;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.storage.sqlite.StoreException.Kind;
 import java.io.IOException;
@@ -65,7 +65,7 @@ public final class NewCluster {
 
   private void checkAtRest() throws IOException, StoreException {
     for (Member member : here) {
-      DirectorySeeder.checkAtRest(config.directory(member.id()));
+      DirectorySeeder.checkStopped(config.directory(member.id()));
     }
   }
 
@@ -93,7 +93,7 @@ public final class NewCluster {
 
   private void requireRoom(long bytes) throws StoreException {
     try {
-      new SpareRoom(config.dataDir()).require("the new cluster's data", bytes);
+      new SpareSpace(config.dataDir()).require("the new cluster's data", bytes);
     } catch (DiskFullException e) {
       throw new StoreException(Kind.DISK, "nothing was changed: " + e.getMessage(), e);
     }

@@ -2,7 +2,7 @@ package holdfast.operate;
 
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.sqlite.DirectoryUser;
+import holdfast.storage.sqlite.LockHolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -64,8 +64,8 @@ public final class PidFile {
 
   /// Returns a process that uses the server's data directory but was not recorded here, for example
   /// one started by systemd.
-  public Optional<DirectoryUser> startedElsewhere() throws IOException {
-    return running().isPresent() ? Optional.empty() : DirectoryUser.of(config.directory(id));
+  public Optional<LockHolder> startedElsewhere() throws IOException {
+    return running().isPresent() ? Optional.empty() : LockHolder.of(config.directory(id));
   }
 
   private OptionalLong recorded() throws IOException {
@@ -82,7 +82,7 @@ public final class PidFile {
   /// Checks the command line for this server's number, and the lock on the data directory. A server
   /// that has not taken the lock yet is recognised by its command line alone.
   private boolean isThisServer(ProcessHandle process) throws IOException {
-    Optional<DirectoryUser> user = DirectoryUser.of(config.directory(id));
+    Optional<LockHolder> user = LockHolder.of(config.directory(id));
     boolean hasLock = user.isPresent() && user.get().isProcess(process.pid());
     Optional<List<String>> words = process.info().arguments().map(Arrays::asList);
     // The arguments are absent if the command line is very long.

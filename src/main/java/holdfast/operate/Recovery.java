@@ -42,7 +42,7 @@ public record Recovery(
     List<OfflineDirectory> survivors = new ArrayList<>();
     Set<String> keys = new HashSet<>();
     for (Path directory : directories) {
-      OfflineDirectory survivor = OfflineDirectory.look(directory, new CommandCodec());
+      OfflineDirectory survivor = OfflineDirectory.inspect(directory, new CommandCodec());
       survivors.add(survivor);
       if (!survivor.clusterId().equals(survivors.getFirst().clusterId())) {
         throw new ConfigException(
@@ -88,7 +88,8 @@ public record Recovery(
   /// @param survives whether a server may continue alone (`survivor.takeover`)
   public boolean mayHaveLost(boolean survives) {
     int enough = survives ? 1 : chosen.membership().quorum();
-    return votersMissing.size() + survivors.stream().filter(OfflineDirectory::isInDoubt).count()
+    return votersMissing.size()
+            + survivors.stream().filter(OfflineDirectory::mayHaveLostEntries).count()
         >= enough;
   }
 

@@ -53,7 +53,7 @@ public final class RestoreTrial {
         }
       }
     } finally {
-      DataDirectory.deleteFolder(folder);
+      DataDirectory.deleteRecursively(folder);
     }
   }
 

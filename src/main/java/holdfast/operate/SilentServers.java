@@ -6,7 +6,7 @@ import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.JoinClient;
-import holdfast.storage.sqlite.DirectoryUser;
+import holdfast.storage.sqlite.LockHolder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -58,7 +58,7 @@ public final class SilentServers {
         continue;
       }
       Path log = config.directory(member.id()).resolve("server.log");
-      Optional<DirectoryUser> process = process(config, member);
+      Optional<LockHolder> process = process(config, member);
       if (process.isPresent()) {
         String guess =
             "runs (%s) and does not answer at %s yet: it prepares its data, or waits for its disk%s"
@@ -94,15 +94,15 @@ public final class SilentServers {
   }
 
   /// The process of a server of this machine; empty if there is none.
-  private static Optional<DirectoryUser> process(ServerConfig config, Member member) {
+  private static Optional<LockHolder> process(ServerConfig config, Member member) {
     try {
-      Optional<DirectoryUser> user = DirectoryUser.of(config.directory(member.id()));
+      Optional<LockHolder> user = LockHolder.of(config.directory(member.id()));
       // One that has just begun does not use the directory yet.
       return user.isPresent()
           ? user
           : PidFile.of(config, member.id())
               .running()
-              .map(begun -> new DirectoryUser(OptionalLong.of(begun.pid())));
+              .map(begun -> new LockHolder(OptionalLong.of(begun.pid())));
     } catch (IOException e) {
       // Another user's server.
       return Optional.empty();

@@ -3,7 +3,7 @@ package holdfast.operate;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
-import holdfast.storage.sqlite.DirectoryUser;
+import holdfast.storage.sqlite.LockHolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,14 +58,14 @@ public final class Systemd {
   /// How an operator stops or restarts a server that was not started by `up`.
   ///
   /// @param verb stop or restart
-  public static String way(String verb, DirectoryUser server) {
+  public static String way(String verb, LockHolder server) {
     return unit(server)
         .map(unit -> "%s it: `sudo systemctl %1$s %s`".formatted(verb, unit))
         .orElse("%s it the way it was started".formatted(verb));
   }
 
   /// The unit that runs a server's process; empty if there is none.
-  static Optional<String> unit(DirectoryUser server) {
+  static Optional<String> unit(LockHolder server) {
     try {
       Path groups = Path.of("/proc", Long.toString(server.pid().orElse(0)), "cgroup");
       return Files.readString(groups)

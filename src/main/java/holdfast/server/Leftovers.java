@@ -90,7 +90,7 @@ public final class Leftovers {
             && DirectorySummary.hasData(directory)
             && !isUsed(directory)
             // Last, because it takes the lock for a moment.
-            && !DataDirectory.isTaken(directory)) {
+            && !DataDirectory.isLocked(directory)) {
           log.info("renamed {} to {}: a cluster without accounts", directory, rename(directory));
         }
       }
@@ -145,7 +145,7 @@ public final class Leftovers {
   /// Whether `directory` has accounts, has had other members, or cannot be read.
   private static boolean isUsed(Path directory) {
     try {
-      return DirectorySummary.look(directory)
+      return DirectorySummary.inspect(directory)
           .map(summary -> summary.accounts() > 0 || !wasAlone(directory))
           .orElse(false);
     } catch (StoreException e) {
@@ -158,7 +158,7 @@ public final class Leftovers {
   private static boolean wasAlone(Path directory) {
     try {
       List<Membership> memberships =
-          LogFiles.look(directory, new CommandCodec())
+          LogFiles.inspect(directory, new CommandCodec())
               .storedLog(new Membership(0, List.of()), 0)
               .memberships();
       return !memberships.isEmpty()

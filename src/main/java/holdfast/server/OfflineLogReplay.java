@@ -27,13 +27,13 @@ public final class OfflineLogReplay {
         SqliteStore.open(
             directory, StoreSettings.defaults(), new CommandCodec(), new CommandCodec())) {
       if (!store.hasState()) {
-        throw StoreException.refused(
+        throw StoreException.rejected(
             "the most advanced directory has a damaged database: leave it out");
       }
       Applier applier = new Applier(store, ChatLimits.defaults());
       applier.applyRest();
       if (applier.stopped().isPresent()) {
-        throw StoreException.refused(applier.stopped().get().text());
+        throw StoreException.rejected(applier.stopped().get().text());
       }
       store.snapshots().copyTo(target);
       return StateFile.verified(target);

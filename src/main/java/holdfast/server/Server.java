@@ -263,7 +263,7 @@ public final class Server implements AutoCloseable {
       throws StartException {
     Optional<String> putAside;
     try {
-      putAside = NewDirectories.putAside(config.directory(own.id()));
+      putAside = NewDirectories.describeNearbyData(config.directory(own.id()));
     } catch (IOException e) {
       store.close();
       throw new StartException(1, "the data directory cannot be used: " + FileOwner.describe(e));
@@ -273,7 +273,7 @@ public final class Server implements AutoCloseable {
       server = new Server(config, own, configured, store, secret, putAside, surroundings);
     } catch (DiskFailedException e) {
       store.close();
-      throw new StartException(DatabaseFile.condemnIfDamaged(e) ? RESTART : 1, e.getMessage());
+      throw new StartException(DatabaseFile.markIfCorrupt(e) ? RESTART : 1, e.getMessage());
     }
     try {
       server.open();

@@ -42,7 +42,7 @@ final class StartingPeerPort implements AutoCloseable {
     try {
       // Without accounts there is little to open, and the server may yet give its cluster up.
       Optional<DirectorySummary> summary =
-          DirectorySummary.look(config.directory(self)).filter(found -> found.accounts() > 0);
+          DirectorySummary.inspect(config.directory(self)).filter(found -> found.accounts() > 0);
       if (summary.isEmpty()) {
         return Optional.empty();
       }

@@ -88,16 +88,16 @@ final class StoreOpening {
     return SqliteStore.open(
         config.directory(self),
         new StoreSettings(INDEX_TAIL_MAX, READS_WAITING_MAX, fileBytes)
-            .running(clock, true)
-            .reserving(sizes.walBytes())
-            .settling(SETTLE_AFTER),
+            .withClock(clock, true)
+            .withWalReserved(sizes.walBytes())
+            .withCommitDelay(SETTLE_AFTER),
         new CommandCodec(),
         new CommandCodec());
   }
 
   /// Puts the directory of a new cluster into place, if `restore` was interrupted before that.
   private static void completeRestore(Path directory) throws IOException {
-    if (!DataDirectory.isTaken(directory)) {
+    if (!DataDirectory.isLocked(directory)) {
       NewDirectories.install(directory, Instant.now())
           .ifPresent(old -> log.warn("completed a restore; the data before it is in {}", old));
     }
@@ -116,8 +116,8 @@ final class StoreOpening {
 
   private static int exitCode(StoreException.Kind kind) {
     return switch (kind) {
-      case TAKEN -> 3;
-      case REFUSED -> 4;
+      case IN_USE -> 3;
+      case REJECTED -> 4;
       case DISK -> 1;
     };
   }

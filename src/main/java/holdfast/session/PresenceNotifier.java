@@ -132,7 +132,10 @@ final class PresenceNotifier {
         ServerEvent event = new ServerEvent.Presence(username, change.getValue());
         found.add(
             new Notification(
-                new SharedEvent(event), account, username, reads.talksWith(account, CONTACTS_MAX)));
+                new SharedEvent(event),
+                account,
+                username,
+                reads.directPartners(account, CONTACTS_MAX)));
       }
       profiles.forEach(account -> found.add(profileOf(account)));
     } catch (RejectedReadException e) {
@@ -150,7 +153,7 @@ final class PresenceNotifier {
         new ServerEvent.Profile(
             username, row.flatMap(ProfileRow::name), row.flatMap(ProfileRow::faceId));
     return new Notification(
-        new SharedEvent(event), account, username, reads.talksWith(account, CONTACTS_MAX));
+        new SharedEvent(event), account, username, reads.directPartners(account, CONTACTS_MAX));
   }
 
   private boolean isOnline(String username) {

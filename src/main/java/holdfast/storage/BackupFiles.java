@@ -4,7 +4,7 @@ import holdfast.chat.model.Attachment;
 import holdfast.chat.model.StoredFile;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.FilesColumn;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import java.io.IOException;
 import java.nio.file.AccessMode;
@@ -29,7 +29,7 @@ public final class BackupFiles {
 
   /// Returns the directories that may hold the files of `backup`: its own, and the one that the
   /// daily backups share.
-  public static List<FileDirectory> placesOf(Path backup) {
+  public static List<FileDirectory> directoriesOf(Path backup) {
     return List.of(beside(backup), FileDirectory.in(backup.toAbsolutePath().getParent()));
   }
 
@@ -38,11 +38,11 @@ public final class BackupFiles {
       throws IOException {
     List<StoredFile> missing = new ArrayList<>();
     for (StoredFile file : files) {
-      boolean isThere = false;
+      boolean isPresent = false;
       for (FileDirectory source : sources) {
-        isThere = isThere || source.isIntact(file);
+        isPresent = isPresent || source.isIntact(file);
       }
-      if (!isThere) {
+      if (!isPresent) {
         missing.add(file);
       }
     }
@@ -51,10 +51,10 @@ public final class BackupFiles {
 
   /// Returns the files that the messages in `database` refer to. No server may be using the
   /// database.
-  public static List<StoredFile> namedBy(Path database) throws IOException {
+  public static List<StoredFile> referencedBy(Path database) throws IOException {
     // SQLite would not report why it cannot open the file.
     database.getFileSystem().provider().checkAccess(database, AccessMode.READ);
-    try (Sqlite sqlite = Sqlite.openUntouched(database, CACHE_KIB)) {
+    try (Sqlite sqlite = Sqlite.openReadOnly(database, CACHE_KIB)) {
       if (sqlite.number("SELECT count(*) FROM sqlite_master WHERE name = 'file'") == 0) {
         return List.of();
       }
@@ -74,7 +74,7 @@ public final class BackupFiles {
 
   /// Reads the origin of a backup without verifying it. Returns empty if it cannot be read.
   public static Optional<Origin> originOf(Path backup) {
-    try (Sqlite sqlite = Sqlite.openUntouched(backup, CACHE_KIB)) {
+    try (Sqlite sqlite = Sqlite.openReadOnly(backup, CACHE_KIB)) {
       return sqlite
           .prepare("SELECT cluster_id, EXISTS (SELECT 1 FROM account) FROM state")
           .list(row -> new Origin(row.getString(1), row.getBoolean(2)))
@@ -93,16 +93,16 @@ public final class BackupFiles {
       List<StoredFile> files, List<FileDirectory> sources, FileDirectory target, long reserveBytes)
       throws IOException {
     List<StoredFile> missing = new ArrayList<>();
-    SpareRoom room = new SpareRoom(target.folder().getParent());
+    SpareSpace space = new SpareSpace(target.root().getParent());
     for (StoredFile file : files) {
-      boolean isThere = target.has(file);
-      if (!isThere && room.bytes() + SpareRoom.RESERVE_BYTES - reserveBytes < file.size()) {
-        throw new IOException("no space left for the files in " + target.folder());
+      boolean isPresent = target.has(file);
+      if (!isPresent && space.bytes() + SpareSpace.RESERVE_BYTES - reserveBytes < file.size()) {
+        throw new IOException("no space left for the files in " + target.root());
       }
       for (FileDirectory source : sources) {
-        isThere = isThere || target.copyFrom(source, file);
+        isPresent = isPresent || target.copyFrom(source, file);
       }
-      if (!isThere) {
+      if (!isPresent) {
         missing.add(file);
       }
     }
@@ -117,13 +117,13 @@ public final class BackupFiles {
     if (shards.isEmpty()) {
       return;
     }
-    Set<StoredFile> named = new HashSet<>();
+    Set<StoredFile> referenced = new HashSet<>();
     for (Path backup : backups) {
-      named.addAll(namedBy(backup));
+      referenced.addAll(referencedBy(backup));
     }
     for (String shard : shards) {
       for (StoredFile file : directory.list(shard)) {
-        if (!named.contains(file)) {
+        if (!referenced.contains(file)) {
           directory.delete(file);
         }
       }

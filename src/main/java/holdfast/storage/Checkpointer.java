@@ -41,9 +41,9 @@ final class Checkpointer implements AutoCloseable {
   private static final long WAL_PAGES_MAX = (32L << 20) / Schema.PAGE_BYTES;
 
   /// The minimum interval between two warnings about a full disk.
-  private static final Duration FULL_LOG_PAUSE = Duration.ofMinutes(10);
+  private static final Duration DISK_FULL_LOG_INTERVAL = Duration.ofMinutes(10);
 
-  private final LogThrottle fullLog = new LogThrottle(FULL_LOG_PAUSE);
+  private final LogThrottle diskFullLog = new LogThrottle(DISK_FULL_LOG_INTERVAL);
   private final SyncedFile file;
   private final Sqlite sqlite;
   private final Thread thread;
@@ -80,7 +80,7 @@ final class Checkpointer implements AutoCloseable {
       try {
         isCopied = (isCopied && !isBusy) || round();
       } catch (DiskFullException e) {
-        logFull(e);
+        logDiskFull(e);
         isCopied = false;
       } catch (RuntimeException e) {
         log.error("database checkpoint failed", e);
@@ -95,8 +95,8 @@ final class Checkpointer implements AutoCloseable {
     }
   }
 
-  private void logFull(DiskFullException e) {
-    fullLog
+  private void logDiskFull(DiskFullException e) {
+    diskFullLog
         .next(System.nanoTime())
         .ifPresent(more ->
             log.warn(
@@ -142,7 +142,7 @@ final class Checkpointer implements AutoCloseable {
       try {
         writer.checkpoint(Sqlite.CheckpointMode.PASSIVE);
       } catch (DiskFullException e) {
-        logFull(e);
+        logDiskFull(e);
       }
     }
   }

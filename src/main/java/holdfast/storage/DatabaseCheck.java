@@ -3,7 +3,7 @@ package holdfast.storage;
 import holdfast.chat.model.EntryId;
 import holdfast.storage.TableDigests.Slice;
 import holdfast.storage.index.IndexCheck;
-import holdfast.storage.index.IndexDamage;
+import holdfast.storage.index.IndexCorruption;
 import holdfast.storage.index.SearchCheck;
 import holdfast.storage.index.SearchFile;
 import holdfast.storage.log.LogFiles;
@@ -37,14 +37,14 @@ public final class DatabaseCheck {
   private static final int FAULTS_MAX = 10;
 
   private final Path main;
-  private final IndexDamage damage;
+  private final IndexCorruption corruption;
   private final LogFiles logFiles;
   private final Path search;
   private final List<String> faults = new ArrayList<>();
   private final List<Table> tables = new ArrayList<>();
 
-  DatabaseCheck(DataDirectory data, IndexDamage damage, LogFiles logFiles) {
-    this.damage = damage;
+  DatabaseCheck(DataDirectory data, IndexCorruption corruption, LogFiles logFiles) {
+    this.corruption = corruption;
     this.logFiles = logFiles;
     main = data.main();
     search = data.search();
@@ -69,20 +69,20 @@ public final class DatabaseCheck {
 
   /// Checks the rows written by commands up to `logIndex`, which must be applied and committed.
   public Result run(long logIndex) throws InterruptedException {
-    try (Sqlite sqlite = Sqlite.openToRead(main, CACHE_KIB);
+    try (Sqlite sqlite = Sqlite.openQueryOnly(main, CACHE_KIB);
         LongRead longRead = new LongRead(sqlite, LongRead.LOG_GROWTH_BYTES_MAX)) {
       Pacer pacer = new Pacer(sqlite, PAUSE_FACTOR);
-      soundness(sqlite, longRead, pacer);
-      appended(sqlite, "message", logIndex, pacer);
-      for (String table : SnapshotTables.APPENDED) {
-        appended(sqlite, table, logIndex, pacer);
+      checkIntegrity(sqlite, longRead, pacer);
+      digestAppendOnlyTable(sqlite, "message", logIndex, pacer);
+      for (String table : SnapshotTables.APPEND_ONLY) {
+        digestAppendOnlyTable(sqlite, table, logIndex, pacer);
       }
-      unlessTooLong(longRead, main + ", accounts and rooms", () -> changed(sqlite));
-      unlessTooLong(longRead, main + ", members of rooms", () -> rooms(sqlite));
-      long begun = System.nanoTime();
-      unlessTooLong(longRead, main + ", the indexes", () -> indexes(sqlite));
-      pacer.afterStep(begun);
-      searchIndex(sqlite, pacer);
+      runAbortable(longRead, main + ", accounts and rooms", () -> digestMutableTables(sqlite));
+      runAbortable(longRead, main + ", members of rooms", () -> checkMemberCounts(sqlite));
+      long startNanos = System.nanoTime();
+      runAbortable(longRead, main + ", the indexes", () -> checkIndexes(sqlite));
+      pacer.afterStep(startNanos);
+      checkSearchIndex(sqlite, pacer);
       logFiles.verify();
     } catch (DiskFailedException e) {
       onFailure(e);
@@ -92,20 +92,20 @@ public final class DatabaseCheck {
 
   private void onFailure(DiskFailedException failure) {
     faults.add(failure.getMessage());
-    SearchFile.condemnIfDamaged(search, failure);
-    if (failure.damagedFile().equals(Optional.of(main))) {
-      damage.report(failure.getMessage());
+    SearchFile.deleteIfCorrupt(search, failure);
+    if (failure.corruptFile().equals(Optional.of(main))) {
+      corruption.report(failure.getMessage());
     }
   }
 
-  private void searchIndex(Sqlite sqlite, Pacer pacer) throws InterruptedException {
+  private void checkSearchIndex(Sqlite sqlite, Pacer pacer) throws InterruptedException {
     if (Files.notExists(search)) {
       faults.add(search + " was corrupt and will be rebuilt at the next startup");
       return;
     }
-    try (Sqlite words = Sqlite.openToRead(search, CACHE_KIB);
+    try (Sqlite words = Sqlite.openQueryOnly(search, CACHE_KIB);
         LongRead longWords = new LongRead(words, LongRead.LOG_GROWTH_BYTES_MAX)) {
-      soundness(words, longWords, pacer);
+      checkIntegrity(words, longWords, pacer);
     }
     if (Files.exists(search)) {
       SearchCheck.run(sqlite, search, pacer);
@@ -114,7 +114,7 @@ public final class DatabaseCheck {
 
   /// Runs a part of the check that needs one long read transaction. Records a fault if it is
   /// aborted.
-  private void unlessTooLong(LongRead longRead, String what, Runnable part) {
+  private void runAbortable(LongRead longRead, String what, Runnable part) {
     if (!longRead.run(part)) {
       faults.add(
           "%s: check aborted because of too many concurrent writes; run it again when the load is lower"
@@ -124,21 +124,21 @@ public final class DatabaseCheck {
 
   /// Runs SQLite's integrity check table by table, so that no read transaction spans the whole
   /// file.
-  private void soundness(Sqlite sqlite, LongRead longRead, Pacer pacer)
+  private void checkIntegrity(Sqlite sqlite, LongRead longRead, Pacer pacer)
       throws InterruptedException {
     List<String> names =
         sqlite
             .prepare("SELECT name FROM sqlite_master WHERE type = 'table' AND rootpage > 0")
             .list(row -> row.getString(1));
     for (String name : names) {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       String table = "%s, table %s".formatted(sqlite.file(), name);
-      unlessTooLong(longRead, table, () -> soundness(sqlite, name));
-      pacer.afterStep(begun);
+      runAbortable(longRead, table, () -> checkIntegrity(sqlite, name));
+      pacer.afterStep(startNanos);
     }
   }
 
-  private void soundness(Sqlite sqlite, String name) {
+  private void checkIntegrity(Sqlite sqlite, String name) {
     sqlite
         .prepare("SELECT * FROM pragma_quick_check(?) LIMIT " + FAULTS_MAX)
         .set(1, name)
@@ -156,21 +156,21 @@ public final class DatabaseCheck {
 
   /// Opens a connection for computing digests. The caller must close it.
   public TableDigests digests() {
-    return new TableDigests(Sqlite.openToRead(main, CACHE_KIB));
+    return new TableDigests(Sqlite.openQueryOnly(main, CACHE_KIB));
   }
 
-  private void appended(Sqlite sqlite, String table, long logIndex, Pacer pacer)
+  private void digestAppendOnlyTable(Sqlite sqlite, String table, long logIndex, Pacer pacer)
       throws InterruptedException {
     TableDigests digests = new TableDigests(sqlite);
     Slice all = new Slice(0, "", OptionalLong.of(0));
     while (all.next().isPresent()) {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       long from = all.next().getAsLong();
       all =
           all.then(
               digests.read(
                   table, from, TableDigests.SLICE_BYTES, id -> EntryId.indexOf(id) > logIndex));
-      pacer.afterStep(begun);
+      pacer.afterStep(startNanos);
     }
     boolean changes = SnapshotTables.OF_MESSAGES.contains(table);
     long asOf = changes ? Math.max(logIndex, lastChange(sqlite)) : logIndex;
@@ -184,10 +184,10 @@ public final class DatabaseCheck {
   }
 
   /// Computes the digests of the mutable tables, in one read transaction.
-  private void changed(Sqlite sqlite) {
+  private void digestMutableTables(Sqlite sqlite) {
     TableDigests digests = new TableDigests(sqlite);
     long applied = digests.begin();
-    List<String> names = new ArrayList<>(SnapshotTables.CHANGED);
+    List<String> names = new ArrayList<>(SnapshotTables.MUTABLE);
     names.add("reaction");
     for (String table : names) {
       Slice all = digests.read(table, Long.MIN_VALUE, Long.MAX_VALUE, _ -> false);
@@ -198,7 +198,7 @@ public final class DatabaseCheck {
 
   // ---- consistency
 
-  private void rooms(Sqlite sqlite) {
+  private void checkMemberCounts(Sqlite sqlite) {
     sqlite
         .prepare(
             "SELECT name, members, (SELECT count(*) FROM room_member WHERE room = id) AS counted"
@@ -210,10 +210,10 @@ public final class DatabaseCheck {
                     .formatted(main, row.getString(1), row.getLong(2), row.getLong(3))));
   }
 
-  private void indexes(Sqlite sqlite) {
+  private void checkIndexes(Sqlite sqlite) {
     for (String fault : IndexCheck.faults(sqlite)) {
       faults.add("%s: %s".formatted(main, fault));
-      damage.report(fault);
+      corruption.report(fault);
     }
   }
 }

@@ -6,7 +6,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.MembershipReader;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexCheck;
-import holdfast.storage.index.IndexDamage;
+import holdfast.storage.index.IndexCorruption;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.log.LogRepair;
 import holdfast.storage.snapshot.DatabaseTrust;
@@ -41,7 +41,7 @@ public final class DatabaseFile {
   private static final String REBUILT = "rebuilt.db";
 
   /// The suffix of the marker file that a running server writes when it finds its database corrupt.
-  private static final String CONDEMNED = "-damaged";
+  private static final String CORRUPT_SUFFIX = "-damaged";
 
   // The database header: sqlite.org/fileformat.html, §1.3.
   private static final int HEADER_BYTES = 100;
@@ -54,13 +54,13 @@ public final class DatabaseFile {
 
   /// If `failure` reports that the database is corrupt, marks it so that the next startup rebuilds
   /// or replaces it. Returns whether it was marked.
-  public static boolean condemnIfDamaged(DiskFailedException failure) {
-    Path file = failure.damagedFile().orElse(Path.of(""));
+  public static boolean markIfCorrupt(DiskFailedException failure) {
+    Path file = failure.corruptFile().orElse(Path.of(""));
     if (!file.endsWith(DataDirectory.MAIN)) {
       return false;
     }
     try {
-      Files.writeString(DataDirectory.besides(file, CONDEMNED), failure.getMessage());
+      Files.writeString(DataDirectory.withSuffix(file, CORRUPT_SUFFIX), failure.getMessage());
       return true;
     } catch (IOException e) {
       failure.addSuppressed(e);
@@ -70,17 +70,17 @@ public final class DatabaseFile {
 
   /// Checks that a directory without a log has no database either. If it has one, the server has
   /// lost its votes, and must not start.
-  static void requireNone(DataDirectory data) throws IOException, StoreException {
+  static void requireAbsent(DataDirectory data) throws IOException, StoreException {
     if (Files.exists(data.main()) && Files.size(data.main()) > 0) {
-      try (Sqlite main = Sqlite.openUntouched(data.main(), CACHE_KIB)) {
+      try (Sqlite main = Sqlite.openReadOnly(data.main(), CACHE_KIB)) {
         Schema.MAIN.verifyKnown(main, data.main());
       } catch (DiskFailedException e) {
         log.debug("the database is corrupt, too", e);
       }
-    } else if (!Files.exists(DataDirectory.besides(data.main(), "-wal"))) {
+    } else if (!Files.exists(DataDirectory.withSuffix(data.main(), "-wal"))) {
       return;
     }
-    throw DataDirectory.damaged(data.file(DataDirectory.LOG), "it is missing");
+    throw DataDirectory.corruptionError(data.file(DataDirectory.LOG), "it is missing");
   }
 
   /// What to do about the files that the previous process has left behind.
@@ -125,22 +125,22 @@ public final class DatabaseFile {
     if (Files.exists(corruptionMarker(data))) {
       return Recovery.REBUILD_OR_REPLACE;
     }
-    if (new IndexDamage(data.main()).isSuspected()) {
+    if (new IndexCorruption(data.main()).isSuspected()) {
       return Recovery.REBUILD_OR_KEEP;
     }
     return Recovery.NONE;
   }
 
   private static Path corruptionMarker(DataDirectory data) {
-    return DataDirectory.besides(data.main(), CONDEMNED);
+    return DataDirectory.withSuffix(data.main(), CORRUPT_SUFFIX);
   }
 
   /// Handles a database that is marked as corrupt. If all its pages are well-formed, the corruption
   /// may be in the rows. A rebuild would preserve that, so the database is replaced.
   private static void rebuildOrReplace(DataDirectory data, MembershipReader memberships)
       throws IOException, StoreException {
-    Optional<String> fault = faultOf(data, true);
-    boolean isOnlyCopy = isAlone(data, memberships);
+    Optional<String> fault = findCorruption(data, true);
+    boolean isOnlyCopy = isOnlyMember(data, memberships);
     boolean isRebuilt = fault.isPresent() && rebuild(data, fault.get(), isOnlyCopy);
     if (!isRebuilt) {
       replace(data, "is corrupt (%s)".formatted(Files.readString(corruptionMarker(data))));
@@ -148,7 +148,7 @@ public final class DatabaseFile {
   }
 
   private static void rebuildOrKeep(DataDirectory data) throws IOException, StoreException {
-    Optional<String> fault = faultOf(data, true);
+    Optional<String> fault = findCorruption(data, true);
     if (fault.isPresent()) {
       var _ = rebuild(data, fault.get(), false);
     }
@@ -157,11 +157,11 @@ public final class DatabaseFile {
   /// Checks the database, as every startup does. If the check fails, rebuilds or replaces it.
   private static void checkAndRepair(DataDirectory data, MembershipReader memberships)
       throws IOException, StoreException {
-    Optional<String> fault = faultOf(data, false);
+    Optional<String> fault = findCorruption(data, false);
     if (fault.isEmpty()) {
       return;
     }
-    if (!rebuild(data, fault.get(), isAlone(data, memberships))) {
+    if (!rebuild(data, fault.get(), isOnlyMember(data, memberships))) {
       replace(data, fault.get());
     }
     createOrCheck(data, false);
@@ -169,11 +169,11 @@ public final class DatabaseFile {
 
   /// Returns whether the log lists no other member that could send a snapshot. The log has not been
   /// repaired yet, so this also returns true if it is unreadable.
-  private static boolean isAlone(DataDirectory data, MembershipReader memberships)
+  private static boolean isOnlyMember(DataDirectory data, MembershipReader memberships)
       throws IOException {
     try {
       List<Membership> known =
-          LogFiles.look(data.directory(), memberships)
+          LogFiles.inspect(data.directory(), memberships)
               .storedLog(new Membership(0, List.of()), 0)
               .memberships();
       return known.isEmpty() || known.getLast().members().size() == 1;
@@ -184,13 +184,13 @@ public final class DatabaseFile {
 
   /// Checks the structure of the database. Returns a description of the corruption, or empty if
   /// there is none.
-  private static Optional<String> faultOf(DataDirectory data, boolean readsAll)
+  private static Optional<String> findCorruption(DataDirectory data, boolean checkAllPages)
       throws IOException, StoreException {
     try {
-      createOrCheck(data, readsAll);
+      createOrCheck(data, checkAllPages);
       return Optional.empty();
     } catch (DiskFailedException e) {
-      if (e.damagedFile().isEmpty()) {
+      if (e.corruptFile().isEmpty()) {
         throw e;
       }
       return Optional.of(
@@ -204,24 +204,24 @@ public final class DatabaseFile {
   /// @param isOnlyCopy whether giving up would discard the cluster's only database
   /// @throws StoreException if it is the only copy, and there is not enough disk space to rebuild
   ///   it
-  private static boolean rebuild(DataDirectory data, String reason, boolean isAtStake)
+  private static boolean rebuild(DataDirectory data, String reason, boolean isOnlyCopy)
       throws IOException, StoreException {
-    Path draft = data.file(REBUILT + ".draft");
+    Path temporary = data.file(REBUILT + ".draft");
     try {
-      List<String> losses = Salvage.run(data.main(), draft);
+      List<String> losses = Salvage.run(data.main(), temporary);
       if (!losses.isEmpty()) {
         log.warn("cannot rebuild {} from its rows: {}", data.main(), losses.getFirst());
         return false;
       }
-      Files.move(draft, data.file(REBUILT), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(temporary, data.file(REBUILT), StandardCopyOption.ATOMIC_MOVE);
     } catch (StoreException e) {
-      if (isAtStake && e.kind() == StoreException.Kind.DISK) {
+      if (isOnlyCopy && e.kind() == StoreException.Kind.DISK) {
         throw e;
       }
       log.warn("cannot rebuild {} from its rows: {}", data.main(), e.getMessage());
       return false;
     } finally {
-      DataDirectory.delete(draft);
+      DataDirectory.delete(temporary);
     }
     installRebuilt(data, reason);
     return true;
@@ -229,7 +229,7 @@ public final class DatabaseFile {
 
   private static void installRebuilt(DataDirectory data, String reason) throws IOException {
     data.sync();
-    putAside(data, reason);
+    quarantine(data, reason);
     // Delete the marker first. Otherwise, after a crash, it would apply to the rebuilt database.
     Files.deleteIfExists(corruptionMarker(data));
     data.sync();
@@ -242,12 +242,12 @@ public final class DatabaseFile {
   /// Opens the conversation index. First rebuilds all indexes if that was scheduled. Then compares
   /// them with the rows if the database is small, was reindexed, or is suspected of corruption.
   static ConversationIndex openIndex(Sqlite main, int weightMax) throws IOException {
-    IndexDamage marks = new IndexDamage(main.file());
+    IndexCorruption corruption = new IndexCorruption(main.file());
     boolean isChecked =
-        marks.isSuspected()
-            || marks.isReindexDue()
+        corruption.isSuspected()
+            || corruption.isReindexDue()
             || Files.size(main.file()) <= Sqlite.CHECKED_BYTES_MAX;
-    if (marks.isReindexDue()) {
+    if (corruption.isReindexDue()) {
       log.info("{}: rebuilding the indexes", main.file());
       main.run("REINDEX");
       ConversationIndex.build(main, () -> {});
@@ -255,8 +255,8 @@ public final class DatabaseFile {
     ConversationIndex index = ConversationIndex.open(main, weightMax);
     if (isChecked) {
       Optional<String> fault = indexFault(main);
-      marks.clearMarks();
-      fault.ifPresent(index.damage()::report);
+      corruption.deleteMarkers();
+      fault.ifPresent(index.corruption()::report);
     }
     return index;
   }
@@ -267,7 +267,7 @@ public final class DatabaseFile {
     try {
       return IndexCheck.faults(main).stream().findFirst();
     } catch (DiskFailedException e) {
-      if (e.damagedFile().isEmpty()) {
+      if (e.corruptFile().isEmpty()) {
         throw e;
       }
       return Optional.of(e.getMessage());
@@ -278,7 +278,7 @@ public final class DatabaseFile {
   /// schema version.
   ///
   /// @param checkAllPages whether to check every page even if the database is large
-  private static void createOrCheck(DataDirectory data, boolean readsAll)
+  private static void createOrCheck(DataDirectory data, boolean checkAllPages)
       throws IOException, StoreException {
     checkHeader(data.main());
     try (Sqlite main = Sqlite.open(data.main(), CACHE_KIB, "synchronous=FULL")) {
@@ -296,7 +296,7 @@ public final class DatabaseFile {
       // step.
       Schema.MAIN.checkDefinitions(main);
       Schema.MAIN.upgrade(main, data.main());
-      if (readsAll || Files.size(data.main()) <= Sqlite.CHECKED_BYTES_MAX) {
+      if (checkAllPages || Files.size(data.main()) <= Sqlite.CHECKED_BYTES_MAX) {
         main.checkPages();
       }
       SnapshotState state = SnapshotState.of(main);
@@ -321,7 +321,7 @@ public final class DatabaseFile {
 
   /// Returns the cluster and the applied position of the database. Call `prepare` first.
   static LogRepair.Applied applied(DataDirectory data) {
-    try (Sqlite main = Sqlite.openToRead(data.main(), CACHE_KIB)) {
+    try (Sqlite main = Sqlite.openQueryOnly(data.main(), CACHE_KIB)) {
       SnapshotState state = SnapshotState.of(main);
       return new LogRepair.Applied(
           new LogFiles.Cluster(state.clusterId(), state.keySalt()), state.position());
@@ -346,9 +346,10 @@ public final class DatabaseFile {
   /// has a checksum, so it overrides the database's.
   ///
   /// @throws StoreException if the log lacks an entry that the database has applied
-  static void matchTo(LogFiles entries, DataDirectory data) throws IOException, StoreException {
+  static void reconcileWith(LogFiles entries, DataDirectory data)
+      throws IOException, StoreException {
     SnapshotState state;
-    try (Sqlite main = Sqlite.openToRead(data.main(), CACHE_KIB)) {
+    try (Sqlite main = Sqlite.openQueryOnly(data.main(), CACHE_KIB)) {
       state = SnapshotState.of(main);
     }
     switch (compare(entries, state)) {
@@ -357,7 +358,7 @@ public final class DatabaseFile {
       case OLDER_THAN_LOG -> recreate(data, "is older than the log");
       case CORRUPT_CLUSTER_ID -> recreate(data, "is corrupt (its cluster id and key salt differ)");
       case AHEAD_OF_LOG ->
-          throw DataDirectory.damaged(
+          throw DataDirectory.corruptionError(
               data.file(DataDirectory.LOG),
               "it lacks entry %s, which the database has applied".formatted(state.position()));
       case CONSISTENT -> correctSalt(entries.cluster(), state, data);
@@ -374,7 +375,7 @@ public final class DatabaseFile {
     if (state.position().index() < entries.start().index()) {
       return LogMatch.OLDER_THAN_LOG;
     }
-    if (hasWrongFounding(entries, state)) {
+    if (hasCorruptClusterId(entries, state)) {
       return LogMatch.CORRUPT_CLUSTER_ID;
     }
     return entries.has(state.position()) ? LogMatch.CONSISTENT : LogMatch.AHEAD_OF_LOG;
@@ -389,7 +390,7 @@ public final class DatabaseFile {
 
   /// Returns whether the cluster id and the key salt differ although they must be equal. They must
   /// be if the log has not recorded its cluster yet and still contains the bootstrap entry.
-  private static boolean hasWrongFounding(LogFiles entries, SnapshotState state) {
+  private static boolean hasCorruptClusterId(LogFiles entries, SnapshotState state) {
     return entries.cluster().equals(LogFiles.Cluster.UNKNOWN)
         && entries.start().index() == 0
         && !state.keySalt().equals(state.clusterId());
@@ -409,24 +410,31 @@ public final class DatabaseFile {
         data.main());
   }
 
-  private static void putAside(DataDirectory data, String reason) throws IOException {
-    Path aside = data.file(DataDirectory.DAMAGED + System.currentTimeMillis() + ".db");
+  private static void quarantine(DataDirectory data, String reason) throws IOException {
+    Path quarantined =
+        data.file(DataDirectory.QUARANTINE_PREFIX + System.currentTimeMillis() + ".db");
     for (String suffix : List.of("-wal", "-journal", "")) {
-      Path file = DataDirectory.besides(data.main(), suffix);
+      Path file = DataDirectory.withSuffix(data.main(), suffix);
       if (Files.exists(file)) {
-        Files.move(file, DataDirectory.besides(aside, suffix));
-        log.warn("{} {}: moved {} to {}{}", data.main(), reason, file.getFileName(), aside, suffix);
+        Files.move(file, DataDirectory.withSuffix(quarantined, suffix));
+        log.warn(
+            "{} {}: moved {} to {}{}",
+            data.main(),
+            reason,
+            file.getFileName(),
+            quarantined,
+            suffix);
       }
     }
     DataDirectory.delete(data.main());
-    new IndexDamage(data.main()).clearMarks();
+    new IndexCorruption(data.main()).deleteMarkers();
   }
 
   /// Quarantines what is left of the database, and creates an empty file.
   private static void replace(DataDirectory data, String reason) throws IOException {
-    putAside(data, reason);
+    quarantine(data, reason);
     DataDirectory.delete(data.search());
-    new DatabaseTrust(data).clearDamage();
+    new DatabaseTrust(data).clearCorruption();
     DataDirectory.create(data.main());
     data.sync();
   }

@@ -37,11 +37,11 @@ public final class FileDirectory {
   /// backups.
   public static final String NAME = "files";
 
-  private static final String DRAFTS = "partial";
+  private static final String PARTIAL = "partial";
 
   /// The suffix of a copy that failed verification. It may be the last copy, so it is kept until it
   /// is replaced or its message is deleted.
-  private static final String DAMAGED = ".damaged";
+  private static final String CORRUPT_SUFFIX = ".damaged";
 
   private static final int SHARD_CHARACTERS = 2;
 
@@ -52,10 +52,10 @@ public final class FileDirectory {
   /// Bytes read at a time.
   private static final int COPY_BYTES = 256 << 10;
 
-  private final Path folder;
+  private final Path root;
 
-  public FileDirectory(Path folder) {
-    this.folder = folder.toAbsolutePath();
+  public FileDirectory(Path root) {
+    this.root = root.toAbsolutePath();
   }
 
   /// Returns the file directory inside a data directory, or inside a directory of daily backups.
@@ -63,8 +63,8 @@ public final class FileDirectory {
     return new FileDirectory(parent.resolve(NAME));
   }
 
-  public Path folder() {
-    return folder;
+  public Path root() {
+    return root;
   }
 
   public static String shardOf(String id) {
@@ -72,11 +72,11 @@ public final class FileDirectory {
   }
 
   public Path path(StoredFile file) {
-    return folder.resolve(shardOf(file.id())).resolve(file.key());
+    return root.resolve(shardOf(file.id())).resolve(file.key());
   }
 
-  private Path damagedPath(StoredFile file) {
-    return DataDirectory.besides(path(file), DAMAGED);
+  private Path corruptPath(StoredFile file) {
+    return DataDirectory.withSuffix(path(file), CORRUPT_SUFFIX);
   }
 
   private static void checkThread() {
@@ -124,7 +124,7 @@ public final class FileDirectory {
   }
 
   /// Returns the time when the copy was written.
-  public Instant written(StoredFile file) {
+  public Instant lastModified(StoredFile file) {
     checkThread();
     return Instant.ofEpochMilli(path(file).toFile().lastModified());
   }
@@ -133,19 +133,19 @@ public final class FileDirectory {
   public void sync(StoredFile file) throws IOException {
     checkThread();
     DataDirectory.sync(path(file).getParent());
-    DataDirectory.sync(folder);
-    DataDirectory.sync(folder.getParent());
+    DataDirectory.sync(root);
+    DataDirectory.sync(root.getParent());
   }
 
   /// Returns the names of the existing shards.
   public List<String> shards() throws IOException {
-    return names(folder, "").stream().filter(name -> name.length() == SHARD_CHARACTERS).toList();
+    return names(root, "").stream().filter(name -> name.length() == SHARD_CHARACTERS).toList();
   }
 
   /// Returns the files of a shard, including corrupt ones.
   public List<StoredFile> list(String shard) throws IOException {
-    return names(folder.resolve(shard), "").stream()
-        .flatMap(name -> StoredFile.ofKey(name.replace(DAMAGED, "")).stream())
+    return names(root.resolve(shard), "").stream()
+        .flatMap(name -> StoredFile.ofKey(name.replace(CORRUPT_SUFFIX, "")).stream())
         .distinct()
         .toList();
   }
@@ -153,7 +153,7 @@ public final class FileDirectory {
   /// Returns the complete file that `account` has uploaded under `id`, if any.
   public Optional<StoredFile> find(String id, long account) throws IOException {
     String prefix = id + "-" + account + "-";
-    return names(folder.resolve(shardOf(id)), prefix).stream()
+    return names(root.resolve(shardOf(id)), prefix).stream()
         .flatMap(name -> StoredFile.ofKey(name).stream())
         .filter(this::has)
         .findFirst();
@@ -175,13 +175,13 @@ public final class FileDirectory {
   public void delete(StoredFile file) throws IOException {
     checkThread();
     Files.deleteIfExists(path(file));
-    Files.deleteIfExists(damagedPath(file));
+    Files.deleteIfExists(corruptPath(file));
   }
 
   /// Renames a corrupt copy, so that it is no longer found. Returns false if there is no copy.
-  public boolean markDamaged(StoredFile file) throws IOException {
+  public boolean markCorrupt(StoredFile file) throws IOException {
     try {
-      Files.move(path(file), damagedPath(file), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(path(file), corruptPath(file), StandardCopyOption.ATOMIC_MOVE);
       return true;
     } catch (NoSuchFileException e) {
       return false;
@@ -200,14 +200,14 @@ public final class FileDirectory {
       return true;
     } catch (UnsupportedOperationException | IOException e) {
       // The source is on another file system, or hard links are not supported.
-      Draft draft = draft();
+      PartialFile partial = createPartial();
       try {
         for (long at = 0; at < file.size(); at += COPY_BYTES) {
-          draft.append(source.read(file, at, COPY_BYTES));
+          partial.append(source.read(file, at, COPY_BYTES));
         }
-        return draft.complete(file);
+        return partial.complete(file);
       } finally {
-        draft.discard();
+        partial.discard();
       }
     }
   }
@@ -215,39 +215,40 @@ public final class FileDirectory {
   /// Makes the directory entries of all files durable. Files that were created by root are assigned
   /// to the owner of the parent directory.
   public void syncAll() throws IOException {
-    if (Files.isDirectory(folder)) {
-      FileOwner.inherit(folder);
+    if (Files.isDirectory(root)) {
+      FileOwner.inherit(root);
       for (String shard : shards()) {
-        DataDirectory.sync(folder.resolve(shard));
+        DataDirectory.sync(root.resolve(shard));
       }
-      DataDirectory.sync(folder);
-      DataDirectory.sync(folder.getParent());
+      DataDirectory.sync(root);
+      DataDirectory.sync(root.getParent());
     }
   }
 
   /// Creates an empty partial file.
-  public Draft draft() throws IOException {
+  public PartialFile createPartial() throws IOException {
     checkThread();
-    Path drafts = OwnerOnly.createDirectories(folder.resolve(DRAFTS));
-    return new Draft(Files.createTempFile(drafts, "", "", OwnerOnly.fileAttributes(drafts)));
+    Path directory = OwnerOnly.createDirectories(root.resolve(PARTIAL));
+    return new PartialFile(
+        Files.createTempFile(directory, "", "", OwnerOnly.fileAttributes(directory)));
   }
 
   /// Deletes the partial files that an earlier process has left behind.
-  public void deleteDrafts() throws IOException {
-    for (String name : names(folder.resolve(DRAFTS), "")) {
-      Files.deleteIfExists(folder.resolve(DRAFTS).resolve(name));
+  public void deletePartialFiles() throws IOException {
+    for (String name : names(root.resolve(PARTIAL), "")) {
+      Files.deleteIfExists(root.resolve(PARTIAL).resolve(name));
     }
   }
 
   /// A file that is being written. It holds no file descriptor between calls. After an exception it
   /// must be discarded. Not thread-safe.
-  public final class Draft {
+  public final class PartialFile {
     private final Path path;
     private final MessageDigest sha = Digest.sha256();
     private Optional<String> digest = Optional.empty();
     private long length;
 
-    private Draft(Path path) {
+    private PartialFile(Path path) {
       this.path = path;
     }
 
@@ -289,7 +290,7 @@ public final class FileDirectory {
       OwnerOnly.createDirectories(path(file).getParent());
       Files.move(path, path(file), StandardCopyOption.ATOMIC_MOVE);
       sync(file);
-      Files.deleteIfExists(damagedPath(file));
+      Files.deleteIfExists(corruptPath(file));
       return true;
     }
 

@@ -76,7 +76,7 @@ public final class Reads {
   private final ConversationIndex index;
   private final int rowsPerConversation;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition moved = lock.newCondition();
+  private final Condition appliedChanged = lock.newCondition();
 
   // Written by the replica thread. `appliedId` is written under `lock`, because other threads wait
   // for it.
@@ -87,7 +87,7 @@ public final class Reads {
 
   /// Asks the replica thread to commit the open transaction. Does nothing until `onWaiting` has set
   /// it.
-  private volatile Runnable hurry = () -> {};
+  private volatile Runnable requestCommit = () -> {};
 
   private volatile Consumer<DiskFailedException> onFailure = _ -> {};
 
@@ -114,8 +114,8 @@ public final class Reads {
 
   /// Sets the callback with which a waiting read requests the commit of the open transaction. The
   /// callback must not block.
-  public void onWaiting(Runnable hurry) {
-    this.hurry = hurry;
+  public void onWaiting(Runnable requestCommit) {
+    this.requestCommit = requestCommit;
   }
 
   /// Records that all commands up to `id` are applied in the open transaction. Their outcomes may
@@ -133,7 +133,7 @@ public final class Reads {
       timelines = throughTimelines;
       appliedId = id;
       announcedId = id;
-      moved.signalAll();
+      appliedChanged.signalAll();
     } finally {
       lock.unlock();
     }
@@ -154,8 +154,8 @@ public final class Reads {
       if (e.isInvalidRow()) {
         throw e;
       }
-      if (e.damagedFile().filter(file -> file.endsWith(DataDirectory.MAIN)).isPresent()) {
-        index.damage().report(e.getMessage());
+      if (e.corruptFile().filter(file -> file.endsWith(DataDirectory.MAIN)).isPresent()) {
+        index.corruption().report(e.getMessage());
       }
       onFailure.accept(e);
       throw e;
@@ -176,11 +176,11 @@ public final class Reads {
     if (appliedId >= wanted) {
       return;
     }
-    hurry.run();
+    requestCommit.run();
     lock.lock();
     try {
       while (appliedId < wanted && announcedId >= wanted) {
-        moved.awaitUninterruptibly();
+        appliedChanged.awaitUninterruptibly();
       }
       if (appliedId < wanted) {
         throw rolledBack();
@@ -193,7 +193,7 @@ public final class Reads {
   /// Waits until reads see the command `id`, whose outcome the caller already knows.
   ///
   /// @throws RejectedReadException if the command was rolled back because of a full disk
-  public void awaitTold(long id) {
+  public void awaitVisible(long id) {
     awaitAnnounced();
     if (appliedId < id) {
       throw rolledBack();
@@ -272,7 +272,7 @@ public final class Reads {
 
   /// Returns whether `account` is a member of the room, or a participant of the direct
   /// conversation.
-  public boolean isParty(long account, ConversationId conversation) {
+  public boolean isParticipant(long account, ConversationId conversation) {
     return conversation.isRoom()
         ? member(conversation.roomId(), account).isPresent()
         : conversation.isDirectOf(account);
@@ -334,7 +334,7 @@ public final class Reads {
   }
 
   /// Returns up to `limit` other accounts with which `account` has a direct conversation.
-  public List<Long> talksWith(long account, int limit) {
+  public List<Long> directPartners(long account, int limit) {
     Check.that(limit >= 1, "limit %d", limit);
     return indexed((_, rows) -> rows.directs(account, limit)).stream()
         .map(direct -> direct.other(account))
@@ -460,7 +460,7 @@ public final class Reads {
                       .search(searched, account, query, conversation, before, limit));
         });
       } catch (DiskFailedException e) {
-        SearchFile.condemnIfDamaged(reader.search.file(), e);
+        SearchFile.deleteIfCorrupt(reader.search.file(), e);
         throw e;
       }
     });
@@ -505,8 +505,8 @@ public final class Reads {
 
   /// Returns the profiles of the given accounts. Omits accounts that have no profile, are disabled,
   /// or are blocked by `viewer`.
-  public List<ProfileRow> profiles(long viewer, List<String> usernames, boolean withFaces) {
-    return read(main -> new ListReads(main).profiles(viewer, usernames, withFaces));
+  public List<ProfileRow> profiles(long viewer, List<String> usernames, boolean withAvatars) {
+    return read(main -> new ListReads(main).profiles(viewer, usernames, withAvatars));
   }
 
   /// Returns the open rooms whose names (with `#`) match `pattern`, ordered by name. A private room
@@ -637,7 +637,8 @@ public final class Reads {
 
     static Connections open(DataDirectory data) {
       return new Connections(
-          Sqlite.openToRead(data.main(), CACHE_KIB), Sqlite.openToRead(data.search(), CACHE_KIB));
+          Sqlite.openQueryOnly(data.main(), CACHE_KIB),
+          Sqlite.openQueryOnly(data.search(), CACHE_KIB));
     }
 
     @Override

@@ -13,7 +13,7 @@ import holdfast.storage.Reads.Connections;
 import holdfast.storage.chat.AppliedState;
 import holdfast.storage.chat.SqliteChatState;
 import holdfast.storage.index.ConversationIndex;
-import holdfast.storage.index.IndexDamage;
+import holdfast.storage.index.IndexCorruption;
 import holdfast.storage.index.SearchFile;
 import holdfast.storage.index.SearchIndexer;
 import holdfast.storage.log.LogFiles;
@@ -24,10 +24,10 @@ import holdfast.storage.snapshot.Snapshots;
 import holdfast.storage.snapshot.SqliteRescuedWrites;
 import holdfast.storage.sqlite.Ballast;
 import holdfast.storage.sqlite.DataDirectory;
-import holdfast.storage.sqlite.DiskCondition;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.DiskMonitor;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.storage.sqlite.StoreException.Kind;
@@ -73,7 +73,7 @@ public final class SqliteStore implements Store, AutoCloseable {
   private final Reads reads;
   private final Snapshots snapshots;
   private final DatabaseTrust trust;
-  private final DiskCondition disk;
+  private final DiskMonitor disk;
   private final long commitDelayNanos;
 
   /// The resources to close, most recently opened first.
@@ -88,16 +88,16 @@ public final class SqliteStore implements Store, AutoCloseable {
 
   /// The freeze for which `bytesBeforeFreeze`, the size of the log up to the freeze's index, was
   /// measured.
-  private DedupFreeze heldMeasured = DedupFreeze.NONE;
+  private DedupFreeze measuredFreeze = DedupFreeze.NONE;
 
-  private long heldBytesBefore;
+  private long bytesBeforeFreeze;
 
   /// Opens the directory, creating it if necessary, and installs a pending snapshot. After a
   /// restore, indexing takes a few seconds per million messages.
   public static SqliteStore open(
       Path directory, StoreSettings settings, MembershipReader memberships, WriteCodec writes)
       throws StoreException {
-    for (boolean isRepeat = false; ; isRepeat = true) {
+    for (boolean isRetry = false; ; isRetry = true) {
       Deque<AutoCloseable> opened = new ArrayDeque<>();
       try {
         SqliteStore store = new SqliteStore(directory, settings, memberships, writes, opened);
@@ -105,16 +105,16 @@ public final class SqliteStore implements Store, AutoCloseable {
         Ballast.create(directory);
         return store;
       } catch (DiskFailedException e) {
-        if (isRepeat || !DatabaseFile.condemnIfDamaged(e)) {
-          throw e.damagedFile().isPresent()
-              ? DataDirectory.damaged(e.damagedFile().get(), e.getMessage())
+        if (isRetry || !DatabaseFile.markIfCorrupt(e)) {
+          throw e.corruptFile().isPresent()
+              ? DataDirectory.corruptionError(e.corruptFile().get(), e.getMessage())
               : unusable(directory, e);
         }
       } catch (DiskFullException | IOException | StoreException e) {
         if (!isFull(directory, e)) {
-          throw e instanceof StoreException refusal ? refusal : unusable(directory, e);
+          throw e instanceof StoreException rejection ? rejection : unusable(directory, e);
         }
-        if (!Ballast.drop(directory)) {
+        if (!Ballast.delete(directory)) {
           throw new StoreException(
               Kind.DISK,
               "the disk of data directory %s is full: free some space and restart the server (%s)"
@@ -132,7 +132,7 @@ public final class SqliteStore implements Store, AutoCloseable {
   static boolean isFull(Path directory, Throwable failure) {
     Throwable cause = failure instanceof StoreException ? failure.getCause() : failure;
     return cause instanceof DiskFullException
-        || (cause instanceof IOException io && DiskCondition.isFull(directory, io));
+        || (cause instanceof IOException io && DiskMonitor.isFull(directory, io));
   }
 
   private static StoreException unusable(Path directory, Exception cause) {
@@ -148,52 +148,52 @@ public final class SqliteStore implements Store, AutoCloseable {
       throws IOException, StoreException {
     this.opened = opened;
     commitDelayNanos = settings.commitDelayNanos();
-    data = closedLater(DataDirectory.lockOwn(directory));
-    disk = new DiskCondition(data.directory());
-    SpareRoom room = new SpareRoom(data.directory());
-    Snapshots.tidy(data, room);
+    data = register(DataDirectory.lockForServer(directory));
+    disk = new DiskMonitor(data.directory());
+    SpareSpace space = new SpareSpace(data.directory());
+    Snapshots.cleanUp(data, space);
     if (!LogFiles.existsIn(directory)) {
-      DatabaseFile.requireNone(data);
+      DatabaseFile.requireAbsent(data);
       LogFiles.create(directory, settings.log(), LogFiles.Cluster.UNKNOWN, 0, LogPosition.NONE);
     }
     DatabaseFile.prepare(data, memberships);
     logFiles = openLog(settings.log(), memberships, writes);
     opened.push(logFiles);
-    DatabaseFile.matchTo(logFiles, data);
-    SyncedFile mainFile = closedLater(new SyncedFile(data.main()));
-    main = closedLater(Sqlite.open(data.main(), MAIN_CACHE_KIB, "journal_mode=WAL"));
+    DatabaseFile.reconcileWith(logFiles, data);
+    SyncedFile mainFile = register(new SyncedFile(data.main()));
+    main = register(Sqlite.open(data.main(), MAIN_CACHE_KIB, "journal_mode=WAL"));
     main.run("PRAGMA synchronous=NORMAL");
     // Overwrite deleted content with zeros.
     main.run("PRAGMA secure_delete=ON");
     SnapshotInstall.dropCopiedLog(main);
     main.checkpoint(Sqlite.CheckpointMode.TRUNCATE);
-    data.reserveLog(settings.walBytesReserved());
-    writeAheadLog = closedLater(new SyncedFile(DataDirectory.besides(data.main(), "-wal")));
+    data.preallocateWal(settings.walBytesReserved());
+    writeAheadLog = register(new SyncedFile(DataDirectory.withSuffix(data.main(), "-wal")));
     // The log's background thread may still fsync the write-ahead log, so wait for it before
     // closing that.
     opened.push(logFiles::awaitBackground);
     state = new AppliedState(main);
     hasState = state.appliedIndex() >= logFiles.start().index();
     recordCluster();
-    rescuedWrites = closedLater(new SqliteRescuedWrites(data, state::timelines, writes));
+    rescuedWrites = register(new SqliteRescuedWrites(data, state::timelines, writes));
     index = DatabaseFile.openIndex(main, settings.indexTailMax());
     chat = new SqliteChatState(main, state, index);
-    SearchFile words = closedLater(SearchFile.open(data.search(), memberKey(), appliedId()));
-    Sqlite searched = closedLater(Sqlite.openToRead(data.main(), SEARCH_CACHE_KIB));
-    SearchIndexer search = closedLater(new SearchIndexer(searched, words));
-    checkpointer = closedLater(new Checkpointer(data.main(), mainFile));
+    SearchFile words = register(SearchFile.open(data.search(), memberKey(), appliedId()));
+    Sqlite searched = register(Sqlite.openQueryOnly(data.main(), SEARCH_CACHE_KIB));
+    SearchIndexer search = register(new SearchIndexer(searched, words));
+    checkpointer = register(new Checkpointer(data.main(), mainFile));
     if (settings.log().background()) {
       search.start();
       checkpointer.start();
     }
     List<Connections> readers = new ArrayList<>();
     for (int i = 0; i < ReaderPool.THREADS; i++) {
-      readers.add(closedLater(Connections.open(data)));
+      readers.add(register(Connections.open(data)));
     }
-    ReaderPool pool = closedLater(new ReaderPool(readers, settings.readsWaitingMax()));
+    ReaderPool pool = register(new ReaderPool(readers, settings.readsWaitingMax()));
     reads =
         new Reads(pool, index, settings, clusterId().orElse(""), appliedId(), state.timelines());
-    snapshots = new Snapshots(data, room, logFiles, index);
+    snapshots = new Snapshots(data, space, logFiles, index);
     trust = new DatabaseTrust(data);
   }
 
@@ -216,9 +216,9 @@ public final class SqliteStore implements Store, AutoCloseable {
     return LogRepair.open(directory, settings, memberships, DatabaseFile.applied(data), false);
   }
 
-  private <T extends AutoCloseable> T closedLater(T part) {
-    opened.push(part);
-    return part;
+  private <T extends AutoCloseable> T register(T resource) {
+    opened.push(resource);
+    return resource;
   }
 
   /// Records the cluster in the log as well, so that a server that loses its database remains a
@@ -227,7 +227,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     state
         .clusterId()
         .ifPresent(
-            id -> logFiles.belongsTo(new LogFiles.Cluster(id, state.keySalt().orElseThrow())));
+            id -> logFiles.setCluster(new LogFiles.Cluster(id, state.keySalt().orElseThrow())));
   }
 
   // ---- the log
@@ -270,18 +270,18 @@ public final class SqliteStore implements Store, AutoCloseable {
     if (!state.dedupFreeze().outside()) {
       return logFiles.compact(upToIndex, keepBytes, writeAheadLog::sync);
     }
-    OptionalLong damaged = damagedUpTo();
-    if (damaged.isEmpty()) {
+    OptionalLong corruptUpTo = corruptUpTo();
+    if (corruptUpTo.isEmpty()) {
       return Optional.empty();
     }
-    heldMeasured = DedupFreeze.NONE;
+    measuredFreeze = DedupFreeze.NONE;
     return logFiles.compact(
-        Math.min(upToIndex, damaged.getAsLong()), keepBytes, writeAheadLog::sync);
+        Math.min(upToIndex, corruptUpTo.getAsLong()), keepBytes, writeAheadLog::sync);
   }
 
   @Override
-  public OptionalLong damagedUpTo() {
-    return hasState ? logFiles.damagedUpTo() : OptionalLong.empty();
+  public OptionalLong corruptUpTo() {
+    return hasState ? logFiles.corruptUpTo() : OptionalLong.empty();
   }
 
   @Override
@@ -289,7 +289,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     try {
       return read(fromIndex, entriesMax, bytesMax);
     } catch (DiskFailedException e) {
-      if (e.damagedFile().isEmpty() || fromIndex > committedIndex()) {
+      if (e.corruptFile().isEmpty() || fromIndex > committedIndex()) {
         throw e;
       }
       return List.of();
@@ -297,26 +297,26 @@ public final class SqliteStore implements Store, AutoCloseable {
   }
 
   @Override
-  public Optional<Path> logEvidence() {
-    return logFiles.evidence();
+  public Optional<Path> logQuarantine() {
+    return logFiles.quarantineDirectory();
   }
 
   @Override
-  public void endDoubt() {
-    logFiles.endDoubt();
+  public void clearLostTail() {
+    logFiles.clearLostTail();
   }
 
   /// Prepares recovery from `failure`, and returns whether a restart will recover. The next startup
   /// drops a corrupt database, or a corrupt log file whose entries the database has not applied.
-  public boolean discardDamaged(DiskFailedException failure) {
-    if (DatabaseFile.condemnIfDamaged(failure)) {
+  public boolean discardCorrupt(DiskFailedException failure) {
+    if (DatabaseFile.markIfCorrupt(failure)) {
       return true;
     }
-    OptionalLong damaged = logFiles.damagedUpTo();
-    if (damaged.isEmpty() || failure.damagedFile().isEmpty()) {
+    OptionalLong corruptUpTo = logFiles.corruptUpTo();
+    if (corruptUpTo.isEmpty() || failure.corruptFile().isEmpty()) {
       return false;
     }
-    var _ = compact(Math.min(damaged.getAsLong(), committedIndex()), 0);
+    var _ = compact(Math.min(corruptUpTo.getAsLong(), committedIndex()), 0);
     return true;
   }
 
@@ -324,12 +324,13 @@ public final class SqliteStore implements Store, AutoCloseable {
   /// whether it did. The index is then the likely cause of `failure`, a broken invariant or a
   /// constraint violation, which would recur after every restart.
   public boolean discardSuspected(RuntimeException failure) {
-    boolean isOfDisk = failure instanceof DiskFailedException && !Sqlite.isViolation(failure);
-    if (isOfDisk || index.damage().fault().isEmpty()) {
+    boolean isDiskFailure =
+        failure instanceof DiskFailedException && !Sqlite.isConstraintViolation(failure);
+    if (isDiskFailure || index.corruption().fault().isEmpty()) {
       return false;
     }
     log.warn("cannot apply a command to the corrupt database", failure);
-    return DatabaseFile.condemnIfDamaged(new DiskFailedException(data.main(), failure.toString()));
+    return DatabaseFile.markIfCorrupt(new DiskFailedException(data.main(), failure.toString()));
   }
 
   @Override
@@ -343,16 +344,16 @@ public final class SqliteStore implements Store, AutoCloseable {
   }
 
   @Override
-  public long logBytesSinceHeld() {
+  public long logBytesSinceFreeze() {
     DedupFreeze freeze = state.dedupFreeze();
     if (!freeze.outside()) {
       return 0;
     }
-    if (!freeze.equals(heldMeasured)) {
-      heldBytesBefore = logFiles.bytes() - logFiles.bytesAfter(freeze.index().orElseThrow());
-      heldMeasured = freeze;
+    if (!freeze.equals(measuredFreeze)) {
+      bytesBeforeFreeze = logFiles.bytes() - logFiles.bytesAfter(freeze.index().orElseThrow());
+      measuredFreeze = freeze;
     }
-    return logFiles.bytes() - heldBytesBefore;
+    return logFiles.bytes() - bytesBeforeFreeze;
   }
 
   @Override
@@ -366,8 +367,8 @@ public final class SqliteStore implements Store, AutoCloseable {
   }
 
   @Override
-  public boolean hasRoom() {
-    return disk.hasRoom();
+  public boolean hasFreeSpace() {
+    return disk.hasFreeSpace();
   }
 
   // ---- the database
@@ -487,13 +488,13 @@ public final class SqliteStore implements Store, AutoCloseable {
   }
 
   @Override
-  public SqliteRescuedWrites rescue() {
+  public SqliteRescuedWrites rescuedWrites() {
     return rescuedWrites;
   }
 
   /// Returns what is known about corruption of the database's indexes. Thread-safe.
-  public IndexDamage indexDamage() {
-    return index.damage();
+  public IndexCorruption indexCorruption() {
+    return index.corruption();
   }
 
   /// Returns whether `search.db` was found corrupt and deleted since startup. Thread-safe.
@@ -503,7 +504,7 @@ public final class SqliteStore implements Store, AutoCloseable {
 
   /// Creates a check to run on another thread. The check must finish before this store is closed.
   public DatabaseCheck check() {
-    return new DatabaseCheck(data, index.damage(), logFiles);
+    return new DatabaseCheck(data, index.corruption(), logFiles);
   }
 
   /// Rolls back any open transaction, stops the store's threads and unlocks the directory.

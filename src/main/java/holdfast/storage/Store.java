@@ -55,7 +55,7 @@ public interface Store extends LogReader {
   ChatState chat();
 
   /// Returns the client writes that were rescued from a timeline that this server has left.
-  RescuedWrites rescue();
+  RescuedWrites rescuedWrites();
 
   /// Returns the snapshot store, for the threads that send and receive snapshots.
   SnapshotStore snapshots();
@@ -105,7 +105,7 @@ public interface Store extends LogReader {
 
   /// Returns the index up to which the log must be compacted to drop a corrupt file, if one was
   /// found.
-  OptionalLong damagedUpTo();
+  OptionalLong corruptUpTo();
 
   /// Reads like `read`, but returns an empty list if the entries are corrupt and already applied to
   /// the database.
@@ -113,10 +113,10 @@ public interface Store extends LogReader {
 
   /// Returns the directory with the quarantined parts of the log, or empty if it does not exist.
   /// Only an operator deletes it.
-  Optional<Path> logEvidence();
+  Optional<Path> logQuarantine();
 
   /// Resets `StoredLog.lostTailTerm` to 0. Does no I/O if it is already 0.
-  void endDoubt();
+  void clearLostTail();
 
   /// Returns the index of the last log entry.
   long lastIndex();
@@ -126,12 +126,12 @@ public interface Store extends LogReader {
 
   /// Returns roughly how much the log has grown since a member left the voter list (survivor rule
   /// 8), or 0 if no member is outside it.
-  long logBytesSinceHeld();
+  long logBytesSinceFreeze();
 
   /// Returns the log's fsync latency in ms, as the minimum of the last few, or 0 if there have been
   /// too few.
   long syncMs();
 
   /// Returns whether there is enough space to write again after a DiskFullException.
-  boolean hasRoom();
+  boolean hasFreeSpace();
 }

@@ -51,17 +51,17 @@ public record StoreSettings(
   }
 
   /// Returns a copy that preallocates the write-ahead log.
-  public StoreSettings reserving(long walBytes) {
+  public StoreSettings withWalReserved(long walBytes) {
     return with(log, walBytes, commitDelayNanos, rowsPerConversation);
   }
 
   /// Returns a copy with the given commit delay.
-  public StoreSettings settling(Duration after) {
-    return with(log, walBytesReserved, after.toNanos(), rowsPerConversation);
+  public StoreSettings withCommitDelay(Duration delay) {
+    return with(log, walBytesReserved, delay.toNanos(), rowsPerConversation);
   }
 
   /// Returns a copy with the given `rowsPerConversation`.
-  StoreSettings lookingFor(int rows) {
+  StoreSettings withRowsPerConversation(int rows) {
     return with(log, walBytesReserved, commitDelayNanos, rows);
   }
 
@@ -69,7 +69,7 @@ public record StoreSettings(
   ///
   /// @param background whether the store writes on background threads. Without them, the same calls
   ///   always produce the same files
-  public StoreSettings running(InstantSource clock, boolean background) {
+  public StoreSettings withClock(InstantSource clock, boolean background) {
     LogFiles.Settings timed = new LogFiles.Settings(log.fileBytes(), clock, background);
     return with(timed, walBytesReserved, commitDelayNanos, rowsPerConversation);
   }

@@ -167,7 +167,7 @@ final class RestoreCommandTest {
 
     Facts.assertMentions(
         printed.toString(), "room_event", "admin_action", "import_item", "archived");
-    try (Sqlite rows = Sqlite.openUntouched(database, 1_024)) {
+    try (Sqlite rows = Sqlite.openReadOnly(database, 1_024)) {
       ChatRows chat = new ChatRows(rows);
       assertEquals(
           new RoomOptions("Town", RoomOptions.Posting.NOBODY),

@@ -147,7 +147,7 @@ final class DamagedLogTest {
     servers.restart(1);
     send("after the restart", 1);
     assertTrue(status(1, "warning").contains("log-damaged"));
-    DataDirectory.deleteFolder(directory(1).resolve("log-damaged"));
+    DataDirectory.deleteRecursively(directory(1).resolve("log-damaged"));
     await().until(() -> !status(1, "warning").contains("log-damaged"));
   }
 

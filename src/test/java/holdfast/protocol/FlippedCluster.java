@@ -172,7 +172,7 @@ final class FlippedCluster {
 
   /// Puts the undamaged directories back.
   void reset() throws IOException {
-    DataDirectory.deleteFolder(config().dataDir());
+    DataDirectory.deleteRecursively(config().dataDir());
     copy(original, config().dataDir());
   }
 

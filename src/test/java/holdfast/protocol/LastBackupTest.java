@@ -249,7 +249,7 @@ final class LastBackupTest {
   /// Queries the database of the first restored server.
   private long number(String sql) {
     Path file = folder.resolve("new/data/server-1").resolve(DataDirectory.MAIN);
-    try (Sqlite database = Sqlite.openToRead(file, 64)) {
+    try (Sqlite database = Sqlite.openQueryOnly(file, 64)) {
       return database.number(sql);
     }
   }

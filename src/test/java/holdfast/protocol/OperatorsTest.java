@@ -12,7 +12,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.snapshot.SnapshotBuilder;
 import holdfast.storage.snapshot.StateFile;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
@@ -123,7 +123,7 @@ final class OperatorsTest {
       }
       operator.error("BAD_REQUEST", "BACKUP_DATABASE", "{'after':'x'}");
       Path file = folder.resolve("backup");
-      try (SnapshotBuilder backup = new SnapshotBuilder(file, new SpareRoom(folder))) {
+      try (SnapshotBuilder backup = new SnapshotBuilder(file, new SpareSpace(folder))) {
         JsonNode part = operator.ok("BACKUP_DATABASE", "{}");
         while (!backup.add(part(part))) {
           part = operator.ok("BACKUP_DATABASE", "{'after':'%s'}".formatted(backup.reached()));

@@ -12,7 +12,7 @@ import holdfast.config.ServerConfig;
 import holdfast.protocol.FreePorts;
 import holdfast.replication.log.ServerId;
 import holdfast.server.keys.ServerKeys;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
 import holdfast.wire.peer.HandshakeFrame;
@@ -86,7 +86,7 @@ final class StartingPeerPortTest {
     ClusterSecret secret = LocalSecret.forServer(config);
     assertTrue(
         StartingPeerPort.open(config, FULL, secret, InstantSource.system()).isEmpty(), "no data");
-    try (StoreBench bench = new StoreBench(config.directory(FULL))) {
+    try (StoreFixture bench = new StoreFixture(config.directory(FULL))) {
       bench.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
       RequestKey alice = new RequestKey(0, Optional.of("alice"), "r", Digest.of(new byte[0]));
       bench.write(TestCommands.register(1, alice, "hash"));

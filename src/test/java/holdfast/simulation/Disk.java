@@ -406,7 +406,7 @@ class Disk implements Store {
   }
 
   @Override
-  public void endDoubt() {
+  public void clearLostTail() {
     lostTailTerm = 0;
   }
 
@@ -505,7 +505,7 @@ class Disk implements Store {
   }
 
   @Override
-  public long logBytesSinceHeld() {
+  public long logBytesSinceFreeze() {
     long from = chat.dedupFreeze().index().orElse(Long.MAX_VALUE);
     return log.entries().stream()
         .filter(e -> e.index() > from)
@@ -519,7 +519,7 @@ class Disk implements Store {
   }
 
   @Override
-  public boolean hasRoom() {
+  public boolean hasFreeSpace() {
     return !server.isDiskFull();
   }
 
@@ -542,12 +542,12 @@ class Disk implements Store {
   }
 
   @Override
-  public OptionalLong damagedUpTo() {
+  public OptionalLong corruptUpTo() {
     return OptionalLong.empty();
   }
 
   @Override
-  public Optional<Path> logEvidence() {
+  public Optional<Path> logQuarantine() {
     return Optional.empty();
   }
 
@@ -597,7 +597,7 @@ class Disk implements Store {
     LogPosition position = snapshot.position();
     Timeline own = Timeline.of(hardState.term());
     // A server without a log has nothing to lose, whatever its term
-    // (`SnapshotInstall.checkUseful`).
+    // (`SnapshotInstall.checkUsable`).
     int higher = last().index() == 0 ? 0 : Timeline.of(position.term()).compareTo(own);
     boolean moves = higher > 0;
     if (moves) {
@@ -658,7 +658,7 @@ class Disk implements Store {
   // ---- rescued writes
 
   @Override
-  public RescuedWrites rescue() {
+  public RescuedWrites rescuedWrites() {
     return rescued;
   }
 }

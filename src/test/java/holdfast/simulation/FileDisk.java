@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 final class FileDisk extends Disk {
   private static final StoreSettings SETTINGS =
       new StoreSettings(1_000_000, 16, 6 << 10)
-          .settling(Duration.ofHours(1))
-          .running(InstantSource.fixed(Instant.EPOCH), false);
+          .withCommitDelay(Duration.ofHours(1))
+          .withClock(InstantSource.fixed(Instant.EPOCH), false);
   private static final Path TEMPORARY =
       Files.isDirectory(Path.of("/dev/shm"))
           ? Path.of("/dev/shm")
@@ -273,8 +273,8 @@ final class FileDisk extends Disk {
   }
 
   @Override
-  public long logBytesSinceHeld() {
-    return store.logBytesSinceHeld();
+  public long logBytesSinceFreeze() {
+    return store.logBytesSinceFreeze();
   }
 
   @Override
@@ -288,7 +288,7 @@ final class FileDisk extends Disk {
   }
 
   @Override
-  public RescuedWrites rescue() {
-    return store.rescue();
+  public RescuedWrites rescuedWrites() {
+    return store.rescuedWrites();
   }
 }

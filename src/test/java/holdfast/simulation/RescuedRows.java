@@ -70,7 +70,7 @@ final class RescuedRows implements RescuedWrites {
   }
 
   @Override
-  public void settled(long position) {
+  public void markApplied(long position) {
     RescuedCommand row = rescued.removeFirst();
     Check.that(row.position() == position, "%d is settled before %s", position, row);
   }
@@ -78,7 +78,7 @@ final class RescuedRows implements RescuedWrites {
   @Override
   public void unreplayable(long position, String reason) {
     RescuedCommand row = rescued.getFirst();
-    settled(position);
+    markApplied(position);
     unreplayable.add(new UnreplayableWrite(position, row.oldId(), row.command(), reason));
   }
 
@@ -93,7 +93,7 @@ final class RescuedRows implements RescuedWrites {
   }
 
   @Override
-  public void forget(long position) {
+  public void deleteUnreplayable(long position) {
     unreplayable.removeIf(row -> row.position() <= position);
   }
 }

@@ -158,7 +158,7 @@ final class SnapshotTransfers implements SnapshotStore {
   }
 
   @Override
-  public void yieldRoom() {
+  public void releaseSpace() {
     if (!arrived.isEmpty()) {
       try {
         requireRoom(0);

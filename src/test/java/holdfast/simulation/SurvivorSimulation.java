@@ -154,7 +154,7 @@ final class SurvivorSimulation {
                 s.process().isPresent()
                     && s.disk().appliedIndex() == last
                     && s.disk().last().equals(primary.get().replica().last())
-                    && s.disk().rescue().waiting() == 0);
+                    && s.disk().rescuedWrites().waiting() == 0);
   }
 
   /// Kills servers one at a time, each as soon as the status says that a failure is tolerated. The

@@ -273,11 +273,11 @@ final class TimelineInvariants extends Invariants {
         server.id(),
         position);
     Timeline before = Timeline.of(server.disk().hardState().term());
-    long rowsBefore = server.disk().rescue().waiting();
+    long rowsBefore = server.disk().rescuedWrites().waiting();
     install.run();
     if (!Timeline.of(server.disk().hardState().term()).equals(before)) {
       moves++;
-      rescued += server.disk().rescue().waiting() - rowsBefore;
+      rescued += server.disk().rescuedWrites().waiting() - rowsBefore;
     }
   }
 
@@ -320,11 +320,11 @@ final class TimelineInvariants extends Invariants {
       boolean isHere =
           Timeline.of(server.disk().hardState().term()).equals(Timeline.of(entry.term()));
       ViolationException.unless(
-          !isHere || server.disk().rescue().waiting() == 0,
+          !isHere || server.disk().rescuedWrites().waiting() == 0,
           "requests expire from %s on, but server %s still has %d writes to log again",
           entry,
           server.id(),
-          server.disk().rescue().waiting());
+          server.disk().rescuedWrites().waiting());
     }
   }
 
@@ -365,7 +365,8 @@ final class TimelineInvariants extends Invariants {
     ServerProcess first = world.servers().getFirst().process().orElseThrow();
     Set<String> unreplayable = new HashSet<>();
     for (Server server : world.servers()) {
-      for (UnreplayableWrite row : server.disk().rescue().unreplayable(0, Integer.MAX_VALUE)) {
+      for (UnreplayableWrite row :
+          server.disk().rescuedWrites().unreplayable(0, Integer.MAX_VALUE)) {
         unreplayable.add(row.command().request().requestId());
       }
       ViolationException.unless(

@@ -25,42 +25,50 @@ final class AdminActionsTest {
 
   /// Stores a permanent action, followed by `EXCESS` more actions than the number that is always
   /// kept.
-  private StoreBench flooded(int version) {
-    StoreBench bench = new StoreBench(folder);
-    bench.write(new Command.Members(START_MS, false, version));
-    bench.store.begin();
+  private StoreFixture flooded(int version) {
+    StoreFixture fixture = new StoreFixture(folder);
+    fixture.write(new Command.Members(START_MS, false, version));
+    fixture.store.begin();
     for (long i = 0; i <= AdminAction.NEWEST_KEPT + EXCESS; i++) {
       Kind kind = i == 0 ? Kind.RESET_PASSWORD : Kind.ANNOUNCE;
-      bench.store.chat().addAdminAction(new AdminAction(FIRST_ID + i, START_MS, 1, kind, 0, 0, ""));
+      fixture
+          .store
+          .chat()
+          .addAdminAction(new AdminAction(FIRST_ID + i, START_MS, 1, kind, 0, 0, ""));
     }
-    bench.store.commit();
-    return bench;
+    fixture.store.commit();
+    return fixture;
   }
 
   /// Records one more action, and returns which of the first six remain.
-  private static List<Long> oldestAfterAction(StoreBench bench, long time) {
-    bench.write(TestCommands.announce(time, request(0, "at " + time, ""), "hello"));
-    return bench.reads().admin(admin -> admin.actions(FIRST_ID + 6, 6)).items().reversed().stream()
+  private static List<Long> oldestAfterAction(StoreFixture fixture, long time) {
+    fixture.write(TestCommands.announce(time, request(0, "at " + time, ""), "hello"));
+    return fixture
+        .reads()
+        .admin(admin -> admin.actions(FIRST_ID + 6, 6))
+        .items()
+        .reversed()
+        .stream()
         .map(action -> action.id() - FIRST_ID)
         .toList();
   }
 
   @Test
   void newActionsEvictNothingForAYearAndNeverAPermanentAction() {
-    try (StoreBench bench = flooded(Command.VERSION_1_2)) {
+    try (StoreFixture fixture = flooded(Command.VERSION_1_2)) {
       assertEquals(
-          LongStream.range(0, 6).boxed().toList(), oldestAfterAction(bench, START_MS + YEAR_MS));
-      assertEquals(List.of(0L), oldestAfterAction(bench, START_MS + 2 * YEAR_MS));
+          LongStream.range(0, 6).boxed().toList(), oldestAfterAction(fixture, START_MS + YEAR_MS));
+      assertEquals(List.of(0L), oldestAfterAction(fixture, START_MS + 2 * YEAR_MS));
       assertEquals(
           AdminAction.NEWEST_KEPT + 1,
-          bench.reads().admin(admin -> admin.actions(Long.MAX_VALUE, 20_000)).items().size());
+          fixture.reads().admin(admin -> admin.actions(Long.MAX_VALUE, 20_000)).items().size());
     }
   }
 
   @Test
   void version2EvictsOneActionAsRelease11Does() {
-    try (StoreBench bench = flooded(Command.VERSION_1_1)) {
-      assertEquals(List.of(0L, 1L, 2L, 3L, 5L), oldestAfterAction(bench, START_MS));
+    try (StoreFixture fixture = flooded(Command.VERSION_1_1)) {
+      assertEquals(List.of(0L, 1L, 2L, 3L, 5L), oldestAfterAction(fixture, START_MS));
     }
   }
 }

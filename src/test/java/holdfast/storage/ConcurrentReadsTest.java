@@ -53,7 +53,7 @@ final class ConcurrentReadsTest {
   @Test
   void readsSeeEverythingAppliedBeforeThem() throws Exception {
     AtomicBoolean written = new AtomicBoolean();
-    try (SqliteStore store = StoreBench.open(temp, new StoreSettings(64, 100, 0))) {
+    try (SqliteStore store = StoreFixture.open(temp, new StoreSettings(64, 100, 0))) {
       List<FutureTask<Long>> readers = new ArrayList<>();
       for (int i = 0; i < READERS; i++) {
         int offset = i;
@@ -74,9 +74,9 @@ final class ConcurrentReadsTest {
   private static void write(SqliteStore store, long from) {
     store.begin();
     if (from % 100 == 1) {
-      StoreBench.append(
+      StoreFixture.append(
           store,
-          LongStream.range(from, from + 100).mapToObj(n -> StoreBench.entry(n, 1, "x")).toList());
+          LongStream.range(from, from + 100).mapToObj(n -> StoreFixture.entry(n, 1, "x")).toList());
     }
     for (long n = from; n < from + BATCH; n++) {
       RequestKey request = new RequestKey(1, Optional.empty(), "q" + n, new Digest(1, n));

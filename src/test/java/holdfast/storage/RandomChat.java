@@ -27,10 +27,10 @@ public final class RandomChat {
 
   /// From this time on, members are sometimes outside the voter list, so that requests are retained
   /// longer.
-  private static final long HELD_FROM_MS = 150_000;
+  private static final long FREEZE_FROM_MS = 150_000;
 
   /// The length of an occasional idle period, after which all remembered requests have expired.
-  private static final long SILENCE_MS = StoreBench.LIMITS.requestAgeMs() + 1;
+  private static final long SILENCE_MS = StoreFixture.LIMITS.requestAgeMs() + 1;
 
   private final RandomGenerator random;
   private final ChatModel model;
@@ -132,7 +132,7 @@ public final class RandomChat {
   /// next one.
   private Command members() {
     int version = CommandCodec.VERSION + (random.nextInt(4) > 0 ? 0 : random.nextInt(2));
-    return new Command.Members(time, time >= HELD_FROM_MS && random.nextInt(3) == 0, version);
+    return new Command.Members(time, time >= FREEZE_FROM_MS && random.nextInt(3) == 0, version);
   }
 
   /// Sets a preference or, occasionally, the profile.

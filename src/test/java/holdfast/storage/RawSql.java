@@ -12,7 +12,7 @@ public final class RawSql {
 
   /// Returns the first column of the query's result.
   public static List<String> strings(Path database, String query) {
-    try (Sqlite sqlite = Sqlite.openUntouched(database, CACHE_KIB)) {
+    try (Sqlite sqlite = Sqlite.openReadOnly(database, CACHE_KIB)) {
       return sqlite.prepare(query).list(row -> row.getString(1));
     }
   }

@@ -31,7 +31,7 @@ final class ReaderPoolTest {
 
   private void open() throws StoreException {
     // Create the files, then open a separate reader.
-    StoreBench.open(temp.resolve("data"), StoreSettings.defaults()).close();
+    StoreFixture.open(temp.resolve("data"), StoreSettings.defaults()).close();
     DataDirectory data = DataDirectory.lock(temp.resolve("data"));
     reader = Connections.open(data);
     pool = new ReaderPool(List.of(reader), WAITING_MAX);

@@ -60,13 +60,13 @@ final class ReadsModelTest {
 
   /// Values of `rowsPerConversation` that make the search for missed events use index lookups, a
   /// mix, or a scan.
-  private static final List<Integer> LOOKS = List.of(0, 20, 1_000_000);
+  private static final List<Integer> LOOKUP_COSTS = List.of(0, 20, 1_000_000);
 
   @TempDir Path directory;
 
   private RandomGenerator random;
   private ChatModel model;
-  private StoreBench bench;
+  private StoreFixture fixture;
   private String where;
 
   @Test
@@ -77,9 +77,9 @@ final class ReadsModelTest {
       // A low limit causes constant merges, and a high one causes none.
       StoreSettings settings =
           new StoreSettings(seed % 2 == 0 ? 16 : 400, 10, 0)
-              .lookingFor(LOOKS.get((int) seed % LOOKS.size()));
-      try (StoreBench opened = new StoreBench(directory.resolve("seed" + seed), settings)) {
-        bench = opened;
+              .withRowsPerConversation(LOOKUP_COSTS.get((int) seed % LOOKUP_COSTS.size()));
+      try (StoreFixture opened = new StoreFixture(directory.resolve("seed" + seed), settings)) {
+        fixture = opened;
         run(seed);
       }
     }
@@ -95,7 +95,7 @@ final class ReadsModelTest {
         checkMissed();
       }
       if (random.nextInt(40) == 0) {
-        bench.reopen();
+        fixture.reopen();
       }
     }
     checkReads();
@@ -107,7 +107,7 @@ final class ReadsModelTest {
   /// a transaction that is not synced. Sometimes a rolled-back transaction comes before.
   private void step(RandomChat chat) {
     if (random.nextInt(10) == 0) {
-      bench.applyAndRollBack(List.of(chat.next(), chat.next()));
+      fixture.applyAndRollBack(List.of(chat.next(), chat.next()));
     }
     List<Command> batch = new ArrayList<>();
     List<ApplyResult> expected = new ArrayList<>();
@@ -119,22 +119,22 @@ final class ReadsModelTest {
     }
     List<ApplyResult> applied;
     if (random.nextBoolean()) {
-      applied = bench.write(batch);
+      applied = fixture.write(batch);
     } else {
-      bench.store.begin();
-      bench.appendCommands(batch);
-      bench.store.commit();
-      bench.store.begin();
-      applied = bench.applyUpTo(bench.appended());
-      bench.store.commit();
+      fixture.store.begin();
+      fixture.appendCommands(batch);
+      fixture.store.commit();
+      fixture.store.begin();
+      applied = fixture.applyUpTo(fixture.appended());
+      fixture.store.commit();
     }
     assertEquals(expected, applied, where);
-    assertEquals(model.lastId(), bench.reads().appliedId(), where);
-    assertEquals(model.state().dedupFreeze(), bench.store.chat().dedupFreeze(), where);
+    assertEquals(model.lastId(), fixture.reads().appliedId(), where);
+    assertEquals(model.state().dedupFreeze(), fixture.store.chat().dedupFreeze(), where);
   }
 
   private void checkReads() {
-    Reads reads = bench.reads();
+    Reads reads = fixture.reads();
     if (model.readers().isEmpty()) {
       return;
     }
@@ -145,7 +145,7 @@ final class ReadsModelTest {
       assertEquals(model.state().account(account), reads.account(account), where);
       assertEquals(model.state().roomsOf(account), reads.roomsOf(account), where);
       assertEquals(model.unreadOf(account), reads.unread(account), where);
-      assertEquals(model.contactsOf(account), reads.talksWith(account, 1_000), where);
+      assertEquals(model.contactsOf(account), reads.directPartners(account, 1_000), where);
       assertEquals(
           model.state().blocked(account), reads.blocked(account).stream().sorted().toList(), where);
       assertEquals(model.state().preferences(account), reads.preferences(account), where);
@@ -188,7 +188,7 @@ final class ReadsModelTest {
   }
 
   private void checkTimelines(long account, int limit) {
-    Reads reads = bench.reads();
+    Reads reads = fixture.reads();
     long ignored = model.readers().getFirst();
     var filter = Optional.of(new TimelineReads.Filter(Set.of(ignored), Map.of()));
     OptionalLong none = OptionalLong.empty();
@@ -226,7 +226,7 @@ final class ReadsModelTest {
     List<ShownMessage> found = new ArrayList<>();
     OptionalLong before = OptionalLong.of(Long.MAX_VALUE);
     while (before.isPresent()) {
-      MentionPage page = bench.reads().mentions(account, unseenOnly, before.getAsLong(), limit());
+      MentionPage page = fixture.reads().mentions(account, unseenOnly, before.getAsLong(), limit());
       assertEquals(model.mentions(account, true).size(), page.unseen().size(), where);
       found.addAll(page.messages());
       before = page.next();
@@ -314,7 +314,7 @@ final class ReadsModelTest {
   }
 
   private void checkHistory(ConversationId conversation) {
-    Reads reads = bench.reads();
+    Reads reads = fixture.reads();
     long account = model.readers().get(random.nextInt(model.readers().size()));
     int last = model.messagesOf(conversation).size();
     assertEquals(last, reads.lastSeq(conversation), where);
@@ -361,7 +361,7 @@ final class ReadsModelTest {
       int lastPart = part;
       boolean more = true;
       while (more) {
-        MissedEvents missed = bench.reads().missed(account, lastId, lastPart, upTo, limit);
+        MissedEvents missed = fixture.reads().missed(account, lastId, lastPart, upTo, limit);
         assertTrue(missed instanceof MissedEvents.Page, where);
         MissedEvents.Page page = (MissedEvents.Page) missed;
         assertTrue(page.events().size() <= limit, where);
@@ -378,20 +378,21 @@ final class ReadsModelTest {
   private void checkState() {
     for (ConversationId conversation : model.readable()) {
       assertEquals(
-          model.state().lastSeq(conversation), bench.store.chat().lastSeq(conversation), where);
+          model.state().lastSeq(conversation), fixture.store.chat().lastSeq(conversation), where);
     }
     long now = model.state().time();
     for (int limit : List.of(1, 50, 10_000)) {
       for (long since : List.of(model.retentionStart(), now - 500, now + 1)) {
         assertEquals(
             newestRequests(model.state(), since, limit),
-            newestRequests(bench.store.chat(), since, limit),
+            newestRequests(fixture.store.chat(), since, limit),
             where);
       }
     }
     for (long room : model.roomIds()) {
-      assertEquals(model.state().ownerCount(room), bench.store.chat().ownerCount(room), where);
-      assertEquals(model.state().successor(room, 2), bench.store.chat().successor(room, 2), where);
+      assertEquals(model.state().ownerCount(room), fixture.store.chat().ownerCount(room), where);
+      assertEquals(
+          model.state().successor(room, 2), fixture.store.chat().successor(room, 2), where);
     }
   }
 

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What a store keeps after a restart, for each kind of change, and what a rollback restores.
 final class SqliteStoreTest {
-  private static final Membership CONFIGURED = StoreBench.membership(0, 3);
+  private static final Membership CONFIGURED = StoreFixture.membership(0, 3);
   private static final ConversationId TALK = ConversationId.direct(1, 2);
   private static final Digest DIGEST = new Digest(-5, 6);
 
@@ -60,7 +60,7 @@ final class SqliteStoreTest {
 
   @BeforeEach
   void open() {
-    store = StoreBench.open(temp.resolve("data"), StoreSettings.defaults());
+    store = StoreFixture.open(temp.resolve("data"), StoreSettings.defaults());
   }
 
   @AfterEach
@@ -77,7 +77,7 @@ final class SqliteStoreTest {
   private void apply(long index, Runnable change) {
     store.begin();
     for (long next = store.storedLog(CONFIGURED).last().index() + 1; next <= index; next++) {
-      StoreBench.append(store, List.of(StoreBench.entry(next, 1, "c" + next)));
+      StoreFixture.append(store, List.of(StoreFixture.entry(next, 1, "c" + next)));
     }
     change.run();
     store.setApplied(index, index, new byte[32]);
@@ -125,7 +125,7 @@ final class SqliteStoreTest {
     String key = store.memberKey();
     reopen();
     assertEquals(key, store.memberKey());
-    try (SqliteStore other = StoreBench.open(temp.resolve("other"), StoreSettings.defaults())) {
+    try (SqliteStore other = StoreFixture.open(temp.resolve("other"), StoreSettings.defaults())) {
       assertNotEquals(key, other.memberKey());
     }
   }
@@ -133,15 +133,15 @@ final class SqliteStoreTest {
   @Test
   void theVoteSurvivesARestart() {
     HardState voted = new HardState(7, Optional.of(new ServerId(4095)));
-    StoreBench.save(store, voted);
+    StoreFixture.save(store, voted);
     reopen();
     assertEquals(voted, store.storedLog(CONFIGURED).hardState());
   }
 
   @Test
   void aHardStateWithoutAVoteReplacesOneWithAVote() {
-    StoreBench.save(store, new HardState(7, Optional.of(new ServerId(2))));
-    StoreBench.save(store, new HardState(8, Optional.empty()));
+    StoreFixture.save(store, new HardState(7, Optional.of(new ServerId(2))));
+    StoreFixture.save(store, new HardState(8, Optional.empty()));
     reopen();
     assertEquals(new HardState(8, Optional.empty()), store.storedLog(CONFIGURED).hardState());
   }
@@ -150,7 +150,8 @@ final class SqliteStoreTest {
   void appliedIndexIdAndDigestSurviveARestart() {
     byte[] digest = new byte[32];
     digest[31] = -1;
-    StoreBench.append(store, List.of(StoreBench.entry(1, 1, "a"), StoreBench.entry(2, 1, "b")));
+    StoreFixture.append(
+        store, List.of(StoreFixture.entry(1, 1, "a"), StoreFixture.entry(2, 1, "b")));
     store.begin();
     long id = EntryId.of(EntryId.firstTermAfter(1), 2);
     store.setApplied(2, id, digest);
@@ -181,9 +182,9 @@ final class SqliteStoreTest {
         1,
         () -> store.chat().addRequest(refused, new Outcome.Rejected(1, RejectionCode.LIMIT, "no")));
     DatabaseCheck.Result here = store.check().run(1);
-    try (SqliteStore other = StoreBench.open(temp.resolve("other"), StoreSettings.defaults())) {
+    try (SqliteStore other = StoreFixture.open(temp.resolve("other"), StoreSettings.defaults())) {
       other.begin();
-      StoreBench.append(other, List.of(StoreBench.entry(1, 1, "c1")));
+      StoreFixture.append(other, List.of(StoreFixture.entry(1, 1, "c1")));
       other.chat().addRequest(refused, new Outcome.Rejected(1, RejectionCode.LIMIT, "not now"));
       other.setApplied(1, 1, new byte[32]);
       other.commit();
@@ -374,7 +375,7 @@ final class SqliteStoreTest {
   void theWriterSeesItsOpenTransactionAndReadersDoNot() {
     apply(1, () -> store.chat().addMessage(message(1, 1, 1, "a")));
     store.begin();
-    StoreBench.append(store, List.of(StoreBench.entry(2, 1, "x")));
+    StoreFixture.append(store, List.of(StoreFixture.entry(2, 1, "x")));
     store.chat().addMessage(message(2, 2, 1, "b"));
     store.setApplied(2, 2, new byte[32]);
     assertEquals(2, store.chat().lastSeq(TALK));
@@ -398,7 +399,7 @@ final class SqliteStoreTest {
 
   private void applyFirstMessage() {
     store.begin();
-    StoreBench.append(store, List.of(StoreBench.entry(1, 1, "x")));
+    StoreFixture.append(store, List.of(StoreFixture.entry(1, 1, "x")));
     store.chat().addMessage(message(1, 1, 1, "q"));
     store.setApplied(1, 1, new byte[32]);
   }
@@ -430,13 +431,13 @@ final class SqliteStoreTest {
   void aPreallocatedWriteAheadLogCountsAsEmpty() throws IOException {
     Path data = temp.resolve("reserved");
     Path wal = data.resolve("holdfast.db-wal");
-    StoreSettings settings = StoreSettings.defaults().reserving(1 << 20);
+    StoreSettings settings = StoreSettings.defaults().withWalReserved(1 << 20);
     for (int start = 1; start <= 2; start++) {
-      try (SqliteStore reserved = StoreBench.open(data, settings)) {
+      try (SqliteStore reserved = StoreFixture.open(data, settings)) {
         assertEquals(1 << 20, Files.size(wal));
         assertEquals(start - 1, reserved.appliedIndex());
         reserved.begin();
-        StoreBench.append(reserved, List.of(StoreBench.entry(start, 1, "x")));
+        StoreFixture.append(reserved, List.of(StoreFixture.entry(start, 1, "x")));
         reserved.setApplied(start, start, new byte[32]);
         reserved.commit();
         assertEquals(1 << 20, Files.size(wal), "the file is overwritten, not extended");
@@ -445,12 +446,14 @@ final class SqliteStoreTest {
   }
 
   private SqliteStore openWithCommitDelay(Path directory) {
-    return StoreBench.open(directory, StoreSettings.defaults().settling(Duration.ofHours(1)));
+    return StoreFixture.open(
+        directory, StoreSettings.defaults().withCommitDelay(Duration.ofHours(1)));
   }
 
   private static void sendFirst(SqliteStore store) {
     store.begin();
-    StoreBench.append(store, List.of(StoreBench.entry(1, 1, "c1"), StoreBench.entry(2, 1, "c2")));
+    StoreFixture.append(
+        store, List.of(StoreFixture.entry(1, 1, "c1"), StoreFixture.entry(2, 1, "c2")));
     store.chat().addMessage(message(1, 1, 1, "a"));
     store.setApplied(1, 1, new byte[32]);
     store.announceApplied();
@@ -482,8 +485,8 @@ final class SqliteStoreTest {
           store.chat().setTime(50);
           store.chat().addMessage(message(1, 1, 1, "a"));
         });
-    StoreBench.append(
-        store, List.of(StoreBench.entry(3, 5, "members 4"), StoreBench.entry(4, 6, "y")));
+    StoreFixture.append(
+        store, List.of(StoreFixture.entry(3, 5, "members 4"), StoreFixture.entry(4, 6, "y")));
     StoredLog before = store.storedLog(CONFIGURED);
     store.begin();
     store.chat().setTime(60);
@@ -513,7 +516,7 @@ final class SqliteStoreTest {
 
   @Test
   void aRestartRecoversTheSavedCommitIndexButNotTheOpenTransaction() {
-    store.save(Optional.empty(), List.of(StoreBench.entry(1, 1, "x")), 1);
+    store.save(Optional.empty(), List.of(StoreFixture.entry(1, 1, "x")), 1);
     store.begin();
     store.setApplied(1, 1, new byte[32]);
     reopen();

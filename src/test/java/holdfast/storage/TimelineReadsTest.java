@@ -40,14 +40,14 @@ final class TimelineReadsTest {
     return TestCommands.send(1, key(ALICE, Optional.empty()), ROOM, "text", parent);
   }
 
-  private void reply(StoreBench bench, int count) {
+  private void reply(StoreFixture fixture, int count) {
     for (int sent = 0; sent < count; sent += BATCH) {
-      bench.write(IntStream.range(0, BATCH).mapToObj(_ -> send(Optional.of(ROOT))).toList());
+      fixture.write(IntStream.range(0, BATCH).mapToObj(_ -> send(Optional.of(ROOT))).toList());
     }
   }
 
-  private static TimelinePage page(StoreBench bench, OptionalLong before) {
-    return bench.reads().timeline(ALICE, ROOM, before, OptionalLong.empty(), 50);
+  private static TimelinePage page(StoreFixture fixture, OptionalLong before) {
+    return fixture.reads().timeline(ALICE, ROOM, before, OptionalLong.empty(), 50);
   }
 
   private static List<Long> seqs(TimelinePage page) {
@@ -57,24 +57,24 @@ final class TimelineReadsTest {
   @Tag("slow")
   @Test
   void oneReadSkipsThousandsOfRepliesAndReturnsACursorAtItsLimit(@TempDir Path directory) {
-    try (StoreBench bench = new StoreBench(directory)) {
-      bench.write(TestCommands.register(1, key(0, Optional.of("alice")), "hash"));
-      bench.write(new Command.CreateRoom(1, key(ALICE, Optional.empty()), "#r", "", false));
-      bench.write(send(Optional.empty()));
-      reply(bench, 5_000);
-      assertEquals(List.of(1L), seqs(page(bench, OptionalLong.empty())));
+    try (StoreFixture fixture = new StoreFixture(directory)) {
+      fixture.write(TestCommands.register(1, key(0, Optional.of("alice")), "hash"));
+      fixture.write(new Command.CreateRoom(1, key(ALICE, Optional.empty()), "#r", "", false));
+      fixture.write(send(Optional.empty()));
+      reply(fixture, 5_000);
+      assertEquals(List.of(1L), seqs(page(fixture, OptionalLong.empty())));
 
-      reply(bench, 17_000);
-      TimelinePage first = page(bench, OptionalLong.empty());
+      reply(fixture, 17_000);
+      TimelinePage first = page(fixture, OptionalLong.empty());
       assertEquals(List.of(), seqs(first));
       assertTrue(first.messages().more());
-      TimelinePage second = page(bench, OptionalLong.of(first.next().orElseThrow()));
+      TimelinePage second = page(fixture, OptionalLong.of(first.next().orElseThrow()));
       assertEquals(List.of(1L), seqs(second));
       assertFalse(second.messages().more());
 
       var marked = Optional.of(new TimelineReads.Filter(Set.of(), Map.of(ROOM, 1L)));
       ConversationRow row =
-          bench.reads().conversations(ALICE, Optional.empty(), 1, marked).items().getFirst();
+          fixture.reads().conversations(ALICE, Optional.empty(), 1, marked).items().getFirst();
       assertEquals(Optional.of(List.of()), row.unreadSeqs());
       assertTrue(row.unsearchedSeq().isPresent());
     }

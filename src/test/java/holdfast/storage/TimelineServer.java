@@ -57,7 +57,7 @@ public final class TimelineServer implements AutoCloseable {
     } catch (StoreException e) {
       fail("cannot open the store", e);
     }
-    machine = new ChatMachine(store.chat(), StoreBench.LIMITS);
+    machine = new ChatMachine(store.chat(), StoreFixture.LIMITS);
   }
 
   static Membership membership() {
@@ -115,7 +115,7 @@ public final class TimelineServer implements AutoCloseable {
   }
 
   /// Writes a command and returns the id of what it created.
-  public long made(long term, Command command) {
+  public long create(long term, Command command) {
     return write(term, command).getLast().outcome().id();
   }
 
@@ -142,7 +142,7 @@ public final class TimelineServer implements AutoCloseable {
   /// applied index, in the open transaction.
   public List<ApplyResult> follow(TimelineServer primary) {
     if (lastIndex() < primary.lastIndex()) {
-      StoreBench.append(store, primary.log(lastIndex() + 1));
+      StoreFixture.append(store, primary.log(lastIndex() + 1));
     }
     return apply(primary.store.appliedIndex());
   }
@@ -157,7 +157,7 @@ public final class TimelineServer implements AutoCloseable {
 
   public void rollback() {
     store.rollback();
-    machine = new ChatMachine(store.chat(), StoreBench.LIMITS);
+    machine = new ChatMachine(store.chat(), StoreFixture.LIMITS);
   }
 
   /// Compacts the applied log up to `index`, as far as whole steps allow.
@@ -170,11 +170,11 @@ public final class TimelineServer implements AutoCloseable {
   /// Receives a snapshot of the other server, and schedules it for installation. Returns its
   /// position.
   public LogPosition receive(TimelineServer from) throws Exception {
-    return receive(SnapshotCourier.snapshotOf(from.store, true));
+    return receive(SnapshotTransfer.snapshotOf(from.store, true));
   }
 
   public LogPosition receive(List<SnapshotPart> snapshot) throws Exception {
-    return SnapshotCourier.receive(store, snapshot);
+    return SnapshotTransfer.receive(store, snapshot);
   }
 
   /// Receives a snapshot, and restarts to install it.
@@ -185,10 +185,10 @@ public final class TimelineServer implements AutoCloseable {
 
   /// Returns the rescued writes that are waiting to be resubmitted, in order.
   public List<RescuedCommand> waiting() {
-    if (store.rescue().waiting() == 0) {
+    if (store.rescuedWrites().waiting() == 0) {
       return List.of();
     }
-    try (Sqlite rows = Sqlite.openToRead(directory.resolve("rescued.db"), 100)) {
+    try (Sqlite rows = Sqlite.openQueryOnly(directory.resolve("rescued.db"), 100)) {
       List<RescuedCommand> found =
           rows.query(
                   "SELECT position, old_id, first, command, since FROM rescued WHERE done = 0 ORDER BY 1")
@@ -199,21 +199,21 @@ public final class TimelineServer implements AutoCloseable {
                       row.getLong(3),
                       CODEC.writeOf(row.getBytes(4)).orElseThrow(),
                       row.getLong(5)));
-      assertEquals(found.size(), store.rescue().waiting());
-      assertEquals(found.getFirst(), store.rescue().next().orElseThrow());
+      assertEquals(found.size(), store.rescuedWrites().waiting());
+      assertEquals(found.getFirst(), store.rescuedWrites().next().orElseThrow());
       return found;
     }
   }
 
   /// Submits one rescued write through the primary, applies it here and marks it as done. Returns
   /// its outcome, or empty if it could not be translated.
-  public Optional<Outcome> bringIn(TimelineServer primary, long term) {
-    SqliteRescuedWrites rescuedWrites = store.rescue();
+  public Optional<Outcome> resubmitNext(TimelineServer primary, long term) {
+    SqliteRescuedWrites rescuedWrites = store.rescuedWrites();
     RescuedCommand rescued = rescuedWrites.next().orElseThrow();
     Optional<Command.Write> write = rescuedWrites.translated(rescued, machine);
     if (write.isEmpty()) {
       store.begin();
-      rescuedWrites.unreplayable(rescued.position(), SqliteRescuedWrites.NAMES_WHAT_IS_NOT_THERE);
+      rescuedWrites.unreplayable(rescued.position(), SqliteRescuedWrites.UNTRANSLATABLE);
       store.commit();
       return Optional.empty();
     }
@@ -223,7 +223,7 @@ public final class TimelineServer implements AutoCloseable {
     if (outcome instanceof Outcome.Rejected(long _, var _, String message)) {
       rescuedWrites.unreplayable(rescued.position(), message);
     } else {
-      rescuedWrites.settled(rescued.position());
+      rescuedWrites.markApplied(rescued.position());
     }
     store.commit();
     return Optional.of(outcome);

@@ -164,7 +164,7 @@ final class SchemaMigration {
   private void beginSnapshot() throws Exception {
     servers.narrow(LATE, LINK_BYTES_PER_SECOND);
     start(LATE, oldJar);
-    Path arriving = DataDirectory.besides(servers.directory(LATE).resolve(ARRIVING), "-wal");
+    Path arriving = DataDirectory.withSuffix(servers.directory(LATE).resolve(ARRIVING), "-wal");
     ServerProcesses.await("a part of the snapshot", () -> Files.size(arriving) > 1 << 20);
     stop(LATE);
     assertFalse(servers.logText(LATE).contains("snapshot complete"));
@@ -328,7 +328,7 @@ final class SchemaMigration {
   }
 
   private long number(int number, String sql) {
-    try (Sqlite database = Sqlite.openUntouched(database(number), 1_024)) {
+    try (Sqlite database = Sqlite.openReadOnly(database(number), 1_024)) {
       return database.number(sql);
     }
   }

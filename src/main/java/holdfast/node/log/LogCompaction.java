@@ -68,13 +68,13 @@ public final class LogCompaction {
   /// 8). Computed at each call: while writes are refused for this reason, no step runs that would
   /// update a stored result.
   public boolean isFull() {
-    return store.logBytesSinceHeld() > keepBytes;
+    return store.logBytesSinceFreeze() > keepBytes;
   }
 
   /// Deletes what may be deleted, if a check is due. Only whole files are deleted, so a log that
   /// was too long once stays a little longer than `log.keep`, and still has old entries to delete.
   public void run(Replica replica) {
-    store.damagedUpTo().ifPresent(last -> dropDamaged(replica, last));
+    store.corruptUpTo().ifPresent(last -> dropDamaged(replica, last));
     long now = nanoTime.getAsLong();
     if (store.logBytes() > keepBytes && now - lengthCheckNanos >= 0) {
       lengthCheckNanos = now + PAUSE_NANOS;
@@ -152,7 +152,7 @@ public final class LogCompaction {
       }
       return false;
     } catch (DiskFailedException e) {
-      if (e.damagedFile().isEmpty()) {
+      if (e.corruptFile().isEmpty()) {
         throw e;
       }
       return true;

@@ -4,7 +4,7 @@ import holdfast.node.host.Workers;
 import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.index.IndexDamage;
+import holdfast.storage.index.IndexCorruption;
 import holdfast.storage.snapshot.DatabaseTrust;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +31,7 @@ public final class IndexRepair implements Workers.Work {
 
   private final ServerId self;
   private final SqliteStore store;
-  private final IndexDamage damage;
+  private final IndexCorruption damage;
   private final DatabaseTrust trust;
   private final Duration delay;
   private final Runnable restartIfSpare;
@@ -52,7 +52,7 @@ public final class IndexRepair implements Workers.Work {
   public IndexRepair(ServerId self, SqliteStore store, Duration delay, Runnable restartIfSpare) {
     this.self = self;
     this.store = store;
-    this.damage = store.indexDamage();
+    this.damage = store.indexCorruption();
     this.trust = store.trust();
     this.delay = delay;
     this.restartIfSpare = restartIfSpare;
@@ -64,7 +64,7 @@ public final class IndexRepair implements Workers.Work {
       awaitConfirmation();
     }
     // A database that is known to be damaged gets a snapshot, and new indexes with it.
-    if ((isConfirmed || store.isSearchIndexLost()) && trust.damage().isEmpty()) {
+    if ((isConfirmed || store.isSearchIndexLost()) && trust.corruption().isEmpty()) {
       if (!hasWaited) {
         hasWaited = true;
         return delay.toNanos();
@@ -98,7 +98,7 @@ public final class IndexRepair implements Workers.Work {
     Optional<Path> restoreFrom = isAlone ? Optional.of(store.main.file()) : Optional.empty();
     damage
         .fault()
-        .filter(_ -> !isConfirmed && trust.damage().isEmpty())
+        .filter(_ -> !isConfirmed && trust.corruption().isEmpty())
         .map(fault -> new Condition.IndexMismatch(self, fault, restoreFrom))
         .ifPresent(warnings::add);
     return warnings;

@@ -79,7 +79,7 @@ public final class Scrubber {
   /// The last question that this process has begun to answer.
   private Optional<ScrubAsk> answered = Optional.empty();
 
-  /// This server's `DatabaseTrust.openRequest` when the last round began.
+  /// This server's `DatabaseTrust.pendingRequest` when the last round began.
   private long coveredRequest;
 
   /// The term in which this server was primary last; the following fields belong to it.
@@ -168,9 +168,9 @@ public final class Scrubber {
     answered = Optional.of(ask);
     if (ask.table().equals(SnapshotTables.ALL.getFirst())
         && Long.parseLong(ask.from()) == Long.MIN_VALUE) {
-      coveredRequest = trust().openRequest();
+      coveredRequest = trust().pendingRequest();
     }
-    if (trust().damage().isPresent()) {
+    if (trust().corruption().isPresent()) {
       send(question.from(), damagedReply(ask));
     } else {
       reader.begin(question);
@@ -217,8 +217,8 @@ public final class Scrubber {
     }
     answered = Optional.empty();
     if (digests.outvoted().contains(self)) {
-      trust().markDamaged("its rows differ from the majority's");
-    } else if (digests.isSelfConfirmed() && trust().damage().isEmpty()) {
+      trust().markCorrupt("its rows differ from the majority's");
+    } else if (digests.isSelfConfirmed() && trust().corruption().isEmpty()) {
       reader.confirm(coveredRequest);
     }
   }
@@ -227,9 +227,9 @@ public final class Scrubber {
   /// differs from that one and no majority decides. Returns whether it is damaged now.
   public boolean yieldTo(ServerId chosen) {
     if (digests.disputes(chosen)) {
-      trust().markDamaged("an operator chose the rows of server " + chosen);
+      trust().markCorrupt("an operator chose the rows of server " + chosen);
     }
-    return trust().damage().isPresent();
+    return trust().corruption().isPresent();
   }
 
   DatabaseTrust trust() {
@@ -296,7 +296,7 @@ public final class Scrubber {
       requests.clear();
       dueNanos = nowNanos + settings.delay().toNanos();
     }
-    onRequest(self, trust().openRequest());
+    onRequest(self, trust().pendingRequest());
     if (round.isEmpty() && (isWanted || nowNanos - dueNanos >= 0)) {
       round = Optional.of(new Round(nowNanos));
       isWanted = false;
@@ -580,8 +580,8 @@ public final class Scrubber {
     /// Only damage is an answer. Any other failure says nothing about the rows.
     private Optional<ScrubReply> onFailure(ScrubAsk ask, RuntimeException cause) {
       log.warn("scrub: cannot read table {}: {}", ask.table(), cause.getMessage());
-      if (cause instanceof DiskFailedException failed && failed.damagedFile().isPresent()) {
-        database.trust().markDamaged("table %s cannot be read".formatted(ask.table()));
+      if (cause instanceof DiskFailedException failed && failed.corruptFile().isPresent()) {
+        database.trust().markCorrupt("table %s cannot be read".formatted(ask.table()));
         return Optional.of(damagedReply(ask));
       }
       return Optional.empty();

@@ -153,7 +153,8 @@ public final class SnapshotManager {
   public PeerFrame.Corruption doubt() {
     return scrubber
         .map(Scrubber::trust)
-        .map(trust -> new PeerFrame.Corruption(trust.damage().isPresent(), trust.openRequest()))
+        .map(trust ->
+            new PeerFrame.Corruption(trust.corruption().isPresent(), trust.pendingRequest()))
         .orElse(PeerFrame.Corruption.NONE);
   }
 
@@ -392,7 +393,7 @@ public final class SnapshotManager {
         .filter(s -> nanoTime.getAsLong() - s.sinceNanos() < STANDSTILL_NANOS_MAX)
         .isEmpty()) {
       boolean continues =
-          cursor.canBeContinuedBy(store.memberKey(), replica.term(), applier::digestAt)
+          cursor.canBeResumedBy(store.memberKey(), replica.term(), applier::digestAt)
               && !isFromDamagedServer(cursor);
       current.transfer().onRequest(reached, continues);
       current.worker().wake();
@@ -408,7 +409,7 @@ public final class SnapshotManager {
   /// The warnings for STATUS and the log.
   public List<Condition> warnings() {
     List<Condition> warnings = new ArrayList<>();
-    scrubber.flatMap(one -> one.trust().damage()).map(this::damaged).ifPresent(warnings::add);
+    scrubber.flatMap(one -> one.trust().corruption()).map(this::damaged).ifPresent(warnings::add);
     sending.ifPresent(current -> warnings.add(progress(current.transfer())));
     if (replica.role() == Role.PRIMARY) {
       digests.warning().ifPresent(warnings::add);

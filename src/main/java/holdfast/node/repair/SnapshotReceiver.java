@@ -96,7 +96,7 @@ final class SnapshotReceiver implements Workers.Work {
     Received received = frames.poll();
     try {
       if (received == null) {
-        snapshots.yieldRoom();
+        snapshots.releaseSpace();
         onSilence();
         return ROOM_CHECK_NANOS;
       }

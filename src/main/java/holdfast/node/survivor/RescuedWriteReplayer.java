@@ -95,7 +95,7 @@ public final class RescuedWriteReplayer {
     current.ifPresent(row -> {
       Optional<Command.Write> command = rescue.translated(row, machine.get());
       if (command.isEmpty()) {
-        finish(row, Optional.of(SqliteRescuedWrites.NAMES_WHAT_IS_NOT_THERE));
+        finish(row, Optional.of(SqliteRescuedWrites.UNTRANSLATABLE));
       } else {
         submit(row, command.get());
       }
@@ -186,7 +186,7 @@ public final class RescuedWriteReplayer {
     finished.ifPresent(this::write);
     finished = Optional.empty();
     while (!deletions.isEmpty()) {
-      rescue.forget(deletions.getFirst().upTo());
+      rescue.deleteUnreplayable(deletions.getFirst().upTo());
       deletions.removeFirst().done().complete(null);
     }
   }
@@ -195,7 +195,7 @@ public final class RescuedWriteReplayer {
     if (done.refusal().isPresent()) {
       rescue.unreplayable(done.position(), done.refusal().get());
     } else {
-      rescue.settled(done.position());
+      rescue.markApplied(done.position());
     }
     if (rescue.waiting() == 0) {
       log.info(

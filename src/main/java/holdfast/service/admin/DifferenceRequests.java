@@ -80,7 +80,7 @@ final class DifferenceRequests {
 
   private void clearCorruption() throws RequestRejectedException {
     try {
-      store.trust().clearDamage();
+      store.trust().clearCorruption();
     } catch (IOException e) {
       throw new RequestRejectedException(
           ErrorCode.INTERNAL, "cannot accept the database: " + FileOwner.describe(e));

@@ -137,7 +137,8 @@ final class FileRequests {
         reads
             .message(held.message())
             .map(Message::conversation)
-            .filter(conversation -> by == UserRequests.OPERATOR || reads.isParty(by, conversation));
+            .filter(conversation ->
+                by == UserRequests.OPERATOR || reads.isParticipant(by, conversation));
     long viewer = by == UserRequests.OPERATOR ? held.account() : by;
     return new OkPayload.StoredFileInfo(
         held.file().content().id(),

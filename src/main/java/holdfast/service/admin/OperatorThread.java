@@ -51,7 +51,7 @@ final class OperatorThread {
           new RequestRejectedException(ErrorCode.DISK_FULL, "disk full: " + e.getMessage());
       case RejectedReadException e -> new RequestRejectedException(ErrorCode.BUSY, e.getMessage());
       case IOException e -> unreadable(e);
-      case DiskFailedException e when e.damagedFile().isPresent() ->
+      case DiskFailedException e when e.corruptFile().isPresent() ->
           new RequestRejectedException(
               ErrorCode.INTERNAL, "cannot read the database: " + e.getMessage());
       case DiskFailedException e -> unreadable(e);

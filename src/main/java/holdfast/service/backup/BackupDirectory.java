@@ -111,7 +111,7 @@ final class BackupDirectory {
   /// directory share. Renames the backup if it is then complete. Returns the number of files still
   /// missing.
   int complete(Backup backup, FileDirectory uploads, long reserveBytes) throws IOException {
-    List<StoredFile> named = BackupFiles.namedBy(backup.file());
+    List<StoredFile> named = BackupFiles.referencedBy(backup.file());
     int missing =
         BackupFiles.collect(named, List.of(uploads), FileDirectory.in(directory), reserveBytes)
             .size();
@@ -164,7 +164,7 @@ final class BackupDirectory {
   }
 
   private static boolean hasOwnFiles(Path backup) {
-    return Files.isDirectory(BackupFiles.beside(backup).folder());
+    return Files.isDirectory(BackupFiles.beside(backup).root());
   }
 
   /// Returns the daily backups, except those that were taken from another cluster of the same name.

@@ -1,7 +1,7 @@
 package holdfast.service.backup;
 
 import holdfast.storage.sqlite.DataDirectory;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.util.Disks;
 import java.io.File;
 import java.io.IOException;
@@ -32,7 +32,7 @@ record BackupSpace(long databaseBytes, long diskBytes, long freeBytes, boolean i
   /// twice the database, which the server needs to rebuild its indexes or to receive a snapshot.
   long reserveBytes() {
     long forServer = Math.min(GROWTH_BYTES_MAX, diskBytes / 10) + 2 * databaseBytes;
-    return SpareRoom.RESERVE_BYTES + (isDataDisk ? forServer : 0);
+    return SpareSpace.RESERVE_BYTES + (isDataDisk ? forServer : 0);
   }
 
   /// Returns the free space that is required to start a backup.

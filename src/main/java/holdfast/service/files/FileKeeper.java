@@ -212,7 +212,7 @@ final class FileKeeper implements Workers.Work {
       verified.add(file);
       return true;
     }
-    if (directory.markDamaged(file)) {
+    if (directory.markCorrupt(file)) {
       log.warn("{} is corrupt: fetching it from another server", directory.path(file));
       dirty.add(FileDirectory.shardOf(file.id()));
     }
@@ -292,7 +292,7 @@ final class FileKeeper implements Workers.Work {
       }
       failureLog
           .next(System.nanoTime())
-          .ifPresent(more -> log.warn("cannot maintain {}{}", directory.folder(), more, e));
+          .ifPresent(more -> log.warn("cannot maintain {}{}", directory.root(), more, e));
       close();
       return FAILURE_BACKOFF_NANOS;
     }
@@ -518,7 +518,7 @@ final class FileKeeper implements Workers.Work {
   private boolean isExpired(StoredFile file) {
     return isDue(unsent.getOrDefault(file, System.nanoTime()) + leaseNanos())
         && directory
-            .written(file)
+            .lastModified(file)
             .plus(settings.unsentRetention())
             .isBefore(settings.clock().instant());
   }
@@ -635,7 +635,7 @@ final class FileKeeper implements Workers.Work {
     /// The sources that have no intact copy.
     private final Set<ServerId> withoutCopy = new HashSet<>();
 
-    private FileDirectory.Draft draft = directory.draft();
+    private FileDirectory.PartialFile draft = directory.createPartial();
     private int pieceBytes = PIECE_BYTES_MIN;
     private long fastestNanos = Long.MAX_VALUE;
 
@@ -670,7 +670,7 @@ final class FileKeeper implements Workers.Work {
       }
       log.warn("file {} from server {} has the wrong SHA-256", file.id(), sources.element());
       draft.discard();
-      draft = directory.draft();
+      draft = directory.createPartial();
       return nextSource();
     }
 

@@ -165,7 +165,7 @@ public final class FileService {
 
   /// Starts the keeper's thread. Call it before clients can connect.
   public void start() throws IOException {
-    directory.deleteDrafts();
+    directory.deletePartialFiles();
     if (!directory.shards().isEmpty()) {
       views.files().onFileSeen();
     }
@@ -361,7 +361,7 @@ public final class FileService {
   }
 
   private RequestRejectedException diskFailure(IOException e) {
-    log.warn("cannot store a file in {}: {}", directory.folder(), FileOwner.describe(e));
+    log.warn("cannot store a file in {}: {}", directory.root(), FileOwner.describe(e));
     return new RequestRejectedException(
         ErrorCode.INTERNAL, "the file cannot be stored; see the server log");
   }

@@ -64,11 +64,11 @@ final class Uploads {
   private static final class Upload {
     final Account account;
     final long size;
-    final FileDirectory.Draft draft;
+    final FileDirectory.PartialFile draft;
     volatile long activeNanos = System.nanoTime();
     volatile long arrivedBytes;
 
-    Upload(Account account, long size, FileDirectory.Draft draft) {
+    Upload(Account account, long size, FileDirectory.PartialFile draft) {
       this.account = account;
       this.size = size;
       this.draft = draft;
@@ -122,7 +122,7 @@ final class Uploads {
 
   private Progress append(Key key, Upload upload, long at, byte[] piece) throws IOException {
     synchronized (upload) {
-      FileDirectory.Draft draft = upload.draft;
+      FileDirectory.PartialFile draft = upload.draft;
       upload.activeNanos = System.nanoTime();
       if (!upload.equals(uploads.get(key))) {
         // The upload was completed or cancelled meanwhile. The next request finds out which.
@@ -176,7 +176,7 @@ final class Uploads {
         if (!isImported) {
           checkQuotas(account, usage, unsent, StoredFile.charge(size));
         }
-        upload = new Upload(account, size, directory.draft());
+        upload = new Upload(account, size, directory.createPartial());
         uploads.put(key, upload);
       }
       return upload;
@@ -245,7 +245,7 @@ final class Uploads {
     Instant recent = settings.clock().instant().minus(settings.unsentRetention());
     Pending older = new Pending();
     unsent.forEach(
-        file -> (directory.written(file).isAfter(recent) ? own : older).add(file.size()));
+        file -> (directory.lastModified(file).isAfter(recent) ? own : older).add(file.size()));
     long share = Math.min(settings.limitBytes() / ACCOUNT_SHARE, freeBytes(account));
     rejectIf(
         usage.stored() + older.bytes + own.bytes + bytes > share,

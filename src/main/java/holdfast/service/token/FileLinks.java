@@ -150,7 +150,8 @@ public final class FileLinks {
             .isPresent();
     return reads
         .messageWithFile(claims.file())
-        .filter(message -> isSignedIn && reads.isParty(claims.account(), message.conversation()))
+        .filter(
+            message -> isSignedIn && reads.isParticipant(claims.account(), message.conversation()))
         .flatMap(message ->
             message.files().stream()
                 .flatMap(attachment -> named(attachment, claims.file(), message.time()).stream())

@@ -46,9 +46,9 @@ public final class BackupContent implements AutoCloseable {
   /// @throws StoreException if the file is not a backup
   public static BackupContent open(Path file) throws IOException, StoreException {
     if (Schema.MAIN.versionInHeader(file).isEmpty()) {
-      throw StoreException.refused(file + " is not a backup of this or an earlier version");
+      throw StoreException.rejected(file + " is not a backup of this or an earlier version");
     }
-    return new BackupContent(Sqlite.openUntouched(file, CACHE_KIB));
+    return new BackupContent(Sqlite.openReadOnly(file, CACHE_KIB));
   }
 
   /// Returns all accounts, ordered by name.

@@ -61,6 +61,6 @@ public final class VerifiedMessages {
   }
 
   void report(ConversationId conversation, long seq) {
-    index.damage().reportDisagreement(conversation.low(), conversation.high(), seq);
+    index.corruption().reportDisagreement(conversation.low(), conversation.high(), seq);
   }
 }

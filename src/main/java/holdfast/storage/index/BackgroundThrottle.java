@@ -15,80 +15,80 @@ import java.util.function.LongSupplier;
 /// Not thread-safe.
 final class BackgroundThrottle {
   /// The length of a pause on a nearly idle server, as a multiple of the preceding work.
-  static final int CALM = 1;
+  static final int IDLE_FACTOR = 1;
 
   /// The pause factor on a server with moderate write load.
-  static final int WRITING = 25;
+  static final int MODERATE_FACTOR = 25;
 
   /// The pause factor on a server with heavy write load.
-  static final int FLOODED = 40;
+  static final int HEAVY_FACTOR = 40;
 
   /// The number of new rows per second at which the load counts as moderate.
-  static final int WRITING_ROWS = 100;
+  static final int MODERATE_ROWS_PER_SECOND = 100;
 
   /// The number of new rows per second at which the load counts as heavy.
-  static final int FLOODED_ROWS = 4_000;
+  static final int HEAVY_ROWS_PER_SECOND = 4_000;
 
   /// The length of one time slice, if the work can be interrupted that often.
-  static final long PIECE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
+  static final long SLICE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
   /// The most that one slice counts as work. If it took longer, the process was suspended or the
   /// disk hung.
   static final long WORK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// How often the rate of new rows is measured.
-  static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  static final long SAMPLE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final double SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final LongSupplier rowsEver;
+  private final LongSupplier rowCounter;
   private final LongSupplier nanoTime;
-  private final LongConsumer rest;
-  private int factor = CALM;
+  private final LongConsumer sleep;
+  private int factor = IDLE_FACTOR;
   private long rows;
-  private long lookedAtNanos;
-  private long pieceBegunNanos;
+  private long sampledAtNanos;
+  private long sliceStartNanos;
 
   /// @param rowCounter a counter that increases by one with each new row
   /// @param nanoTime the clock
   /// @param sleep sleeps for the given number of nanoseconds
-  BackgroundThrottle(LongSupplier rowsEver, LongSupplier nanoTime, LongConsumer rest) {
-    this.rowsEver = rowsEver;
+  BackgroundThrottle(LongSupplier rowCounter, LongSupplier nanoTime, LongConsumer sleep) {
+    this.rowCounter = rowCounter;
     this.nanoTime = nanoTime;
-    this.rest = rest;
-    rows = rowsEver.getAsLong();
-    lookedAtNanos = nanoTime.getAsLong();
-    pieceBegunNanos = lookedAtNanos;
+    this.sleep = sleep;
+    rows = rowCounter.getAsLong();
+    sampledAtNanos = nanoTime.getAsLong();
+    sliceStartNanos = sampledAtNanos;
   }
 
   /// Begins a time slice. The time since the last pause does not count as work.
   void begin() {
-    pieceBegunNanos = nanoTime.getAsLong();
+    sliceStartNanos = nanoTime.getAsLong();
   }
 
   /// Pauses if the time slice is used up. Call it wherever the work can be interrupted.
-  void breathe() {
-    if (nanoTime.getAsLong() - pieceBegunNanos >= PIECE_NANOS) {
-      rest.accept(restNanos());
-      pieceBegunNanos = nanoTime.getAsLong();
+  void pauseIfDue() {
+    if (nanoTime.getAsLong() - sliceStartNanos >= SLICE_NANOS) {
+      sleep.accept(pauseNanos());
+      sliceStartNanos = nanoTime.getAsLong();
     }
   }
 
   /// Returns how long to pause after the time slice that has just ended.
-  long restNanos() {
+  long pauseNanos() {
     long now = nanoTime.getAsLong();
-    if (now - lookedAtNanos >= LOOK_NANOS) {
-      look(now);
+    if (now - sampledAtNanos >= SAMPLE_INTERVAL_NANOS) {
+      sampleRate(now);
     }
-    return Math.min(now - pieceBegunNanos, WORK_NANOS_MAX) * factor;
+    return Math.min(now - sliceStartNanos, WORK_NANOS_MAX) * factor;
   }
 
-  private void look(long now) {
-    long ever = rowsEver.getAsLong();
-    double rowsPerSecond = (ever - rows) * SECOND_NANOS / (now - lookedAtNanos);
-    rows = ever;
-    lookedAtNanos = now;
-    int unlessFlooded = rowsPerSecond < WRITING_ROWS ? CALM : WRITING;
-    factor = rowsPerSecond < FLOODED_ROWS ? unlessFlooded : FLOODED;
+  private void sampleRate(long now) {
+    long total = rowCounter.getAsLong();
+    double rowsPerSecond = (total - rows) * SECOND_NANOS / (now - sampledAtNanos);
+    rows = total;
+    sampledAtNanos = now;
+    int lightFactor = rowsPerSecond < MODERATE_ROWS_PER_SECOND ? IDLE_FACTOR : MODERATE_FACTOR;
+    factor = rowsPerSecond < HEAVY_ROWS_PER_SECOND ? lightFactor : HEAVY_FACTOR;
   }
 }

@@ -50,7 +50,7 @@ public final class ConversationIndex {
 
   private final Sqlite main;
   private final int tableWeightMax;
-  private final IndexDamage damage;
+  private final IndexCorruption corruption;
 
   /// Replaced between transactions, once `older` is merged and committed.
   private volatile Memtables memtables = new Memtables(new Memtable(), 0, new Memtable());
@@ -74,7 +74,7 @@ public final class ConversationIndex {
   private ConversationIndex(Sqlite main, int weightMax) {
     this.main = main;
     tableWeightMax = weightMax / 2;
-    damage = new IndexDamage(main.file());
+    corruption = new IndexCorruption(main.file());
   }
 
   /// Opens the index, and adds the rows after its merge point. In a restored database, those are
@@ -111,7 +111,7 @@ public final class ConversationIndex {
             "row %d exists, but the last applied id is %d".formatted(lastId, appliedId));
       }
       beforeStep.run();
-      main.inTransaction(() -> added.forEach(this::addAgain));
+      main.inTransaction(() -> added.forEach(this::reindex));
       committed();
       if (main.checkpoint(Sqlite.CheckpointMode.NOOP).pages() > LOAD_WAL_PAGES_MAX) {
         main.checkpoint(Sqlite.CheckpointMode.PASSIVE);
@@ -168,7 +168,7 @@ public final class ConversationIndex {
 
   /// Indexes a row at startup. The row may already be merged, or may follow messages that have
   /// since been purged. Any other unexpected seq is corruption, which must not get into the index.
-  private void addAgain(Stored row) {
+  private void reindex(Stored row) {
     ConversationId conversation = row.conversation;
     new ReplyIndex(main).add(conversation, row.seq, row.replyToSeq, row.account, row.broadcast);
     long lastSeq = rows().lastSeq(conversation);
@@ -292,12 +292,12 @@ public final class ConversationIndex {
 
   /// Returns the index as the writer sees it, including its open transaction.
   public IndexRows rows() {
-    return new IndexRows(main, memtables.older, memtables.filling, Long.MAX_VALUE, damage);
+    return new IndexRows(main, memtables.older, memtables.filling, Long.MAX_VALUE, corruption);
   }
 
   /// Returns what is known about corruption of this database's indexes. Thread-safe.
-  public IndexDamage damage() {
-    return damage;
+  public IndexCorruption corruption() {
+    return corruption;
   }
 
   /// Runs `work` in one read transaction of `reader`. Thread-safe. Retries if the memtables were
@@ -312,7 +312,8 @@ public final class ConversationIndex {
             long appliedId = reader.query("SELECT applied_id FROM state").number();
             return seen.equals(memtables)
                 ? Optional.of(
-                    work.apply(new IndexRows(reader, seen.older, seen.filling, appliedId, damage)))
+                    work.apply(
+                        new IndexRows(reader, seen.older, seen.filling, appliedId, corruption)))
                 : Optional.empty();
           });
     }

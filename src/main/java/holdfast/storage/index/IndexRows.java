@@ -15,22 +15,23 @@ public final class IndexRows {
   private final Memtable older;
   private final Memtable filling;
   private final long upToId;
-  private final IndexDamage damage;
+  private final IndexCorruption corruption;
 
   /// The newest message of a conversation.
   public record Head(long lastSeq, long lastId) {}
 
-  IndexRows(Sqlite main, Memtable older, Memtable filling, long upToId, IndexDamage damage) {
+  IndexRows(
+      Sqlite main, Memtable older, Memtable filling, long upToId, IndexCorruption corruption) {
     this.main = main;
     this.older = older;
     this.filling = filling;
     this.upToId = upToId;
-    this.damage = damage;
+    this.corruption = corruption;
   }
 
   /// Returns the object to notify if a lookup disagrees with the rows.
-  public IndexDamage damage() {
-    return damage;
+  public IndexCorruption corruption() {
+    return corruption;
   }
 
   public Optional<Head> head(ConversationId conversation) {

@@ -60,9 +60,9 @@ final class Memtable {
     }
 
     private Run plus(long id) {
-      long[] room = count == ids.length ? Arrays.copyOf(ids, 2 * count) : ids;
-      room[count] = id;
-      return new Run(firstSeq, count + 1, room);
+      long[] grown = count == ids.length ? Arrays.copyOf(ids, 2 * count) : ids;
+      grown[count] = id;
+      return new Run(firstSeq, count + 1, grown);
     }
 
     private Run upTo(long id) {

@@ -109,12 +109,12 @@ public final class ReplyIndex {
   /// Returns the seq of each sender's last reply, in descending order. Considers only the thread's
   /// newest `window` replies.
   public List<Long> lastOfEachSender(
-      ConversationId conversation, long root, int among, int sendersMax) {
+      ConversationId conversation, long root, int window, int sendersMax) {
     return main.query(
             "SELECT max(seq) FROM (SELECT seq, sender"
                 + OF_THREAD
                 + " ORDER BY seq DESC LIMIT ?4) GROUP BY sender ORDER BY 1 DESC LIMIT ?5")
-        .with(conversation.low(), conversation.high(), root, among, sendersMax)
+        .with(conversation.low(), conversation.high(), root, window, sendersMax)
         .list(row -> row.getLong(1));
   }
 

@@ -37,7 +37,7 @@ public final class SearchCheck {
         // The next startup rebuilds it.
         return;
       }
-      long begunNanos = System.nanoTime();
+      long startNanos = System.nanoTime();
       words.run("CREATE VIRTUAL TABLE temp.terms USING fts5vocab(main, message_words, instance)");
       words.run("BEGIN");
       long searched = words.number("SELECT id FROM searched");
@@ -50,11 +50,11 @@ public final class SearchCheck {
             return true;
           });
       words.rollBack();
-      pacer.afterStep(begunNanos);
+      pacer.afterStep(startNanos);
       List<Indexed> rows;
       long after = Long.MIN_VALUE;
       do {
-        begunNanos = System.nanoTime();
+        startNanos = System.nanoTime();
         rows = indexedAfter(main, after, searched);
         for (Indexed row : rows) {
           if (row.sum() != sums.getOrDefault(row.id(), 0)) {
@@ -63,7 +63,7 @@ public final class SearchCheck {
           }
           after = Math.max(after, row.id());
         }
-        pacer.afterStep(begunNanos);
+        pacer.afterStep(startNanos);
       } while (rows.size() == STEP_ROWS);
     }
   }

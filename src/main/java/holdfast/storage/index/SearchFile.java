@@ -26,19 +26,19 @@ public final class SearchFile implements AutoCloseable {
 
   /// The approximate number of pages that one segment merge writes. It writes more if the posting
   /// list of a single word is longer, because a list is never split.
-  private static final int WORDS_PAGES = 2;
+  private static final int MERGE_PAGES = 2;
 
   /// The number of segments of similar size that are merged into one. With more, searches read more
   /// segments; with fewer, words are written more often (FTS5, `usermerge`).
-  private static final int WORDS_SEGMENTS = 8;
+  private static final int MERGE_SEGMENTS = 8;
 
   /// At this number of segments, FTS5 merges all of them at once, without throttling (FTS5,
   /// `crisismerge`). That never happens if merging keeps up, because the level with the most
   /// segments is merged first.
-  private static final int WORDS_SEGMENTS_MAX = 32;
+  private static final int SEGMENTS_MAX = 32;
 
   /// If a merge changed fewer rows than this, there was nothing to merge (FTS5, `merge`).
-  private static final long WORDS_MERGED_MIN = 2;
+  private static final long MERGE_CHANGES_MIN = 2;
 
   private final Sqlite sqlite;
 
@@ -82,7 +82,7 @@ public final class SearchFile implements AutoCloseable {
                   .set(1, memberKey)
                   .number()
               == 0) {
-        throw StoreException.refused(file + " belongs to another version or data directory");
+        throw StoreException.rejected(file + " belongs to another version or data directory");
       }
       Schema.SEARCH.checkDefinitions(sqlite);
       if (file.toFile().length() <= Sqlite.CHECKED_BYTES_MAX) {
@@ -104,8 +104,8 @@ public final class SearchFile implements AutoCloseable {
     // By default, FTS5 merges whenever words are added, for as long as it sees fit. The indexer
     // merges in small steps instead.
     command(sqlite, "automerge", 0);
-    command(sqlite, "usermerge", WORDS_SEGMENTS);
-    command(sqlite, "crisismerge", WORDS_SEGMENTS_MAX);
+    command(sqlite, "usermerge", MERGE_SEGMENTS);
+    command(sqlite, "crisismerge", SEGMENTS_MAX);
   }
 
   private static void command(Sqlite sqlite, String name, int value) {
@@ -150,11 +150,11 @@ public final class SearchFile implements AutoCloseable {
 
   /// Merges some of the segments created by adding words, so that a search reads fewer. Returns
   /// false if there was nothing to merge.
-  boolean mergeWords() {
-    PreparedQuery changesEver = sqlite.query("SELECT total_changes()");
-    long before = changesEver.number();
-    command(sqlite, "merge", WORDS_PAGES);
-    return changesEver.number() - before >= WORDS_MERGED_MIN;
+  boolean mergeSegments() {
+    PreparedQuery totalChanges = sqlite.query("SELECT total_changes()");
+    long before = totalChanges.number();
+    command(sqlite, "merge", MERGE_PAGES);
+    return totalChanges.number() - before >= MERGE_CHANGES_MIN;
   }
 
   void inTransaction(Runnable work) {
@@ -174,8 +174,8 @@ public final class SearchFile implements AutoCloseable {
 
   /// Deletes the index at `file` if `failure` reports it as corrupt, so that the next startup
   /// rebuilds it. Open connections continue to use it until then.
-  public static void condemnIfDamaged(Path file, DiskFailedException failure) {
-    if (failure.damagedFile().equals(Optional.of(file))) {
+  public static void deleteIfCorrupt(Path file, DiskFailedException failure) {
+    if (failure.corruptFile().equals(Optional.of(file))) {
       try {
         DataDirectory.delete(file);
         log.warn("{} is corrupt and will be rebuilt at the next startup", file);

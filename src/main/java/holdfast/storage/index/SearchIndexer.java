@@ -49,9 +49,9 @@ public final class SearchIndexer implements AutoCloseable {
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /// The minimum interval between two warnings about a full disk.
-  private static final Duration FULL_LOG_PAUSE = Duration.ofMinutes(10);
+  private static final Duration DISK_FULL_LOG_INTERVAL = Duration.ofMinutes(10);
 
-  private final LogThrottle fullLog = new LogThrottle(FULL_LOG_PAUSE);
+  private final LogThrottle diskFullLog = new LogThrottle(DISK_FULL_LOG_INTERVAL);
   private final Sqlite main;
   private final SearchFile index;
   private final BackgroundThrottle throttle;
@@ -69,7 +69,7 @@ public final class SearchIndexer implements AutoCloseable {
   /// @param rows the messages by id, with empty values for deleted ones
   /// @param upTo the id up to which the batch is complete
   /// @param more whether more messages follow
-  private record Found(SortedMap<Long, Optional<Row>> rows, long upTo, boolean more) {}
+  private record Batch(SortedMap<Long, Optional<Row>> rows, long upTo, boolean more) {}
 
   /// @param main a connection for this thread only
   public SearchIndexer(Sqlite main, SearchFile index) {
@@ -91,7 +91,7 @@ public final class SearchIndexer implements AutoCloseable {
       }
     } catch (DiskFailedException e) {
       log.error("search indexing has stopped until the next restart", e);
-      SearchFile.condemnIfDamaged(index.file(), e);
+      SearchFile.deleteIfCorrupt(index.file(), e);
     }
   }
 
@@ -99,10 +99,10 @@ public final class SearchIndexer implements AutoCloseable {
   private long stepUnlessFull() {
     try {
       step();
-      long rest = throttle.restNanos();
-      return unmerged || isBehind() ? rest : Math.max(rest, IDLE_NANOS);
+      long pause = throttle.pauseNanos();
+      return unmerged || isBehind() ? pause : Math.max(pause, IDLE_NANOS);
     } catch (DiskFullException e) {
-      fullLog
+      diskFullLog
           .next(System.nanoTime())
           .ifPresent(more ->
               log.warn(
@@ -130,12 +130,12 @@ public final class SearchIndexer implements AutoCloseable {
   private void step() {
     throttle.begin();
     for (int i = 0; i < MERGES_MAX && unmerged && !thread.isInterrupted(); i++) {
-      unmerged = index.mergeWords();
+      unmerged = index.mergeSegments();
       checkpoint();
-      throttle.breathe();
+      throttle.pauseIfDue();
     }
     long from = index.searchedId();
-    Found first = read(from);
+    Batch first = read(from);
     if (first.upTo() > from) {
       index.inTransaction(() -> put(first));
       unmerged = true;
@@ -157,8 +157,8 @@ public final class SearchIndexer implements AutoCloseable {
   }
 
   /// Indexes `first` and the following batches, up to the limit of one step.
-  private void put(Found first) {
-    Found found = first;
+  private void put(Batch first) {
+    Batch found = first;
     int rows = putWords(found);
     while (found.more() && rows < STEP_ROWS && !thread.isInterrupted()) {
       found = read(found.upTo());
@@ -167,18 +167,18 @@ public final class SearchIndexer implements AutoCloseable {
     index.moveSearchedId(found.upTo());
   }
 
-  private int putWords(Found found) {
+  private int putWords(Batch found) {
     found
         .rows()
         .forEach((id, row) -> {
           index.putWords(id, row.map(SearchIndexer::documentOf).orElse(""));
-          throttle.breathe();
+          throttle.pauseIfDue();
         });
     return found.rows().size();
   }
 
   /// Reads the next messages after `from`, and earlier ones that were changed after it.
-  private Found read(long from) {
+  private Batch read(long from) {
     return main.inSnapshot(() -> {
       List<Row> rows =
           main.query(
@@ -197,14 +197,14 @@ public final class SearchIndexer implements AutoCloseable {
               .with(from, last)
               .list(row -> new Change(row.getLong(1), row.getLong(2)));
       if (changesFound.size() < STEP_ROWS) {
-        return found(from, last, rows, changesFound, more);
+        return toBatch(from, last, rows, changesFound, more);
       }
       // The rows of the last command may be incomplete.
-      return found(from, changesFound.getLast().id() - 1, rows, changesFound, true);
+      return toBatch(from, changesFound.getLast().id() - 1, rows, changesFound, true);
     });
   }
 
-  private Found found(long from, long upTo, List<Row> rows, List<Change> changes, boolean more) {
+  private Batch toBatch(long from, long upTo, List<Row> rows, List<Change> changes, boolean more) {
     SortedMap<Long, Optional<Row>> found = new TreeMap<>();
     for (Change change : changes) {
       if (change.id() <= upTo && change.message() <= from) {
@@ -221,7 +221,7 @@ public final class SearchIndexer implements AutoCloseable {
         found.put(row.id(), Optional.of(row));
       }
     }
-    return new Found(found, upTo, more && upTo > from);
+    return new Batch(found, upTo, more && upTo > from);
   }
 
   private static String documentOf(Row row) {

@@ -21,13 +21,13 @@ import java.util.Optional;
 public final class SearchTerms {
   /// The length of the indexed prefixes. Matches for a longer prefix are verified against the text.
   /// A shorter prefix is not looked up in the index.
-  static final int BEGINNING_CHARACTERS = 3;
+  static final int PREFIX_LENGTH = 3;
 
   /// The maximum number of rooms named in a query. For an account in more rooms, messages of all
   /// rooms are searched.
   public static final int ROOMS_MAX = 64;
 
-  private static final String BEGINNING = "-";
+  private static final String PREFIX = "-";
   private static final String ACCOUNT = "_a";
   private static final String ROOM = "_r";
   private static final String HAS_FILE = "_f";
@@ -40,9 +40,9 @@ public final class SearchTerms {
     for (String found : SearchWords.of(Message.searchedText(text, files))) {
       String word = SearchWords.indexed(found);
       document.append(word).append(' ');
-      String beginning = SearchWords.prefix(word, BEGINNING_CHARACTERS);
-      if (length(beginning) == BEGINNING_CHARACTERS) {
-        document.append(BEGINNING).append(beginning).append(' ');
+      String prefix = SearchWords.prefix(word, PREFIX_LENGTH);
+      if (length(prefix) == PREFIX_LENGTH) {
+        document.append(PREFIX).append(prefix).append(' ');
       }
     }
     if (!files.isEmpty()) {
@@ -68,8 +68,8 @@ public final class SearchTerms {
         String word = SearchWords.indexed(term.words().get(i));
         if (i < last || !term.prefix()) {
           all.add(quoted(word));
-        } else if (length(word) >= BEGINNING_CHARACTERS) {
-          all.add(quoted(BEGINNING + SearchWords.prefix(word, BEGINNING_CHARACTERS)));
+        } else if (length(word) >= PREFIX_LENGTH) {
+          all.add(quoted(PREFIX + SearchWords.prefix(word, PREFIX_LENGTH)));
         }
       }
     }
@@ -85,10 +85,10 @@ public final class SearchTerms {
         all.add(quoted(ACCOUNT + only.high()));
       }
     } else if (rooms.size() <= ROOMS_MAX) {
-      List<String> places = new ArrayList<>();
-      places.add(quoted(ACCOUNT + account));
-      rooms.forEach(room -> places.add(quoted(ROOM + room)));
-      all.add("(" + String.join(" OR ", places) + ")");
+      List<String> scopes = new ArrayList<>();
+      scopes.add(quoted(ACCOUNT + account));
+      rooms.forEach(room -> scopes.add(quoted(ROOM + room)));
+      all.add("(" + String.join(" OR ", scopes) + ")");
     }
     return all.isEmpty() ? Optional.empty() : Optional.of(String.join(" AND ", all));
   }

@@ -4,8 +4,8 @@ import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory;
-import holdfast.storage.sqlite.DiskCondition;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.DiskMonitor;
 import holdfast.util.OwnerOnly;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -49,10 +49,10 @@ final class LogFile {
 
   /// The approximate distance between two entries of `offsetIndex`, which limits how much a read
   /// must skip.
-  private static final int MARK_BYTES = 16 << 10;
+  private static final int INDEX_INTERVAL_BYTES = 16 << 10;
 
   /// A file is preallocated only if that uses at most one eighth of the free space.
-  private static final int FREE_SHARE_MAX = 8;
+  private static final int FREE_SPACE_DIVISOR = 8;
 
   /// Preallocation calls fsync after this many bytes, so that it does not delay the fsyncs of
   /// appends for long.
@@ -67,7 +67,7 @@ final class LogFile {
   private volatile long end = PAGE_BYTES;
 
   /// The offset of the last record.
-  private long lastAt = PAGE_BYTES;
+  private long lastRecordOffset = PAGE_BYTES;
 
   /// The lowest index that was written to this file. Later files may have replaced its entries.
   private volatile long firstIndex;
@@ -77,7 +77,7 @@ final class LogFile {
 
   /// A sparse index from a record's first log index to its offset. From each indexed record, the
   /// entries are consecutive up to the next key. For a sealed file, it is built on the first read.
-  private final NavigableMap<Long, Long> marks = new ConcurrentSkipListMap<>();
+  private final NavigableMap<Long, Long> offsetIndex = new ConcurrentSkipListMap<>();
 
   private volatile boolean isScanned = true;
   private long nextIndex;
@@ -85,7 +85,7 @@ final class LogFile {
   private volatile boolean isSealed;
 
   /// True if a write failed, and may have left a partial record after `end`.
-  private boolean hasRemains;
+  private boolean mayHavePartialRecord;
 
   /// Open while records are appended. It uses O_DSYNC, so a write returns once it is on disk. It is
   /// not a FileChannel, because an interrupt would close that.
@@ -112,7 +112,7 @@ final class LogFile {
       }
     }
 
-    private static Step take(ByteBuffer in) {
+    private static Step decode(ByteBuffer in) {
       long term = in.getLong();
       Optional<ServerId> vote = Optional.of(in.getInt()).filter(id -> id > 0).map(ServerId::new);
       long commitIndex = in.getLong();
@@ -128,8 +128,8 @@ final class LogFile {
     }
   }
 
-  LogFile(Path folder, long number) {
-    this.path = folder.resolve(String.format(Locale.ROOT, "%010d", number));
+  LogFile(Path directory, long number) {
+    this.path = directory.resolve(String.format(Locale.ROOT, "%010d", number));
     this.number = number;
   }
 
@@ -144,14 +144,14 @@ final class LogFile {
   /// Returns the size of the records after the entry at `index`. The result may be up to
   /// `INDEX_INTERVAL_BYTES` too low.
   long bytesAfter(long index) throws IOException {
-    return Optional.ofNullable(marks().higherEntry(index))
-        .map(mark -> Math.min(bytes, end - mark.getValue()))
+    return Optional.ofNullable(offsetIndex().higherEntry(index))
+        .map(indexed -> Math.min(bytes, end - indexed.getValue()))
         .orElse(0L);
   }
 
   /// Returns whether any step has been appended after the header.
-  boolean hasGrown() {
-    return lastAt > PAGE_BYTES;
+  boolean hasAppendedSteps() {
+    return lastRecordOffset > PAGE_BYTES;
   }
 
   /// Returns whether `step`, followed by an empty step, would make the file longer than
@@ -168,7 +168,7 @@ final class LogFile {
     OwnerOnly.createFile(path);
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
       file.setLength(0);
-      if (Files.getFileStore(path).getUsableSpace() / FREE_SHARE_MAX >= fileBytes) {
+      if (Files.getFileStore(path).getUsableSpace() / FREE_SPACE_DIVISOR >= fileBytes) {
         fill(file, fileBytes);
       }
       file.getFD().sync();
@@ -188,7 +188,7 @@ final class LogFile {
         }
       }
     } catch (IOException e) {
-      if (!DiskCondition.isFull(path, e)) {
+      if (!DiskMonitor.isFull(path, e)) {
         throw e;
       }
       file.setLength(0);
@@ -196,21 +196,21 @@ final class LogFile {
   }
 
   /// Writes the header. The file must be empty or contain only zeros.
-  void begin(byte[] head, long next) throws IOException {
+  void writeHeader(byte[] header, long next) throws IOException {
     salt = new SecureRandom().nextLong();
-    end = PAGE_BYTES + write(PAGE_BYTES, head.length, out -> out.put(head));
+    end = PAGE_BYTES + write(PAGE_BYTES, header.length, out -> out.put(header));
     firstIndex = next;
     nextIndex = next;
   }
 
   /// Appends a record and waits until it is on disk.
   void append(Step step) throws IOException {
-    if (hasRemains) {
+    if (mayHavePartialRecord) {
       eraseTail();
     }
-    hasRemains = true;
+    mayHavePartialRecord = true;
     onRecord(step, write(end, step.bytes(), step::put));
-    hasRemains = false;
+    mayHavePartialRecord = false;
   }
 
   /// Overwrites everything after the last record with zeros, and waits until they are on disk.
@@ -225,16 +225,18 @@ final class LogFile {
   private void onRecord(Step step, long length) {
     if (!step.entries().isEmpty()) {
       long first = step.entries().getFirst().index();
-      if (marks.isEmpty() || first != nextIndex || end - marks.get(marks.lastKey()) > MARK_BYTES) {
-        marks.tailMap(first, true).clear();
-        marks.put(first, end);
+      if (offsetIndex.isEmpty()
+          || first != nextIndex
+          || end - offsetIndex.get(offsetIndex.lastKey()) > INDEX_INTERVAL_BYTES) {
+        offsetIndex.tailMap(first, true).clear();
+        offsetIndex.put(first, end);
       }
       firstIndex = Math.min(firstIndex(), first);
       nextIndex = first + step.entries().size();
       bytes = bytes() + length;
     }
-    lastAt = end;
-    end = lastAt + length;
+    lastRecordOffset = end;
+    end = lastRecordOffset + length;
   }
 
   /// Writes the seal, which records that the log continues in the next file.
@@ -261,9 +263,9 @@ final class LogFile {
   /// Writes the last record again. If its fsync failed before a restart, it may be only in the page
   /// cache.
   void rewriteLast() throws IOException {
-    byte[] last = new byte[Math.toIntExact(end - lastAt)];
-    writerAt(lastAt).readFully(last);
-    writerAt(lastAt).write(last);
+    byte[] last = new byte[Math.toIntExact(end - lastRecordOffset)];
+    writerAt(lastRecordOffset).readFully(last);
+    writerAt(lastRecordOffset).write(last);
   }
 
   private RandomAccessFile writerAt(long offset) throws IOException {
@@ -325,11 +327,11 @@ final class LogFile {
   }
 
   /// Reads the header. Returns empty if the file has no intact header.
-  Optional<byte[]> readHead() throws IOException {
+  Optional<byte[]> readHeader() throws IOException {
     try (Records records = new Records(PAGE_BYTES)) {
-      Optional<byte[]> head = records.first().map(ByteBuffer::array);
+      Optional<byte[]> header = records.first().map(ByteBuffer::array);
       end = records.offset;
-      return head;
+      return header;
     }
   }
 
@@ -344,7 +346,7 @@ final class LogFile {
     scan(into);
     LogTail tail = tail();
     if (tail.hasLaterRecord()) {
-      throw damagedAt(end);
+      throw corruptionAt(end);
     }
     return tail;
   }
@@ -365,7 +367,7 @@ final class LogFile {
   private void scan(Consumer<Step> into) throws IOException {
     try (Records records = new Records(end)) {
       for (Optional<ByteBuffer> in = records.next(); in.isPresent(); in = records.next()) {
-        Step step = Step.take(in.get());
+        Step step = Step.decode(in.get());
         onRecord(step, records.offset - end);
         into.accept(step);
       }
@@ -374,15 +376,15 @@ final class LogFile {
 
   /// Verifies a sealed file, unless it has already been read since startup.
   void verifyOnce() throws IOException {
-    var _ = marks();
+    var _ = offsetIndex();
   }
 
-  private synchronized NavigableMap<Long, Long> marks() throws IOException {
+  private synchronized NavigableMap<Long, Long> offsetIndex() throws IOException {
     if (!isScanned) {
-      marks.putAll(verify().marks);
+      offsetIndex.putAll(verify().offsetIndex);
       isScanned = true;
     }
-    return marks;
+    return offsetIndex;
   }
 
   /// Reads the seal and all records from disk again, and returns the result as a new instance.
@@ -390,33 +392,34 @@ final class LogFile {
   /// @throws DiskFailedException if any of them is corrupt
   LogFile verify() throws IOException {
     long known = end;
-    LogFile again = new LogFile(path.getParent(), number);
+    LogFile reread = new LogFile(path.getParent(), number);
     if (isSealed && !new LogFile(path.getParent(), number).readSeal()) {
-      throw damagedAt(0);
+      throw corruptionAt(0);
     }
-    if (again.readHead().isEmpty()) {
-      throw damagedAt(PAGE_BYTES);
+    if (reread.readHeader().isEmpty()) {
+      throw corruptionAt(PAGE_BYTES);
     }
-    again.scan(_ -> {});
-    if (again.end < known) {
-      throw damagedAt(again.end);
+    reread.scan(_ -> {});
+    if (reread.end < known) {
+      throw corruptionAt(reread.end);
     }
-    return again;
+    return reread;
   }
 
   /// Passes entries to `consumer`, starting at `fromIndex`: at least one, and none after `toIndex`.
   /// Stops and returns false as soon as `consumer` returns false.
-  boolean read(long fromIndex, long toIndex, Predicate<LogEntry> taker) throws IOException {
-    Map.Entry<Long, Long> mark = marks().floorEntry(fromIndex);
+  boolean read(long fromIndex, long toIndex, Predicate<LogEntry> consumer) throws IOException {
+    Map.Entry<Long, Long> indexed = offsetIndex().floorEntry(fromIndex);
     long last =
         Math.min(
-                toIndex + 1, Optional.ofNullable(marks.higherKey(fromIndex)).orElse(Long.MAX_VALUE))
+                toIndex + 1,
+                Optional.ofNullable(offsetIndex.higherKey(fromIndex)).orElse(Long.MAX_VALUE))
             - 1;
-    try (Records records = new Records(mark.getValue())) {
+    try (Records records = new Records(indexed.getValue())) {
       while (true) {
-        ByteBuffer in = records.next().orElseThrow(() -> damagedAt(records.offset));
-        for (LogEntry entry : Step.take(in).entries()) {
-          if (entry.index() >= fromIndex && !taker.test(entry)) {
+        ByteBuffer in = records.next().orElseThrow(() -> corruptionAt(records.offset));
+        for (LogEntry entry : Step.decode(in).entries()) {
+          if (entry.index() >= fromIndex && !consumer.test(entry)) {
             return false;
           }
           if (entry.index() == last) {
@@ -427,7 +430,7 @@ final class LogFile {
     }
   }
 
-  DiskFailedException damagedAt(long offset) {
+  DiskFailedException corruptionAt(long offset) {
     return new DiskFailedException(
         path, "log corruption: the record at byte %d is damaged".formatted(offset));
   }
@@ -441,7 +444,7 @@ final class LogFile {
     Records(long offset) throws IOException {
       this.offset = offset;
       FileInputStream file = new FileInputStream(path.toFile());
-      in = new DataInputStream(new BufferedInputStream(file, MARK_BYTES));
+      in = new DataInputStream(new BufferedInputStream(file, INDEX_INTERVAL_BYTES));
       long _ = file.skip(offset);
     }
 
@@ -455,12 +458,12 @@ final class LogFile {
       return next(false);
     }
 
-    private Optional<ByteBuffer> next(boolean tellsSalt) throws IOException {
+    private Optional<ByteBuffer> next(boolean derivesSalt) throws IOException {
       try {
         long tag = in.readLong();
         int length = in.readInt();
         int crc = in.readInt();
-        if ((!tellsSalt && tag != salt + offset) || length <= 0 || length > size - offset) {
+        if ((!derivesSalt && tag != salt + offset) || length <= 0 || length > size - offset) {
           return Optional.empty();
         }
         byte[] content = in.readNBytes(length);
@@ -468,7 +471,7 @@ final class LogFile {
         if (crc != crc(tag, ByteBuffer.wrap(content))) {
           return Optional.empty();
         }
-        if (tellsSalt) {
+        if (derivesSalt) {
           salt = tag - offset;
         }
         offset += padded(length);

@@ -10,8 +10,8 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.log.LogFile.Step;
 import holdfast.storage.sqlite.DataDirectory;
-import holdfast.storage.sqlite.DiskCondition;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.DiskMonitor;
 import holdfast.util.Check;
 import holdfast.util.OwnerOnly;
 import holdfast.util.ProcessEnd;
@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
 /// Methods throw DiskFullException and DiskFailedException as described in `Store`.
 public final class LogFiles implements LogReader, AutoCloseable {
   /// The staging directory for a new log.
-  private static final String UNFINISHED = "log-unfinished";
+  private static final String STAGING = "log-unfinished";
 
   private static final int FORMAT = 1;
   private static final int MEMBER_KEY_BYTES = 16;
@@ -92,12 +92,12 @@ public final class LogFiles implements LogReader, AutoCloseable {
   /// @param createdAt ms since the epoch
   /// @param erasesTails whether the writer uses `LogFile.eraseTail`. Version 1.0.0 neither writes
   ///   nor reads this field
-  private record Head(
+  private record Header(
       String memberKey,
       Cluster cluster,
       long firstFile,
       long allocated,
-      long begun,
+      long createdAt,
       HardState hardState,
       long commitIndex,
       LogSummary summary,
@@ -111,7 +111,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
       out.writeUTF(cluster.keySalt());
       out.writeLong(firstFile);
       out.writeLong(allocated);
-      out.writeLong(begun);
+      out.writeLong(createdAt);
       out.writeLong(hardState.term());
       out.writeInt(hardState.vote().map(ServerId::value).orElse(0));
       out.writeLong(commitIndex);
@@ -120,13 +120,13 @@ public final class LogFiles implements LogReader, AutoCloseable {
       return bytes.toByteArray();
     }
 
-    static Head decode(byte[] bytes) throws IOException {
+    static Header decode(byte[] bytes) throws IOException {
       DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
       if (in.readInt() != FORMAT) {
         throw new IOException(
             "the log was written by a newer version of Holdfast: start that version");
       }
-      return new Head(
+      return new Header(
           in.readUTF(),
           new Cluster(in.readUTF(), in.readUTF()),
           in.readLong(),
@@ -140,11 +140,11 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
   }
 
-  private final Path folder;
+  private final Path logDirectory;
   private final Settings settings;
   private final MembershipReader memberships;
   private final Optional<ExecutorService> background;
-  private final DamageFiles damageFiles;
+  private final CorruptionFiles corruptionFiles;
 
   /// The files of the log, oldest first. This list and `summary` are guarded by `this`.
   private final List<LogFile> files = new ArrayList<>();
@@ -152,22 +152,22 @@ public final class LogFiles implements LogReader, AutoCloseable {
   private LogSummary summary;
 
   /// The header of the newest file.
-  private volatile Head head;
+  private volatile Header header;
 
   private Cluster cluster;
   private HardState hardState;
   private long commitIndex;
 
   /// True if the current term, vote or membership is stored only in the last record.
-  private boolean needsRepeat;
+  private boolean needsEmptyStep;
 
   /// The bytes that followed the last intact record at startup. Empty once `open` has erased them.
   private Optional<LogTail> tail;
 
-  private long doubtTerm;
+  private long lostTailTerm;
 
   /// The newest file that is known to be corrupt. Written while holding `this`.
-  private volatile Optional<LogFile> damaged = Optional.empty();
+  private volatile Optional<LogFile> corruptFile = Optional.empty();
 
   /// The size of all files but the newest.
   private long sealedBytes;
@@ -195,13 +195,13 @@ public final class LogFiles implements LogReader, AutoCloseable {
       throws IOException {
     byte[] key = new byte[MEMBER_KEY_BYTES];
     new SecureRandom().nextBytes(key);
-    Path draft = directory.resolve(UNFINISHED);
-    DataDirectory.deleteFolder(draft);
-    OwnerOnly.createDirectory(draft);
-    LogFile first = new LogFile(draft, 1);
+    Path staging = directory.resolve(STAGING);
+    DataDirectory.deleteRecursively(staging);
+    OwnerOnly.createDirectory(staging);
+    LogFile first = new LogFile(staging, 1);
     first.allocate(settings.fileBytes());
-    Head head =
-        new Head(
+    Header header =
+        new Header(
             HexFormat.of().formatHex(key),
             cluster,
             first.number,
@@ -212,11 +212,11 @@ public final class LogFiles implements LogReader, AutoCloseable {
             new LogSummary(start),
             true);
     try {
-      first.begin(head.encode(), start.index() + 1);
+      first.writeHeader(header.encode(), start.index() + 1);
     } finally {
       first.close();
     }
-    Files.move(draft, directory.resolve(DataDirectory.LOG), StandardCopyOption.ATOMIC_MOVE);
+    Files.move(staging, directory.resolve(DataDirectory.LOG), StandardCopyOption.ATOMIC_MOVE);
     DataDirectory.sync(directory);
   }
 
@@ -224,7 +224,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
   ///
   /// @throws DiskFailedException if a file is missing, or the newest file is corrupt before its
   ///   last record
-  public static LogFiles look(Path directory, MembershipReader memberships) throws IOException {
+  public static LogFiles inspect(Path directory, MembershipReader memberships) throws IOException {
     return new LogFiles(directory.resolve(DataDirectory.LOG), Settings.OFFLINE, memberships);
   }
 
@@ -233,10 +233,10 @@ public final class LogFiles implements LogReader, AutoCloseable {
       throws IOException {
     LogFiles opened = new LogFiles(directory.resolve(DataDirectory.LOG), settings, memberships);
     try {
-      opened.deleteStrays();
+      opened.deleteObsoleteFiles();
       opened.newest().rewriteLast();
       opened.dropTail();
-      opened.repeatIfNeeded();
+      opened.appendEmptyStepIfNeeded();
       opened.allocateNext();
       return opened;
     } catch (IOException | RuntimeException e) {
@@ -245,41 +245,43 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
   }
 
-  private LogFiles(Path folder, Settings settings, MembershipReader memberships)
+  private LogFiles(Path logDirectory, Settings settings, MembershipReader memberships)
       throws IOException {
-    this.folder = folder;
+    this.logDirectory = logDirectory;
     this.settings = settings;
     this.memberships = memberships;
-    this.damageFiles = new DamageFiles(folder);
+    this.corruptionFiles = new CorruptionFiles(logDirectory);
     long number = numbers().stream().findFirst().orElse(1L);
     LogFile newest;
     do {
-      newest = new LogFile(folder, number++);
+      newest = new LogFile(logDirectory, number++);
       if (!Files.exists(newest.path)) {
         throw new DiskFailedException(newest.path, "the file is missing");
       }
       files.add(newest);
     } while (newest.readSeal() || hasLostSeal(newest));
     Path path = newest.path;
-    head =
-        Head.decode(
+    header =
+        Header.decode(
             newest
-                .readHead()
+                .readHeader()
                 .orElseThrow(
                     () -> new DiskFailedException(path, "the header is missing or corrupt")));
-    if (Files.size(path) < head.allocated()) {
+    if (Files.size(path) < header.allocated()) {
       throw new DiskFailedException(path, "the file is truncated");
     }
-    files.removeIf(file -> file.number < head.firstFile());
-    damaged = damaged.filter(files::contains);
+    files.removeIf(file -> file.number < header.firstFile());
+    corruptFile = corruptFile.filter(files::contains);
     sealedBytes = files.stream().mapToLong(LogFile::bytes).sum();
-    summary = head.summary();
-    cluster = head.cluster();
-    hardState = head.hardState();
-    commitIndex = head.commitIndex();
+    summary = header.summary();
+    cluster = header.cluster();
+    hardState = header.hardState();
+    commitIndex = header.commitIndex();
     tail = Optional.of(newest.replay(summary.last().index() + 1, this::onSaved));
-    doubtTerm =
-        kindOf(tail.get()) == LogTail.Kind.DAMAGED ? hardState.term() : damageFiles.doubtTerm();
+    lostTailTerm =
+        kindOf(tail.get()) == LogTail.Kind.CORRUPT
+            ? hardState.term()
+            : corruptionFiles.lostTailTerm();
     background =
         settings.background()
             ? Optional.of(
@@ -289,7 +291,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
   }
 
   private List<Long> numbers() throws IOException {
-    try (Stream<Path> all = Files.list(folder)) {
+    try (Stream<Path> all = Files.list(logDirectory)) {
       return all.map(path -> path.getFileName().toString())
           .filter(name -> name.matches("[0-9]{10}"))
           .map(Long::valueOf)
@@ -302,23 +304,23 @@ public final class LogFiles implements LogReader, AutoCloseable {
   /// corrupt. This can be inferred from the next file: a seal is written after that file's header,
   /// and before any step that continues the same log there.
   private boolean hasLostSeal(LogFile file) throws IOException {
-    LogFile next = new LogFile(folder, file.number + 1);
-    Optional<byte[]> begun = Files.exists(next.path) ? next.readHead() : Optional.empty();
+    LogFile next = new LogFile(logDirectory, file.number + 1);
+    Optional<byte[]> nextHeader = Files.exists(next.path) ? next.readHeader() : Optional.empty();
     boolean wasSealed =
-        begun.isPresent()
+        nextHeader.isPresent()
             ? file.hasTracesOfSeal()
-                || (Head.decode(begun.get()).firstFile() < next.number
+                || (Header.decode(nextHeader.get()).firstFile() < next.number
                     && (next.hasSteps() || next.readSeal()))
             : Files.exists(next.path) && next.readSeal();
     if (wasSealed) {
       file.onSealLost();
-      onDamaged(file, file.damagedAt(0));
+      onCorrupt(file, file.corruptionAt(0));
     }
     return wasSealed;
   }
 
   private LogTail.Kind kindOf(LogTail found) {
-    return found.kind(hardState, head.erasesTails());
+    return found.kind(hardState, header.erasesTails());
   }
 
   /// Erases the bytes after the last intact record. If they are corrupt, the marker file and the
@@ -334,13 +336,13 @@ public final class LogFiles implements LogReader, AutoCloseable {
         return;
       }
       case TORN -> log.warn("{}: it is a torn write, so it was never acknowledged", record);
-      case DAMAGED_REPEAT -> {
-        damageFiles.keep(file, dropped);
+      case CORRUPT_WITHOUT_ENTRIES -> {
+        corruptionFiles.quarantine(file, dropped);
         log.warn("{}: it is corrupt, but contained no entries; check the disk", record);
       }
-      case DAMAGED -> {
-        damageFiles.markDoubt(doubtTerm);
-        damageFiles.keep(file, dropped);
+      case CORRUPT -> {
+        corruptionFiles.markLostTail(lostTailTerm);
+        corruptionFiles.quarantine(file, dropped);
         log.error(
             "{}: it is corrupt, and may have contained acknowledged entries; check the disk",
             record);
@@ -350,10 +352,10 @@ public final class LogFiles implements LogReader, AutoCloseable {
   }
 
   /// Deletes the files of a replaced log, and any files after the newest.
-  private void deleteStrays() throws IOException {
+  private void deleteObsoleteFiles() throws IOException {
     for (long number : numbers()) {
-      if (number < head.firstFile() || number > newest().number) {
-        deleteDurably(new LogFile(folder, number));
+      if (number < header.firstFile() || number > newest().number) {
+        deleteDurably(new LogFile(logDirectory, number));
       }
     }
   }
@@ -362,14 +364,14 @@ public final class LogFiles implements LogReader, AutoCloseable {
   /// failure could leave a gap.
   private void deleteDurably(LogFile file) throws IOException {
     Files.deleteIfExists(file.path);
-    DataDirectory.sync(folder);
+    DataDirectory.sync(logDirectory);
   }
 
   // ---- what the log holds
 
   /// Returns the identity of this directory: 128 random bits, in hex.
   public String memberKey() {
-    return head.memberKey();
+    return header.memberKey();
   }
 
   /// Returns the cluster of this log. It is recorded before the first file is deleted, and may be
@@ -461,7 +463,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
         applied,
         Math.max(applied, commitIndex),
         hasState,
-        doubtTerm);
+        lostTailTerm);
   }
 
   /// Reads entries as specified by `LogReader`, but returns an empty list if the entry at
@@ -541,36 +543,36 @@ public final class LogFiles implements LogReader, AutoCloseable {
 
   /// See `StoredLog.lostTailTerm`. The value survives restarts and snapshots, until `clearLostTail`
   /// is called.
-  public long doubtTerm() {
-    return doubtTerm;
+  public long lostTailTerm() {
+    return lostTailTerm;
   }
 
   /// Resets `lostTailTerm` to 0, durably.
-  public void endDoubt() {
-    if (doubtTerm > 0) {
+  public void clearLostTail() {
+    if (lostTailTerm > 0) {
       try {
-        damageFiles.clearDoubt();
+        corruptionFiles.clearLostTail();
       } catch (IOException e) {
-        throw DiskCondition.failure(folder, e);
+        throw DiskMonitor.failure(logDirectory, e);
       }
-      doubtTerm = 0;
+      lostTailTerm = 0;
     }
   }
 
   /// Returns the directory with the quarantined parts of the log, or empty if it does not exist.
   /// Only an operator deletes it.
-  public Optional<Path> evidence() {
-    return damageFiles.evidence();
+  public Optional<Path> quarantineDirectory() {
+    return corruptionFiles.quarantineDirectory();
   }
 
   /// Returns the index up to which the log must be compacted to drop all files that are known to be
   /// corrupt.
-  public OptionalLong damagedUpTo() {
-    if (damaged.isEmpty()) {
+  public OptionalLong corruptUpTo() {
+    if (corruptFile.isEmpty()) {
       return OptionalLong.empty();
     }
     synchronized (this) {
-      int dropped = damaged.map(files::indexOf).orElseThrow() + 1;
+      int dropped = corruptFile.map(files::indexOf).orElseThrow() + 1;
       return OptionalLong.of(dropped < files.size() ? startIndex(dropped) : last().index());
     }
   }
@@ -583,28 +585,28 @@ public final class LogFiles implements LogReader, AutoCloseable {
     if (cause instanceof FileNotFoundException || cause instanceof FileSystemException) {
       throw new DiskFailedException("cannot read " + file.path + ": " + cause.getMessage(), cause);
     }
-    DiskFailedException damage =
+    DiskFailedException corruption =
         cause instanceof DiskFailedException found
             ? found
             : new DiskFailedException(file.path, "read failed: " + cause.getMessage());
-    onDamaged(file, damage);
-    return damage;
+    onCorrupt(file, corruption);
+    return corruption;
   }
 
-  private void onDamaged(LogFile file, DiskFailedException failure) {
+  private void onCorrupt(LogFile file, DiskFailedException failure) {
     synchronized (this) {
       if (!files.contains(file)
-          || damaged.filter(known -> known.number >= file.number).isPresent()) {
+          || corruptFile.filter(known -> known.number >= file.number).isPresent()) {
         return;
       }
-      damaged = Optional.of(file);
+      corruptFile = Optional.of(file);
     }
     log.warn("{}; check the disk", failure.getMessage());
   }
 
   /// Verifies the sealed files that contain entries after `index`. `corruptUpTo` returns the
   /// result.
-  void findDamageAfter(long index) {
+  void verifyAfter(long index) {
     for (LogFile file : sealedAfter(index).reversed()) {
       try {
         file.verifyOnce();
@@ -624,24 +626,24 @@ public final class LogFiles implements LogReader, AutoCloseable {
 
   /// Quarantines the corrupt file, and the files with entries after `index` up to `upToIndex`,
   /// because they may hold the only copy of those entries.
-  void keepFiles(long index, long upToIndex) throws IOException {
-    List<LogFile> kept = new ArrayList<>(sealedAfter(index));
-    kept.removeAll(sealedAfter(upToIndex));
-    damaged.ifPresent(kept::add);
+  void quarantineFiles(long index, long upToIndex) throws IOException {
+    List<LogFile> toQuarantine = new ArrayList<>(sealedAfter(index));
+    toQuarantine.removeAll(sealedAfter(upToIndex));
+    corruptFile.ifPresent(toQuarantine::add);
     if (index < last().index() && last().index() < upToIndex) {
-      kept.add(newest());
+      toQuarantine.add(newest());
     }
-    for (LogFile file : kept) {
-      damageFiles.keep(file);
+    for (LogFile file : toQuarantine) {
+      corruptionFiles.quarantine(file);
     }
   }
 
   /// Records durably that entries may be lost, then replaces the log with an empty one that follows
   /// `start`. See `replace`.
-  void restartInDoubt(LogSummary start) throws IOException {
+  void resetWithLostTail(LogSummary start) throws IOException {
     long term = start.last().term();
     HardState state = term > hardState.term() ? new HardState(term, Optional.empty()) : hardState;
-    damageFiles.markDoubt(state.term());
+    corruptionFiles.markLostTail(state.term());
     replace(start, state, cluster, _ -> List.of());
   }
 
@@ -654,7 +656,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
     // After a full disk, the caller may retry a step that was saved, because the empty step after
     // it failed.
     List<LogEntry> added =
-        needsRepeat
+        needsEmptyStep
             ? entries.stream()
                 .dropWhile(e -> e.index() <= commitIndex && has(e.position()))
                 .toList()
@@ -662,17 +664,17 @@ public final class LogFiles implements LogReader, AutoCloseable {
     checkFollows(added, committed);
     Step step = new Step(state, Math.max(commitIndex, committed), added);
     LogFile file = newest();
-    boolean isDone =
+    boolean isFullOrOld =
         file.overflows(step, settings.fileBytes())
-            || settings.clock().millis() - head.begun() > FILE_AGE_MAX.toMillis();
+            || settings.clock().millis() - header.createdAt() > FILE_AGE_MAX.toMillis();
     try {
-      if (isRolling || (isDone && file.hasGrown())) {
+      if (isRolling || (isFullOrOld && file.hasAppendedSteps())) {
         roll();
       }
       write(step);
-      repeatIfNeeded();
+      appendEmptyStepIfNeeded();
     } catch (IOException e) {
-      throw DiskCondition.failure(folder, e);
+      throw DiskMonitor.failure(logDirectory, e);
     }
   }
 
@@ -681,8 +683,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     onSaved(step);
   }
 
-  private void repeatIfNeeded() throws IOException {
-    if (needsRepeat) {
+  private void appendEmptyStepIfNeeded() throws IOException {
+    if (needsEmptyStep) {
       write(new Step(hardState, commitIndex, List.of()));
     }
   }
@@ -716,7 +718,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
     for (LogEntry entry : step.entries()) {
       summary.add(entry, memberships.membershipOf(entry).isPresent());
     }
-    needsRepeat =
+    needsEmptyStep =
         !step.hardState().equals(hardState) || !summary.lastMembership().equals(membership);
     hardState = step.hardState();
     commitIndex = step.commitIndex();
@@ -726,13 +728,13 @@ public final class LogFiles implements LogReader, AutoCloseable {
   /// the seal, the next file is ignored.
   private void roll() throws IOException {
     LogFile old = newest();
-    Head before = head;
+    Header before = header;
     LogFile next;
     try {
-      next = beginNext(head.firstFile());
+      next = beginNext(header.firstFile());
       old.seal();
     } catch (IOException e) {
-      head = before;
+      header = before;
       isRolling = true;
       throw e;
     }
@@ -746,13 +748,13 @@ public final class LogFiles implements LogReader, AutoCloseable {
   }
 
   private LogFile beginNext(long firstFile) throws IOException {
-    LogFile next = new LogFile(folder, newest().number + 1);
+    LogFile next = new LogFile(logDirectory, newest().number + 1);
     if (allocation.handle((_, failure) -> failure != null).join()) {
       next.allocate(0);
     }
-    head =
-        new Head(
-            head.memberKey(),
+    header =
+        new Header(
+            header.memberKey(),
             cluster,
             firstFile,
             Files.size(next.path),
@@ -762,7 +764,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
             summary,
             true);
     try {
-      next.begin(head.encode(), last().index() + 1);
+      next.writeHeader(header.encode(), last().index() + 1);
       if (isRolling) {
         next.eraseTail(); // The header of the failed attempt may have been longer.
       }
@@ -773,22 +775,22 @@ public final class LogFiles implements LogReader, AutoCloseable {
   }
 
   private void allocateNext() {
-    LogFile next = new LogFile(folder, newest().number + 1);
+    LogFile next = new LogFile(logDirectory, newest().number + 1);
     allocation =
         after(allocation.exceptionally(_ -> null), () -> next.allocate(settings.fileBytes()));
   }
 
-  private interface Work {
+  private interface IoTask {
     void run() throws IOException;
   }
 
-  private CompletableFuture<Void> after(CompletableFuture<Void> earlier, Work work) {
+  private CompletableFuture<Void> after(CompletableFuture<Void> earlier, IoTask work) {
     Runnable task =
         () -> {
           try {
             work.run();
           } catch (IOException e) {
-            throw new DiskFailedException(folder + ": " + e.getMessage(), e);
+            throw new DiskFailedException(logDirectory + ": " + e.getMessage(), e);
           }
         };
     return background.isPresent()
@@ -797,8 +799,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
   }
 
   /// Sets the cluster that is recorded in the headers of later files.
-  public void belongsTo(Cluster founded) {
-    cluster = founded;
+  public void setCluster(Cluster newCluster) {
+    cluster = newCluster;
   }
 
   /// Deletes the oldest files, as long as they contain no entry after `upToIndex` and at least
@@ -808,19 +810,21 @@ public final class LogFiles implements LogReader, AutoCloseable {
   /// @param syncDatabase makes the database durable up to `upToIndex`; runs in the background,
   ///   before any file is deleted
   public Optional<LogPosition> compact(long upToIndex, long keepBytes, Runnable syncDatabase) {
-    if (!isRolling && damaged.equals(Optional.of(newest()))) {
+    if (!isRolling && corruptFile.equals(Optional.of(newest()))) {
       rollOrFail();
     }
-    List<LogFile> gone = new ArrayList<>();
+    List<LogFile> obsolete = new ArrayList<>();
     long left = bytes();
     for (LogFile file : files()) {
       left -= file.bytes();
-      if (file.equals(newest()) || left < keepBytes || startIndex(gone.size() + 1) > upToIndex) {
+      if (file.equals(newest())
+          || left < keepBytes
+          || startIndex(obsolete.size() + 1) > upToIndex) {
         break;
       }
-      gone.add(file);
+      obsolete.add(file);
     }
-    if (gone.isEmpty()) {
+    if (obsolete.isEmpty()) {
       return Optional.empty();
     }
     try {
@@ -830,24 +834,24 @@ public final class LogFiles implements LogReader, AutoCloseable {
     } catch (CompletionException e) {
       throw new DiskFailedException("cannot delete log files: " + e.getMessage(), e);
     }
-    if (!head.cluster().equals(cluster)) {
+    if (!header.cluster().equals(cluster)) {
       rollOrFail();
     }
-    Optional<LogFile> evidence;
+    Optional<LogFile> toQuarantine;
     synchronized (this) {
-      evidence = damaged.filter(gone::contains);
-      damaged = damaged.filter(_ -> evidence.isEmpty());
-      files.removeAll(gone);
+      toQuarantine = corruptFile.filter(obsolete::contains);
+      corruptFile = corruptFile.filter(_ -> toQuarantine.isEmpty());
+      files.removeAll(obsolete);
       summary.onDeleted(startIndex(0));
     }
-    sealedBytes -= gone.stream().mapToLong(LogFile::bytes).sum();
+    sealedBytes -= obsolete.stream().mapToLong(LogFile::bytes).sum();
     deletion =
         after(
             deletion,
             () -> {
               syncDatabase.run();
-              evidence.ifPresent(this::keepIfPossible);
-              for (LogFile file : gone) {
+              toQuarantine.ifPresent(this::tryQuarantine);
+              for (LogFile file : obsolete) {
                 deleteDurably(file);
               }
             });
@@ -858,14 +862,14 @@ public final class LogFiles implements LogReader, AutoCloseable {
     try {
       roll();
     } catch (IOException e) {
-      throw DiskCondition.failure(folder, e);
+      throw DiskMonitor.failure(logDirectory, e);
     }
   }
 
   /// Quarantines a file whose entries are safely stored elsewhere, so a failure is only logged.
-  private void keepIfPossible(LogFile file) {
+  private void tryQuarantine(LogFile file) {
     try {
-      damageFiles.keep(file);
+      corruptionFiles.quarantine(file);
     } catch (IOException e) {
       log.warn("cannot quarantine {}: {}", file.path, e.getMessage());
     }
@@ -879,17 +883,20 @@ public final class LogFiles implements LogReader, AutoCloseable {
   /// @param entriesAfter returns the next committed entries after an index, or an empty list at the
   ///   end
   public void replace(
-      LogSummary start, HardState state, Cluster of, LongFunction<List<LogEntry>> entriesAfter)
+      LogSummary start,
+      HardState state,
+      Cluster newCluster,
+      LongFunction<List<LogEntry>> entriesAfter)
       throws IOException {
     LogFile old = newest();
     try {
       summary = start;
       hardState = state;
-      cluster = of;
+      cluster = newCluster;
       commitIndex = start.last().index();
       LogFile first = beginNext(old.number + 1);
       files.clear();
-      damaged = Optional.empty();
+      corruptFile = Optional.empty();
       files.add(first);
       sealedBytes = 0;
       allocateNext();

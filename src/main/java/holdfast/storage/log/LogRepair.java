@@ -30,7 +30,7 @@ public final class LogRepair {
       LogFiles.Settings settings,
       MembershipReader memberships,
       Applied database,
-      boolean readsAll)
+      boolean verifyAll)
       throws IOException {
     LogFiles entries = LogFiles.open(directory, settings, memberships);
     boolean staysOpen = false;
@@ -43,10 +43,10 @@ public final class LogRepair {
         // corrupt.
         if (entries.cluster().equals(Cluster.UNKNOWN)
             && database.cluster().keySalt().equals(database.cluster().id())) {
-          entries.belongsTo(database.cluster());
+          entries.setCluster(database.cluster());
         }
       }
-      entries.findDamageAfter(readsAll ? 0 : applied.index());
+      entries.verifyAfter(verifyAll ? 0 : applied.index());
       staysOpen = !repair(entries, applied);
     } finally {
       if (!staysOpen) {
@@ -60,32 +60,32 @@ public final class LogRepair {
   private static boolean repair(LogFiles entries, LogPosition applied) throws IOException {
     LogSummary summary = entries.summary(Long.MAX_VALUE);
     boolean isKnown = summary.knows(applied);
-    if (entries.doubtTerm() > 0 && applied.index() > entries.commitIndex() && !isKnown) {
+    if (entries.lostTailTerm() > 0 && applied.index() > entries.commitIndex() && !isKnown) {
       log.warn(
           "the database has already applied entries of the corrupt record: the log continues after {}",
           applied);
-      entries.keepFiles(applied.index(), applied.index());
-      entries.restartInDoubt(summary.continuedTo(applied));
+      entries.quarantineFiles(applied.index(), applied.index());
+      entries.resetWithLostTail(summary.continuedTo(applied));
       return true;
     }
-    OptionalLong damaged = entries.damagedUpTo();
-    if (damaged.isEmpty()) {
+    OptionalLong corruptUpTo = entries.corruptUpTo();
+    if (corruptUpTo.isEmpty()) {
       return false;
     }
     long committed = Math.max(entries.commitIndex(), isKnown ? applied.index() : 0);
-    if (damaged.getAsLong() > committed) {
+    if (corruptUpTo.getAsLong() > committed) {
       log.warn(
           "the corrupt log file may contain entries after index {}, the last one known to be committed",
           committed);
-      entries.keepFiles(applied.index(), Long.MAX_VALUE);
-      entries.restartInDoubt(summary.upTo(committed));
+      entries.quarantineFiles(applied.index(), Long.MAX_VALUE);
+      entries.resetWithLostTail(summary.upTo(committed));
       return true;
     }
-    if (damaged.getAsLong() > applied.index()) {
+    if (corruptUpTo.getAsLong() > applied.index()) {
       // The log will then begin after the applied index, so a snapshot must replace the database.
-      entries.keepFiles(applied.index(), damaged.getAsLong());
+      entries.quarantineFiles(applied.index(), corruptUpTo.getAsLong());
     }
-    var _ = entries.compact(damaged.getAsLong(), 0, () -> {});
+    var _ = entries.compact(corruptUpTo.getAsLong(), 0, () -> {});
     entries.awaitBackground();
     return false;
   }

@@ -31,9 +31,9 @@ final class LogTail {
     /// A record whose write never finished.
     TORN,
     /// A corrupt record that provably contained no entries, and no new term or vote.
-    DAMAGED_REPEAT,
+    CORRUPT_WITHOUT_ENTRIES,
     /// A corrupt record that may have contained entries.
-    DAMAGED
+    CORRUPT
   }
 
   private final ByteBuffer bytes;
@@ -87,17 +87,17 @@ final class LogTail {
     if (written.length == 0) {
       return Kind.EMPTY;
     }
-    if (isBlank(written) || bytes.limit() < FRAME_BYTES + STEP_BYTES || isCutOff(1)) {
+    if (isBlank(written) || bytes.limit() < FRAME_BYTES + STEP_BYTES || isIncomplete(1)) {
       return Kind.TORN;
     }
     // A corrupt length could reach into the zeros after the record, so use the smaller of the two.
     long stated = bytes.getInt(LENGTH_AT);
     long counted = countedLength();
     long length = LogFile.padded(Math.min(stated, counted));
-    if (bytes.getLong(0) == tag ? isCutOff(length) : !wasErased && stated != counted) {
+    if (bytes.getLong(0) == tag ? isIncomplete(length) : !wasErased && stated != counted) {
       return Kind.TORN;
     }
-    return repeats(known) ? Kind.DAMAGED_REPEAT : Kind.DAMAGED;
+    return isEmptyStep(known) ? Kind.CORRUPT_WITHOUT_ENTRIES : Kind.CORRUPT;
   }
 
   /// Returns whether `bytes` are all zero, except for stray bits that are too few to be a record.
@@ -111,7 +111,7 @@ final class LogTail {
 
   /// Returns whether the file ends within `length` bytes, or a sector that begins within them is
   /// zero.
-  private boolean isCutOff(long length) {
+  private boolean isIncomplete(long length) {
     if (length > bytes.limit()) {
       return true;
     }
@@ -141,10 +141,10 @@ final class LogTail {
 
   /// Returns whether either the content or the checksum matches an empty step that only repeats
   /// `known`.
-  private boolean repeats(HardState known) {
-    ByteBuffer repeat = ByteBuffer.allocate(STEP_BYTES);
-    new Step(known, bytes.getLong(COMMIT_INDEX_AT), List.of()).put(repeat);
-    return repeat.flip().equals(bytes.slice(FRAME_BYTES, STEP_BYTES))
-        || LogFile.crc(tag, repeat) == bytes.getInt(CRC_AT);
+  private boolean isEmptyStep(HardState known) {
+    ByteBuffer emptyStep = ByteBuffer.allocate(STEP_BYTES);
+    new Step(known, bytes.getLong(COMMIT_INDEX_AT), List.of()).put(emptyStep);
+    return emptyStep.flip().equals(bytes.slice(FRAME_BYTES, STEP_BYTES))
+        || LogFile.crc(tag, emptyStep) == bytes.getInt(CRC_AT);
   }
 }

@@ -4,7 +4,7 @@ import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -50,8 +50,8 @@ public final class BackupFile {
 
   private static <E extends Exception> void copy(Path draft, Parts<E> parts, Progress progress)
       throws E, IOException, StoreException {
-    Path folder = draft.toAbsolutePath().getParent();
-    try (SnapshotBuilder copy = SnapshotBuilder.disposable(draft, new SpareRoom(folder))) {
+    Path directory = draft.toAbsolutePath().getParent();
+    try (SnapshotBuilder copy = SnapshotBuilder.disposable(draft, new SpareSpace(directory))) {
       SnapshotPart part;
       long syncedBytes = 0;
       do {
@@ -68,8 +68,8 @@ public final class BackupFile {
     }
   }
 
-  private static void sync(Path folder) throws IOException {
-    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+  private static void sync(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }

@@ -20,7 +20,7 @@ final class CompressionChoice {
   /// Records the timing of a part, and returns whether to compress it.
   ///
   /// @param waitedNanos the time from returning the previous part until this one was requested
-  boolean compresses(long waitedNanos, long readNanos) {
+  boolean shouldCompress(long waitedNanos, long readNanos) {
     balanceNanos =
         Math.clamp(
             balanceNanos + waitedNanos - WAIT_FACTOR * readNanos,

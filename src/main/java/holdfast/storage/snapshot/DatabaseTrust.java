@@ -37,55 +37,55 @@ public final class DatabaseTrust {
 
   /// The marker of a corrupt database, which contains the reason. Its name ensures that it moves
   /// with the database when an operator moves `holdfast.db*`.
-  private static final String DAMAGED = DataDirectory.MAIN + "-untrusted";
+  private static final String CORRUPT = DataDirectory.MAIN + "-untrusted";
 
   private static final Logger log = LoggerFactory.getLogger(DatabaseTrust.class);
 
   private final DataDirectory data;
   private final AtomicLong requested = new AtomicLong();
   private final AtomicLong confirmed = new AtomicLong();
-  private volatile Optional<String> damage;
+  private volatile Optional<String> corruption;
 
   /// Reads the marks of a directory.
   public DatabaseTrust(DataDirectory data) throws IOException {
     this.data = data;
-    Path mark = data.file(DAMAGED);
-    damage =
-        Files.exists(mark)
-            ? Optional.of(new String(Files.readAllBytes(mark), StandardCharsets.UTF_8))
+    Path marker = data.file(CORRUPT);
+    corruption =
+        Files.exists(marker)
+            ? Optional.of(new String(Files.readAllBytes(marker), StandardCharsets.UTF_8))
             : Optional.empty();
   }
 
   // ---- corruption
 
   /// Returns why the database is marked as corrupt, or empty if it is not.
-  public Optional<String> damage() {
-    return damage;
+  public Optional<String> corruption() {
+    return corruption;
   }
 
   /// Marks the rows as corrupt, until a snapshot replaces them or an operator accepts them. Only
   /// the first reason is kept. If the marker file cannot be written, the mark lasts until the
   /// process exits.
-  public void markDamaged(String reason) {
-    if (damage.isPresent()) {
+  public void markCorrupt(String reason) {
+    if (corruption.isPresent()) {
       return;
     }
-    damage = Optional.of(reason);
+    corruption = Optional.of(reason);
     try {
-      DataDirectory.create(data.file(DAMAGED));
-      Files.writeString(data.file(DAMAGED), reason);
+      DataDirectory.create(data.file(CORRUPT));
+      Files.writeString(data.file(CORRUPT), reason);
       data.sync();
     } catch (IOException e) {
-      log.warn("cannot write {}: {}", data.file(DAMAGED), e.getMessage());
+      log.warn("cannot write {}: {}", data.file(CORRUPT), e.getMessage());
     }
   }
 
   /// Removes the corruption mark, because the database was replaced or an operator has accepted it.
-  public void clearDamage() throws IOException {
-    if (Files.deleteIfExists(data.file(DAMAGED))) {
+  public void clearCorruption() throws IOException {
+    if (Files.deleteIfExists(data.file(CORRUPT))) {
       data.sync();
     }
-    damage = Optional.empty();
+    corruption = Optional.empty();
   }
 
   // ---- confirmation
@@ -110,11 +110,11 @@ public final class DatabaseTrust {
   /// That never happens on a single server. If the majority has different rows, `corruption`
   /// reports it instead.
   public boolean isConfirmed(long request) {
-    return confirmed.get() >= request && damage.isEmpty();
+    return confirmed.get() >= request && corruption.isEmpty();
   }
 
   /// Returns the number of the last request if it is not confirmed yet, and otherwise 0.
-  public long openRequest() {
+  public long pendingRequest() {
     long last = requested.get();
     return last > confirmed.get() ? last : 0;
   }
@@ -132,7 +132,7 @@ public final class DatabaseTrust {
       DataDirectory.delete(data.file(BEHIND));
       // After a split, a corrupt database may contain messages that no other server has.
       if (!Files.exists(data.file(SqliteRescuedWrites.FILE))) {
-        new SnapshotFiles(data).deleteAll(DataDirectory.DAMAGED);
+        new SnapshotFiles(data).deleteAll(DataDirectory.QUARANTINE_PREFIX);
       }
       Files.delete(data.file(UNCONFIRMED));
     } catch (IOException e) {

@@ -48,7 +48,8 @@ public final class DirectorySeeder {
           "webhook.used");
 
   /// Columns that hold an expiry time.
-  private static final List<String> ENDS = List.of("announcement.until", "invite_code.until");
+  private static final List<String> EXPIRY_TIMES =
+      List.of("announcement.until", "invite_code.until");
 
   private DirectorySeeder() {}
 
@@ -58,7 +59,7 @@ public final class DirectorySeeder {
   /// @param tokenKey the key that signs login tokens
   /// @param createdAt the start of the new cluster, in ms since the epoch. Later times in the state
   ///   are set back to it, because they mean that the old cluster's clocks were ahead
-  public record NewCluster(String clusterId, byte[] tokenKey, long begun) {
+  public record NewCluster(String clusterId, byte[] tokenKey, long createdAt) {
     private static final int ID_BYTES = 16;
     private static final int TOKEN_KEY_BYTES = 32;
 
@@ -76,23 +77,23 @@ public final class DirectorySeeder {
   /// Checks that no server is running in `directory`.
   ///
   /// @throws StoreException if one is running
-  public static void checkAtRest(Path directory) throws IOException, StoreException {
-    if (Files.isDirectory(directory) && DataDirectory.isTaken(directory)) {
+  public static void checkStopped(Path directory) throws IOException, StoreException {
+    if (Files.isDirectory(directory) && DataDirectory.isLocked(directory)) {
       throw new StoreException(
-          Kind.TAKEN, "a server is running in " + directory + ": stop it first");
+          Kind.IN_USE, "a server is running in " + directory + ": stop it first");
     }
   }
 
   /// Creates the data directory `directory` from `stateFile`, for a server of `cluster`. It is on
   /// disk when this returns.
-  static void make(StateFile stateFile, Path directory, NewCluster cluster)
+  static void seed(StateFile stateFile, Path directory, NewCluster cluster)
       throws IOException, StoreException {
     Path database = directory.resolve(DataDirectory.MAIN);
     OwnerOnly.createDirectory(directory);
     DataDirectory.create(database);
     try {
       boolean isOld;
-      try (Sqlite source = Sqlite.openUntouched(stateFile.file(), CACHE_KIB)) {
+      try (Sqlite source = Sqlite.openReadOnly(stateFile.file(), CACHE_KIB)) {
         isOld = Schema.isBeforeVersion1(source);
       }
       if (!isOld) {
@@ -104,7 +105,7 @@ public final class DirectorySeeder {
           OldBackup.convert(stateFile, sqlite);
         }
         Schema.MAIN.upgrade(sqlite, database);
-        sqlite.inTransaction(() -> refound(sqlite, stateFile.time(), cluster));
+        sqlite.inTransaction(() -> assignCluster(sqlite, stateFile.time(), cluster));
         keySalt = SnapshotState.of(sqlite).keySalt();
       }
       SnapshotFiles.force(database);
@@ -122,7 +123,7 @@ public final class DirectorySeeder {
   /// Assigns the database to the new cluster.
   ///
   /// @param time the time of the last applied command
-  private static void refound(Sqlite sqlite, long time, NewCluster cluster) {
+  private static void assignCluster(Sqlite sqlite, long time, NewCluster cluster) {
     sqlite
         .prepare("UPDATE state SET cluster_id = ?, token_key = ?")
         .set(1, cluster.clusterId())
@@ -137,7 +138,7 @@ public final class DirectorySeeder {
     // The new members negotiate the command version again, and then run the migrations that the
     // copy lacks.
     sqlite.run("UPDATE state SET command_version = " + Schema.MAIN.commandVersionNeeded(sqlite));
-    correctTimes(sqlite, time - cluster.begun(), cluster.begun());
+    correctTimes(sqlite, time - cluster.createdAt(), cluster.createdAt());
   }
 
   /// @param aheadMs how far the old cluster's clock was ahead
@@ -148,7 +149,7 @@ public final class DirectorySeeder {
     for (String column : TIMES) {
       correct(sqlite, column, "?1", now, now);
     }
-    for (String column : ENDS) {
+    for (String column : EXPIRY_TIMES) {
       correct(sqlite, column, "max(1, %s - ?1)", aheadMs, 0);
     }
   }

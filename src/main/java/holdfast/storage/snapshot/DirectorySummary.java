@@ -23,7 +23,7 @@ public record DirectorySummary(
   /// Returns whether `directory` contains the data of a cluster, or an unreadable database.
   public static boolean hasData(Path directory) {
     try {
-      return look(directory).isPresent();
+      return inspect(directory).isPresent();
     } catch (StoreException e) {
       return true;
     }
@@ -32,17 +32,17 @@ public record DirectorySummary(
   /// Messages that were written after a backup.
   ///
   /// @param newest the time of the last one, ms since the epoch
-  public record Later(long messages, long newest) {}
+  public record LaterMessages(long messages, long newest) {}
 
   /// Counts the messages in `directory` that are later than `time`. The directory must contain
   /// data.
-  public static Later later(Path directory, long time) throws StoreException {
+  public static LaterMessages messagesAfter(Path directory, long time) throws StoreException {
     Path file = directory.resolve(DataDirectory.MAIN);
-    try (Sqlite sqlite = Sqlite.openUntouched(file, CACHE_KIB)) {
+    try (Sqlite sqlite = Sqlite.openReadOnly(file, CACHE_KIB)) {
       return sqlite
           .prepare("SELECT count(*), coalesce(max(time), 0) FROM message WHERE time > ?")
           .with(time)
-          .first(row -> new Later(row.getLong(1), row.getLong(2)))
+          .first(row -> new LaterMessages(row.getLong(1), row.getLong(2)))
           .orElseThrow();
     } catch (DiskFullException | DiskFailedException e) {
       throw unreadable(file, e);
@@ -53,12 +53,12 @@ public record DirectorySummary(
   /// cluster.
   ///
   /// @throws StoreException if the database is unreadable, or is missing although there is a log
-  public static Optional<DirectorySummary> look(Path directory) throws StoreException {
+  public static Optional<DirectorySummary> inspect(Path directory) throws StoreException {
     Path file = directory.resolve(DataDirectory.MAIN);
     Optional<DirectorySummary> found = Optional.empty();
     try {
       if (file.toFile().length() > 0) {
-        try (Sqlite sqlite = Sqlite.openUntouched(file, CACHE_KIB)) {
+        try (Sqlite sqlite = Sqlite.openReadOnly(file, CACHE_KIB)) {
           if (!Schema.isEmpty(sqlite)) {
             Schema.MAIN.verifyKnown(sqlite, file);
             found = of(sqlite, directory);
@@ -66,7 +66,7 @@ public record DirectorySummary(
         }
       }
       if (found.isEmpty() && LogFiles.existsIn(directory) && logIn(directory).commitIndex() > 0) {
-        throw StoreException.refused(directory + " has a log, but has lost its database");
+        throw StoreException.rejected(directory + " has a log, but has lost its database");
       }
       return found;
     } catch (DiskFullException | DiskFailedException | IOException e) {
@@ -90,7 +90,7 @@ public record DirectorySummary(
   }
 
   private static LogFiles logIn(Path directory) throws IOException {
-    return LogFiles.look(directory, _ -> Optional.empty());
+    return LogFiles.inspect(directory, _ -> Optional.empty());
   }
 
   /// Returns the exception for a failed read. Even reading needs some disk space, for SQLite's WAL
@@ -101,6 +101,6 @@ public record DirectorySummary(
             StoreException.Kind.DISK,
             "the disk of %s is full: free some space".formatted(file),
             cause)
-        : StoreException.refused("cannot read %s: %s".formatted(file, cause.getMessage()));
+        : StoreException.rejected("cannot read %s: %s".formatted(file, cause.getMessage()));
   }
 }

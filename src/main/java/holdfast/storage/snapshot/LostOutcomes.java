@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param knownIndex the outcomes of the entries up to this index are known
 /// @param rejected the keys of the rejected requests
-record LostOutcomes(long knownIndex, Set<Digest> refused) {
+record LostOutcomes(long knownIndex, Set<Digest> rejected) {
   private static final Logger log = LoggerFactory.getLogger(LostOutcomes.class);
   private static final int CACHE_KIB = 8 * 1024;
 
@@ -43,7 +43,7 @@ record LostOutcomes(long knownIndex, Set<Digest> refused) {
       if (applied >= entries.start().index() && applied < entries.last().index()) {
         try {
           replay(main, entries, writes);
-          return new LostOutcomes(entries.last().index(), refusedAfter(commonId, main));
+          return new LostOutcomes(entries.last().index(), rejectedAfter(commonId, main));
         } catch (DiskFullException e) {
           throw e;
         } catch (RuntimeException e) {
@@ -53,7 +53,7 @@ record LostOutcomes(long knownIndex, Set<Digest> refused) {
           main.rollBack();
         }
       }
-      return new LostOutcomes(applied, refusedAfter(commonId, main));
+      return new LostOutcomes(applied, rejectedAfter(commonId, main));
     }
   }
 
@@ -74,7 +74,7 @@ record LostOutcomes(long knownIndex, Set<Digest> refused) {
     }
   }
 
-  private static Set<Digest> refusedAfter(long id, Sqlite main) {
+  private static Set<Digest> rejectedAfter(long id, Sqlite main) {
     return Set.copyOf(
         main.query("SELECT key_high, key_low FROM request WHERE id > ? AND code <> ''")
             .with(id)

@@ -20,10 +20,10 @@ import java.util.Optional;
 /// replaced with deleted placeholders, so that replies, pins and read positions stay valid.
 final class MessageSalvage {
   /// An SQL condition for rows with an impossible id or conversation.
-  static final String INVALID_PLACE =
+  static final String INVALID_LOCATION =
       "id NOT BETWEEN 1 AND (SELECT applied_id FROM state) OR low NOT BETWEEN 0 AND high OR high < 1";
 
-  private final DamagedFile source;
+  private final CorruptDatabase source;
   private final Sqlite target;
   private final List<String> losses = new ArrayList<>();
 
@@ -34,9 +34,9 @@ final class MessageSalvage {
   private record Gap(
       ConversationId conversation, long from, long to, long afterId, long beforeId) {}
 
-  private record Place(long low, long high, long seq) {}
+  private record Location(long low, long high, long seq) {}
 
-  MessageSalvage(DamagedFile source, Sqlite target) {
+  MessageSalvage(CorruptDatabase source, Sqlite target) {
     this.source = source;
     this.target = target;
   }
@@ -47,7 +47,7 @@ final class MessageSalvage {
         target
             .query(
                 "DELETE FROM message WHERE "
-                    + INVALID_PLACE
+                    + INVALID_LOCATION
                     + " OR sender < 1 OR notice NOT BETWEEN 0 AND ?")
             .with(Message.Kind.values().length - 1)
             .update();
@@ -74,7 +74,8 @@ final class MessageSalvage {
             .first(row -> FilesColumn.decode(row.getString(1)));
       } catch (DiskFailedException e) {
         target.query("UPDATE message SET files = '' WHERE id = ?").with(id).update();
-        losses.add("%s: its attachments are lost".formatted(describe(placeOf(id).orElseThrow())));
+        losses.add(
+            "%s: its attachments are lost".formatted(describe(locationOf(id).orElseThrow())));
       }
     }
   }
@@ -82,7 +83,7 @@ final class MessageSalvage {
   /// Drops the messages that the old index lists only under a different conversation. The row may
   /// be the corrupt side, and the new index would then show the message to the wrong users.
   private void compareWithOldIndex() {
-    Map<Long, Place> disputed = new HashMap<>();
+    Map<Long, Location> disputed = new HashMap<>();
     source.read(
         "message_index",
         row -> {
@@ -95,10 +96,10 @@ final class MessageSalvage {
     source.read(
         "message_index",
         row -> {
-          placesIn(row).forEach((id, place) -> disputed.remove(id, place));
+          locationsIn(row).forEach((id, location) -> disputed.remove(id, location));
           return true;
         });
-    disputed.forEach((id, place) -> {
+    disputed.forEach((id, location) -> {
       target.query("DELETE FROM message WHERE id = ?").with(id).update();
       losses.add(
           "dropped the message with id %d: its row and the index disagree about its conversation"
@@ -108,11 +109,13 @@ final class MessageSalvage {
 
   /// Compares one index entry with the rows. If several rows contradict it, the entry itself is
   /// corrupt, and is ignored.
-  private void compare(ResultSet entry, Map<Long, Place> disputed) throws SQLException {
-    Map<Long, Place> contradicting = new HashMap<>();
-    Map<Long, Place> indexed = placesIn(entry);
-    indexed.forEach((id, place) ->
-        placeOf(id).filter(own -> !own.equals(place)).ifPresent(own -> contradicting.put(id, own)));
+  private void compare(ResultSet entry, Map<Long, Location> disputed) throws SQLException {
+    Map<Long, Location> contradicting = new HashMap<>();
+    Map<Long, Location> indexed = locationsIn(entry);
+    indexed.forEach((id, location) ->
+        locationOf(id)
+            .filter(own -> !own.equals(location))
+            .ifPresent(own -> contradicting.put(id, own)));
     long low = entry.getLong("low");
     long high = entry.getLong("high");
     if (contradicting.size() > 1) {
@@ -121,29 +124,30 @@ final class MessageSalvage {
     contradicting.values().removeIf(own -> own.low == low && own.high == high);
     disputed.putAll(contradicting);
     boolean isPlausible =
-        indexed.size() > 1 || indexed.keySet().stream().allMatch(id -> placeOf(id).isEmpty());
+        indexed.size() > 1 || indexed.keySet().stream().allMatch(id -> locationOf(id).isEmpty());
     if (isPlausible && low >= 0 && low <= high && high > 0) {
       heads.merge(new ConversationId(low, high), entry.getLong("last_seq"), Math::max);
     }
   }
 
   /// Returns the location of each message in one row of the index, by id.
-  private static Map<Long, Place> placesIn(ResultSet entry) throws SQLException {
-    Map<Long, Place> places = new HashMap<>();
+  private static Map<Long, Location> locationsIn(ResultSet entry) throws SQLException {
+    Map<Long, Location> locations = new HashMap<>();
     ByteBuffer ids =
         ByteBuffer.wrap(Optional.ofNullable(entry.getBytes("ids")).orElse(new byte[0]));
     long seq = entry.getLong("last_seq") - ids.capacity() / Long.BYTES;
     while (ids.remaining() >= Long.BYTES) {
-      places.put(ids.getLong(), new Place(entry.getLong("low"), entry.getLong("high"), ++seq));
+      locations.put(
+          ids.getLong(), new Location(entry.getLong("low"), entry.getLong("high"), ++seq));
     }
-    return places;
+    return locations;
   }
 
-  private Optional<Place> placeOf(long id) {
+  private Optional<Location> locationOf(long id) {
     return target
         .query("SELECT low, high, seq FROM message WHERE id = ?")
         .with(id)
-        .first(row -> new Place(row.getLong(1), row.getLong(2), row.getLong(3)));
+        .first(row -> new Location(row.getLong(1), row.getLong(2), row.getLong(3)));
   }
 
   /// Finds the gaps in each conversation. A jump in the seq is not a gap if the next message has a
@@ -169,14 +173,20 @@ final class MessageSalvage {
                     row.getLong(6)));
     Map<ConversationId, Gap> ends = new HashMap<>();
     long endId = target.number("SELECT applied_id + 1 FROM state");
-    heads.forEach((talk, head) -> ends.put(talk, new Gap(talk, 1, head, 0, endId)));
+    heads.forEach(
+        (conversation, head) -> ends.put(conversation, new Gap(conversation, 1, head, 0, endId)));
     target
         .query("SELECT low, high, max(seq) + 1, max(id) FROM message GROUP BY low, high")
         .visit(row -> {
-          ConversationId talk = new ConversationId(row.getLong(1), row.getLong(2));
+          ConversationId conversation = new ConversationId(row.getLong(1), row.getLong(2));
           ends.put(
-              talk,
-              new Gap(talk, row.getLong(3), heads.getOrDefault(talk, 0L), row.getLong(4), endId));
+              conversation,
+              new Gap(
+                  conversation,
+                  row.getLong(3),
+                  heads.getOrDefault(conversation, 0L),
+                  row.getLong(4),
+                  endId));
           return true;
         });
     ends.values().stream().filter(end -> end.from <= end.to).forEach(gaps::add);
@@ -246,26 +256,28 @@ final class MessageSalvage {
     target
         .query("SELECT id, low, high, seq FROM message ORDER BY id")
         .visit(row -> {
-          ConversationId talk = new ConversationId(row.getLong(2), row.getLong(3));
+          ConversationId conversation = new ConversationId(row.getLong(2), row.getLong(3));
           long stored = row.getLong(4);
-          boolean followsPurged = !lastSeqs.containsKey(talk) && stored > 1 && hasEnded(talk);
-          long seq = followsPurged ? stored : lastSeqs.getOrDefault(talk, 0L) + 1;
-          lastSeqs.put(talk, seq);
+          boolean followsPurged =
+              !lastSeqs.containsKey(conversation) && stored > 1 && hasEnded(conversation);
+          long seq = followsPurged ? stored : lastSeqs.getOrDefault(conversation, 0L) + 1;
+          lastSeqs.put(conversation, seq);
           if (seq != stored) {
             newSeqs.put(row.getLong(1), seq);
-            counts.merge(talk, 1, Integer::sum);
+            counts.merge(conversation, 1, Integer::sum);
           }
           return true;
         });
     newSeqs.forEach((id, seq) ->
         target.query("UPDATE message SET seq = ? WHERE id = ?").with(seq, id).update());
-    counts.forEach((talk, count) ->
+    counts.forEach((conversation, count) ->
         losses.add(
-            "%s: renumbered messages: %d".formatted(nameOf(talk.low(), talk.high()), count)));
+            "%s: renumbered messages: %d"
+                .formatted(nameOf(conversation.low(), conversation.high()), count)));
   }
 
-  private String describe(Place place) {
-    return "%s, message %d".formatted(nameOf(place.low, place.high), place.seq);
+  private String describe(Location location) {
+    return "%s, message %d".formatted(nameOf(location.low, location.high), location.seq);
   }
 
   private String nameOf(long low, long high) {

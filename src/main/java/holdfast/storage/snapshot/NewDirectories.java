@@ -43,24 +43,24 @@ public final class NewDirectories {
   ///
   /// @param dataDir the parent of the servers' data directories
   public static NewDirectories begin(Path dataDir) throws IOException {
-    NewDirectories begun = new NewDirectories(dataDir);
-    begun.discard();
-    DataDirectory.deleteFolder(dataDir.resolve(READY));
+    NewDirectories created = new NewDirectories(dataDir);
+    created.discard();
+    DataDirectory.deleteRecursively(dataDir.resolve(READY));
     OwnerOnly.createDirectories(dataDir);
-    OwnerOnly.createDirectory(begun.folder());
-    FileOwner.inherit(begun.folder());
-    Files.createDirectory(begun.work());
+    OwnerOnly.createDirectory(created.staging());
+    FileOwner.inherit(created.staging());
+    Files.createDirectory(created.work());
     DataDirectory.sync(dataDir);
-    return begun;
+    return created;
   }
 
-  private Path folder() {
+  private Path staging() {
     return dataDir.resolve(UNFINISHED);
   }
 
   /// Returns a directory for temporary files.
   public Path work() {
-    return folder().resolve(WORK);
+    return staging().resolve(WORK);
   }
 
   /// Writes the new database and log of a server.
@@ -68,22 +68,22 @@ public final class NewDirectories {
   /// @param directory the server's data directory, which is not changed yet
   public void add(Path directory, StateFile stateFile, DirectorySeeder.NewCluster cluster)
       throws IOException, StoreException {
-    Path made = folder().resolve(directory.getFileName());
-    DirectorySeeder.make(stateFile, made, cluster);
-    FileOwner.inherit(made);
+    Path seeded = staging().resolve(directory.getFileName());
+    DirectorySeeder.seed(stateFile, seeded, cluster);
+    FileOwner.inherit(seeded);
   }
 
   /// Commits the replacement of the old directories.
   public void commit() throws IOException {
-    DataDirectory.deleteFolder(work());
-    DataDirectory.sync(folder());
-    Files.move(folder(), dataDir.resolve(READY), StandardCopyOption.ATOMIC_MOVE);
+    DataDirectory.deleteRecursively(work());
+    DataDirectory.sync(staging());
+    Files.move(staging(), dataDir.resolve(READY), StandardCopyOption.ATOMIC_MOVE);
     DataDirectory.sync(dataDir);
   }
 
   /// Deletes the new databases, unless they are committed.
   public void discard() throws IOException {
-    DataDirectory.deleteFolder(folder());
+    DataDirectory.deleteRecursively(staging());
   }
 
   /// Moves a committed new log and database into `directory`, in which no server may be running. If
@@ -99,7 +99,7 @@ public final class NewDirectories {
     Path ready = seeded.getParent();
     Path lockFile = ready.resolve("lock");
     DataDirectory.create(lockFile);
-    Optional<Path> aside = Optional.empty();
+    Optional<Path> renamed = Optional.empty();
     try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
       lock.lock();
       if (!Files.exists(added)) {
@@ -108,10 +108,10 @@ public final class NewDirectories {
       // The log is moved first. Once it has moved, everything in the directory is new.
       boolean isUntouched = LogFiles.existsIn(seeded);
       if (isUntouched && isUsed(directory)) {
-        aside =
+        renamed =
             Optional.of(
                 directory.resolveSibling(directory.getFileName() + OLD + STAMP.format(now)));
-        Files.move(directory, aside.get());
+        Files.move(directory, renamed.get());
         DataDirectory.sync(ready.getParent());
       }
       if (!Files.isDirectory(directory)) {
@@ -133,7 +133,7 @@ public final class NewDirectories {
         }
       }
     }
-    return aside;
+    return renamed;
   }
 
   private static boolean isUsed(Path directory) {
@@ -145,7 +145,7 @@ public final class NewDirectories {
   /// Looks next to an empty `directory` for data that its server may be meant to have: an
   /// unfinished restore, or the newest renamed directory. Returns a description with advice for the
   /// operator.
-  public static Optional<String> putAside(Path directory) throws IOException {
+  public static Optional<String> describeNearbyData(Path directory) throws IOException {
     if (Files.exists(directory.resolveSibling(UNFINISHED))) {
       return Optional.of(
           "an interrupted `restore` in %s: run it again"

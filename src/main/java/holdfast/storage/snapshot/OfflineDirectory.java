@@ -36,14 +36,14 @@ public record OfflineDirectory(
     long appliedIndex,
     long time,
     Membership membership,
-    boolean isInDoubt) {
+    boolean mayHaveLostEntries) {
   private static final int CACHE_KIB = 8 * 1024;
 
   /// Reads `directory`.
   ///
   /// @throws StoreException if a server is running there, if it has never been part of a cluster,
   ///   or if its log or database is missing, corrupt or of an unknown version
-  public static OfflineDirectory look(Path directory, MembershipReader memberships)
+  public static OfflineDirectory inspect(Path directory, MembershipReader memberships)
       throws IOException, StoreException {
     // A complete snapshot takes precedence, because it will be installed when the directory is
     // opened.
@@ -51,8 +51,8 @@ public record OfflineDirectory(
     if (!Files.isRegularFile(file)) {
       throw withoutDatabase(directory);
     }
-    DirectorySeeder.checkAtRest(directory);
-    try (Sqlite sqlite = Sqlite.openUntouched(file, CACHE_KIB)) {
+    DirectorySeeder.checkStopped(directory);
+    try (Sqlite sqlite = Sqlite.openReadOnly(file, CACHE_KIB)) {
       Schema.MAIN.verifyKnown(sqlite, file);
       SnapshotState state = SnapshotState.of(sqlite);
       LogFiles log = logOf(directory, memberships);
@@ -61,7 +61,7 @@ public record OfflineDirectory(
         throw withoutDatabase(directory);
       }
       if (state.clusterId().isEmpty() || stored.memberships().isEmpty()) {
-        throw StoreException.refused(
+        throw StoreException.rejected(
             directory + " has never been part of a cluster: there is nothing to recover");
       }
       return new OfflineDirectory(
@@ -75,12 +75,12 @@ public record OfflineDirectory(
           stored.lostTailTerm() > 0);
     } catch (DiskFullException | DiskFailedException e) {
       throw new StoreException(
-          Kind.REFUSED, "cannot read %s: %s".formatted(directory, e.getMessage()), e);
+          Kind.REJECTED, "cannot read %s: %s".formatted(directory, e.getMessage()), e);
     }
   }
 
   private static StoreException withoutDatabase(Path directory) {
-    return StoreException.refused(
+    return StoreException.rejected(
         LogFiles.existsIn(directory)
             ? directory
                 + " has a log but no database. If the surviving servers, including this one, are a majority, just start them: nothing is lost. Otherwise copy holdfast.db* into it from another directory, or leave it out"
@@ -90,9 +90,9 @@ public record OfflineDirectory(
   private static LogFiles logOf(Path directory, MembershipReader memberships)
       throws StoreException {
     try {
-      return LogFiles.look(directory, memberships);
+      return LogFiles.inspect(directory, memberships);
     } catch (DiskFailedException | IOException e) {
-      throw StoreException.refused(
+      throw StoreException.rejected(
           "the log of %s is missing or corrupt (%s). If there is no better directory, restore from %s alone, which may lack the latest acknowledged messages"
               .formatted(directory, e.getMessage(), directory.resolve(DataDirectory.MAIN)));
     }

@@ -22,7 +22,7 @@ public interface RescuedWrites {
   Optional<Command.Write> translated(RescuedCommand rescued, ChatMachine machine);
 
   /// Marks the write at `position` as applied in the current timeline.
-  void settled(long position);
+  void markApplied(long position);
 
   /// Marks the write at `position` as unreplayable, because it was rejected or cannot be submitted.
   /// `reason` is shown to the operator.
@@ -37,7 +37,7 @@ public interface RescuedWrites {
 
   /// Deletes the unreplayable writes up to and including `position`, once an operator has seen
   /// them.
-  void forget(long position);
+  void deleteUnreplayable(long position);
 
   /// A client write from a lost timeline that must be resubmitted.
   ///

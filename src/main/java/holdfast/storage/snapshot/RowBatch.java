@@ -87,7 +87,7 @@ final class RowBatch {
         case TEXT -> putValue(TEXT, row.bytes(column));
         case BLOB -> putValue(BLOB, row.bytes(column));
         case REAL, NULL ->
-            throw RawRow.damaged(
+            throw RawRow.corruptionError(
                 "a row of table %s has a value of the wrong type".formatted(table));
       }
     }
@@ -119,14 +119,17 @@ final class RowBatch {
   }
 
   private void putValue(long number) {
-    room(1 + Long.BYTES).put(INTEGER).putLong(number);
+    ensureCapacity(1 + Long.BYTES).put(INTEGER).putLong(number);
   }
 
   private void putValue(byte type, byte[] content) {
-    room(1 + Integer.BYTES + content.length).put(type).putInt(content.length).put(content);
+    ensureCapacity(1 + Integer.BYTES + content.length)
+        .put(type)
+        .putInt(content.length)
+        .put(content);
   }
 
-  private ByteBuffer room(int more) {
+  private ByteBuffer ensureCapacity(int more) {
     if (values.remaining() < more) {
       values = ByteBuffer.allocate(2 * values.capacity() + more).put(values.flip());
     }
@@ -144,18 +147,18 @@ final class RowBatch {
   }
 
   /// Removes the changes made by commands after `id`.
-  void cutAfter(long id) {
+  void truncateAfter(long id) {
     groups.forEach(group -> group.rows().removeIf(row -> row.id() > id));
   }
 
   /// Returns the packed form of this batch.
   ///
   /// @param compress whether to compress it even if it is small enough to send uncompressed
-  byte[] packed(boolean compresses) {
+  byte[] packed(boolean compress) {
     ByteArrayOutputStream packed = new ByteArrayOutputStream(rowOffset + OVERHEAD_BYTES);
     try {
       byte[] rows = encoded();
-      boolean isPlain = !compresses && rows.length <= UNCOMPRESSED_BYTES_MAX;
+      boolean isPlain = !compress && rows.length <= UNCOMPRESSED_BYTES_MAX;
       try (Deflater deflater =
               new Deflater(isPlain ? Deflater.NO_COMPRESSION : Deflater.BEST_SPEED);
           DataOutputStream out =

@@ -43,10 +43,10 @@ final class RowVerifier {
   void verify(IndexRows index, long id, long low, long high, long seq) {
     boolean isPossible = low >= 0 && high > 0 && low <= high && seq > 0;
     if ((isPossible && isIndexed(index, new ConversationId(low, high), seq, id))
-        || index.damage().isReindexDue()) {
+        || index.corruption().isReindexDue()) {
       return;
     }
-    String fault = index.damage().reportDisagreement(low, high, seq);
+    String fault = index.corruption().reportDisagreement(low, high, seq);
     throw new DiskFailedException(
         database,
         "%s, so this database cannot be copied until other servers confirm its rows. Start any server that is down; if no other server has a database, stop all servers and run `restore %s`"

@@ -8,13 +8,13 @@ import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.index.IndexCheck;
-import holdfast.storage.index.IndexDamage;
+import holdfast.storage.index.IndexCorruption;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
@@ -43,12 +43,12 @@ public final class Salvage {
           new Repair(
               "mark",
               "invalid rows dropped from table mark",
-              "DELETE FROM mark WHERE " + MessageSalvage.INVALID_PLACE + " OR account < 1"),
+              "DELETE FROM mark WHERE " + MessageSalvage.INVALID_LOCATION + " OR account < 1"),
           new Repair(
               "message_change",
               "invalid rows dropped from table message_change",
               "DELETE FROM message_change WHERE "
-                  + MessageSalvage.INVALID_PLACE
+                  + MessageSalvage.INVALID_LOCATION
                   + " OR kind NOT BETWEEN 0 AND 5"),
           new Repair(
               "room",
@@ -108,13 +108,13 @@ public final class Salvage {
                 WHERE closed = 0 AND members <> (SELECT count(*) FROM room_member WHERE room = id)
               """));
 
-  private final DamagedFile source;
+  private final CorruptDatabase source;
   private final Sqlite target;
   private final List<String> losses = new ArrayList<>();
 
   private record Repair(String table, String what, String sql) {}
 
-  private Salvage(DamagedFile source, Sqlite target) {
+  private Salvage(CorruptDatabase source, Sqlite target) {
     this.source = source;
     this.target = target;
   }
@@ -130,11 +130,11 @@ public final class Salvage {
     if (Schema.MAIN.versionInHeader(file).isEmpty()) {
       return false;
     }
-    if (file.getFileName().toString().startsWith(DataDirectory.DAMAGED)
-        || new IndexDamage(file).isSuspected()) {
+    if (file.getFileName().toString().startsWith(DataDirectory.QUARANTINE_PREFIX)
+        || new IndexCorruption(file).isSuspected()) {
       return true;
     }
-    try (Sqlite sqlite = Sqlite.openUntouched(file, CACHE_KIB)) {
+    try (Sqlite sqlite = Sqlite.openReadOnly(file, CACHE_KIB)) {
       sqlite.checkPages();
       Schema.MAIN.checkDefinitions(sqlite);
       return !IndexCheck.faults(sqlite).isEmpty();
@@ -152,18 +152,18 @@ public final class Salvage {
     int version =
         Schema.MAIN
             .versionOfCorrupt(source)
-            .orElseThrow(() -> StoreException.refused(source + " is not a Holdfast database"));
+            .orElseThrow(() -> StoreException.rejected(source + " is not a Holdfast database"));
     DataDirectory.delete(target);
     List<String> losses;
     try {
-      new SpareRoom(target.toAbsolutePath().getParent())
+      new SpareSpace(target.toAbsolutePath().getParent())
           .require("salvaging a corrupt database", 2 * Files.size(source));
       DataDirectory.create(target);
       losses = copy(source, target, version);
     } catch (DiskFullException e) {
       throw StoreException.disk("cannot write " + target, e);
     } catch (DiskFailedException e) {
-      throw StoreException.refused(
+      throw StoreException.rejected(
           "nothing can be salvaged from %s: %s".formatted(source, e.getMessage()));
     }
     SnapshotFiles.force(target);
@@ -175,8 +175,8 @@ public final class Salvage {
     try (Sqlite target = Sqlite.open(to, CACHE_KIB, "synchronous=OFF")) {
       target.run("BEGIN");
       Schema.MAIN.createAs(target, version);
-      try (DamagedFile source =
-          DamagedFile.open(from, DataDirectory.besides(to, ".source"), target)) {
+      try (CorruptDatabase source =
+          CorruptDatabase.open(from, DataDirectory.withSuffix(to, ".source"), target)) {
         Salvage salvage = new Salvage(source, target);
         salvage.copyAll();
         target.run("COMMIT");
@@ -207,7 +207,7 @@ public final class Salvage {
             "INSERT OR IGNORE INTO %s VALUES (%s)"
                 .formatted(table, String.join(", ", Collections.nCopies(columns, "?"))));
     long[] read = {0};
-    Optional<DamagedFile.Gap> gap =
+    Optional<CorruptDatabase.Gap> gap =
         source.read(
             table,
             row -> {
@@ -220,14 +220,14 @@ public final class Salvage {
       losses.add(
           "table %s: salvaged %,d rows; %s may be missing"
               .formatted(table, saved, describe(gap.get())));
-    } else if (saved < read[0] || !source.isSound(table)) {
+    } else if (saved < read[0] || !source.isWellFormed(table)) {
       losses.add(
           "table %s: salvaged %,d rows; the table is corrupt, so others may be missing"
               .formatted(table, saved));
     }
   }
 
-  private static String describe(DamagedFile.Gap gap) {
+  private static String describe(CorruptDatabase.Gap gap) {
     if (gap.from() == Long.MIN_VALUE) {
       return gap.to() == Long.MAX_VALUE ? "other rows" : "rows before id " + gap.to();
     }
@@ -264,7 +264,8 @@ public final class Salvage {
     }
     long id =
         target.number(
-            Stream.concat(SnapshotTables.APPENDED.stream(), Stream.of("message", "account", "room"))
+            Stream.concat(
+                    SnapshotTables.APPEND_ONLY.stream(), Stream.of("message", "account", "room"))
                 .map(table -> "SELECT max(id) AS id FROM " + table)
                 .collect(Collectors.joining(" UNION ALL ", "SELECT max(id) FROM (", ")")));
     target

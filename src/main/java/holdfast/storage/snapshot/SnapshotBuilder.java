@@ -6,7 +6,7 @@ import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Check;
@@ -48,7 +48,7 @@ public final class SnapshotBuilder implements AutoCloseable {
   private static final String JOB = "a copy of the database";
 
   private final Path file;
-  private final SpareRoom room;
+  private final SpareSpace space;
   private final List<String> pragmas;
 
   /// The connection to the copy, or empty if the copy has not begun.
@@ -58,24 +58,24 @@ public final class SnapshotBuilder implements AutoCloseable {
   private String reached = "";
 
   /// True once the disk space for the whole copy has been checked.
-  private boolean fits;
+  private boolean isSpaceChecked;
 
   /// Resumes the copy in `file`, or begins a new one there.
-  public SnapshotBuilder(Path file, SpareRoom room) throws IOException {
-    this(file, room, CRASH_SAFE);
+  public SnapshotBuilder(Path file, SpareSpace space) throws IOException {
+    this(file, space, CRASH_SAFE);
   }
 
   /// Begins a copy that cannot be resumed, because a crash may corrupt it. The caller must fsync
   /// `file` as it grows.
-  static SnapshotBuilder disposable(Path file, SpareRoom room) throws IOException {
+  static SnapshotBuilder disposable(Path file, SpareSpace space) throws IOException {
     DataDirectory.delete(file);
-    return new SnapshotBuilder(file, room, DISPOSABLE);
+    return new SnapshotBuilder(file, space, DISPOSABLE);
   }
 
-  private SnapshotBuilder(Path file, SpareRoom room, List<String> pragmas) throws IOException {
+  private SnapshotBuilder(Path file, SpareSpace space, List<String> pragmas) throws IOException {
     this.file = file;
     this.pragmas = pragmas;
-    this.room = room;
+    this.space = space;
     if (Files.exists(file)) {
       try {
         Sqlite found = open();
@@ -113,12 +113,12 @@ public final class SnapshotBuilder implements AutoCloseable {
     }
     try {
       // Check the space for the whole copy once, and afterwards only for each part.
-      room.require(JOB, fits ? part.rows().length : missing(part));
-      fits = true;
+      space.require(JOB, isSpaceChecked ? part.rows().length : missing(part));
+      isSpaceChecked = true;
       store(part);
     } catch (DiskFullException e) {
       // SQLite's error does not say how much space is needed.
-      room.require(JOB, missing(part));
+      space.require(JOB, missing(part));
       throw e;
     }
     return part.last();
@@ -144,7 +144,7 @@ public final class SnapshotBuilder implements AutoCloseable {
 
   private void store(SnapshotPart part) throws IOException {
     Sqlite copy = database();
-    room.limit(copy);
+    space.limit(copy);
     copy.run("BEGIN IMMEDIATE");
     boolean stored = false;
     try {
@@ -233,7 +233,7 @@ public final class SnapshotBuilder implements AutoCloseable {
   public void close() {
     statements.clear();
     reached = "";
-    fits = false;
+    isSpaceChecked = false;
     sqlite.ifPresent(Sqlite::close);
     sqlite = Optional.empty();
   }

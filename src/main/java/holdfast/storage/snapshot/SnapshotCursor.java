@@ -78,8 +78,7 @@ public record SnapshotCursor(
   /// from a server whose tables differ, must start over (DESIGN, rule 19).
   ///
   /// @param self the primary's member key
-  public boolean canBeContinuedBy(
-      String self, long inTerm, LongFunction<Optional<byte[]>> digestAt) {
+  public boolean canBeResumedBy(String self, long inTerm, LongFunction<Optional<byte[]>> digestAt) {
     return (sender.equals(self) && term == inTerm)
         || digestAt.apply(readIndex).map(HexFormat.of()::formatHex).equals(Optional.of(digest));
   }

@@ -1,7 +1,7 @@
 package holdfast.storage.snapshot;
 
 import holdfast.storage.sqlite.DataDirectory;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,7 +20,7 @@ final class SnapshotFiles {
   /// The file name prefix of the temporary files of `SnapshotTail`.
   static final String TAIL = "snapshot-tail-";
 
-  private static final String ARRIVING = "snapshot-arriving.db";
+  private static final String INCOMING = "snapshot-arriving.db";
   private static final String READY = "snapshot-ready.db";
 
   private final DataDirectory data;
@@ -29,15 +29,15 @@ final class SnapshotFiles {
     this.data = data;
   }
 
-  Path arriving() {
-    return data.file(ARRIVING);
+  Path incoming() {
+    return data.file(INCOMING);
   }
 
   Path ready() {
     return data.file(READY);
   }
 
-  private Path installedMark() {
+  private Path installedMarker() {
     return data.file("snapshot.installed");
   }
 
@@ -50,24 +50,24 @@ final class SnapshotFiles {
   /// Schedules the incoming snapshot, which must be complete and on disk, for installation at the
   /// next startup.
   void markReady() throws IOException {
-    rename(arriving(), ready());
+    rename(incoming(), ready());
   }
 
   /// Returns the last log index of the most recently installed snapshot, or 0 if there is none.
   long installed() throws IOException {
-    if (!Files.exists(installedMark())) {
+    if (!Files.exists(installedMarker())) {
       return 0;
     }
-    String index = Files.readString(installedMark(), StandardCharsets.US_ASCII);
+    String index = Files.readString(installedMarker(), StandardCharsets.US_ASCII);
     // A crash may have left it empty.
     return index.matches("[0-9]{1,18}") ? Long.parseLong(index) : 0;
   }
 
-  void noteInstalled(long index) throws IOException {
-    DataDirectory.create(installedMark());
+  void recordInstalled(long index) throws IOException {
+    DataDirectory.create(installedMarker());
     try (FileChannel channel =
         FileChannel.open(
-            installedMark(), StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+            installedMarker(), StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
       channel.write(ByteBuffer.wrap(Long.toString(index).getBytes(StandardCharsets.US_ASCII)));
       channel.force(true);
     }
@@ -82,11 +82,11 @@ final class SnapshotFiles {
   /// Deletes the previous process's leftover files. An incoming snapshot is kept if there is enough
   /// disk space. A complete one is always kept, because the log may already depend on it. Must run
   /// before anything is written to the directory, because these files may have filled the disk.
-  static void tidy(DataDirectory data, SpareRoom room) throws IOException {
+  static void cleanUp(DataDirectory data, SpareSpace space) throws IOException {
     SnapshotFiles files = new SnapshotFiles(data);
     files.deleteAll(TAIL);
-    if (room.bytes() < 0) {
-      DataDirectory.delete(files.arriving());
+    if (space.bytes() < 0) {
+      DataDirectory.delete(files.incoming());
     }
   }
 
@@ -103,8 +103,8 @@ final class SnapshotFiles {
   /// write to the database meanwhile.
   static void copyDatabase(Path from, Path to) throws IOException {
     for (String suffix : List.of("", "-wal")) {
-      if (Files.exists(DataDirectory.besides(from, suffix))) {
-        copy(DataDirectory.besides(from, suffix), DataDirectory.besides(to, suffix));
+      if (Files.exists(DataDirectory.withSuffix(from, suffix))) {
+        copy(DataDirectory.withSuffix(from, suffix), DataDirectory.withSuffix(to, suffix));
       }
     }
   }

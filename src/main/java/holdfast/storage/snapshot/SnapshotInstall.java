@@ -71,29 +71,29 @@ public final class SnapshotInstall {
       boolean differs;
       try (LogFiles own = LogFiles.open(data.directory(), settings, memberships);
           Sqlite copy = Sqlite.open(ready, CACHE_KIB, "synchronous=FULL")) {
-        differs = trust.damage().isPresent() || own.has(SnapshotState.of(copy).position());
-        position = fitLog(own, copy, data, writes);
+        differs = trust.corruption().isPresent() || own.has(SnapshotState.of(copy).position());
+        position = adaptLog(own, copy, data, writes);
       }
       boolean hasRows = hasRows(data.main());
       for (String companion : List.of("-wal", "-shm", "-journal")) {
-        if (Files.exists(DataDirectory.besides(data.main(), companion))) {
+        if (Files.exists(DataDirectory.withSuffix(data.main(), companion))) {
           throw new IOException("another program has %s open".formatted(data.main()));
         }
       }
-      files.noteInstalled(position.index());
+      files.recordInstalled(position.index());
       DataDirectory.delete(data.search());
-      Path aside = data.file(differs ? DatabaseTrust.REPLACED : DatabaseTrust.BEHIND);
+      Path kept = data.file(differs ? DatabaseTrust.REPLACED : DatabaseTrust.BEHIND);
       // If the current database is itself an unconfirmed snapshot, keep its predecessor instead.
-      if (hasRows && !(trust.isUnconfirmed() && Files.exists(aside))) {
-        files.rename(data.main(), aside);
+      if (hasRows && !(trust.isUnconfirmed() && Files.exists(kept))) {
+        files.rename(data.main(), kept);
       }
       trust.markUnconfirmed();
-      trust.clearDamage();
+      trust.clearCorruption();
       files.rename(ready, data.main());
       log.info("installed the snapshot of {}", position);
     } catch (DiskFullException | DiskFailedException | StoreException e) {
       if (e instanceof DiskFailedException failure
-          && !failure.damagedFile().equals(Optional.of(ready))) {
+          && !failure.corruptFile().equals(Optional.of(ready))) {
         throw failure;
       }
       log.error("cannot install the snapshot: {}", e.getMessage());
@@ -102,13 +102,13 @@ public final class SnapshotInstall {
   }
 
   private static boolean hasRows(Path database) {
-    try (Sqlite old = Sqlite.openToRead(database, CACHE_KIB)) {
+    try (Sqlite old = Sqlite.openQueryOnly(database, CACHE_KIB)) {
       return SnapshotState.of(old).position().index() > 0;
     }
   }
 
   /// Makes the log `own` include the position of the snapshot, and returns that position.
-  private static LogPosition fitLog(
+  private static LogPosition adaptLog(
       LogFiles own, Sqlite copy, DataDirectory data, WriteCodec writes)
       throws IOException, StoreException {
     // The program may have been upgraded since the snapshot arrived.
@@ -116,7 +116,7 @@ public final class SnapshotInstall {
     SnapshotState state = SnapshotState.of(copy);
     LogPosition position = state.position();
     LogSummary theirs = summaryOf(copy);
-    Optional<LogPosition> common = checkUseful(own, theirs);
+    Optional<LogPosition> common = checkUsable(own, theirs);
     if (common.isPresent()) {
       TimelineMove.rescue(data, own, common.get(), state.appliedId(), writes);
     } else if (own.has(position)) {
@@ -151,25 +151,25 @@ public final class SnapshotInstall {
   /// A server with an empty log accepts any timeline, because it has nothing to lose. A restored
   /// cluster needs this: it commits nothing in its new timeline until a majority has its state,
   /// which is from an earlier timeline.
-  static Optional<LogPosition> checkUseful(LogFiles own, LogSummary theirs) throws StoreException {
-    int course =
+  static Optional<LogPosition> checkUsable(LogFiles own, LogSummary theirs) throws StoreException {
+    int timelineOrder =
         own.last().index() == 0
             ? 0
             : Timeline.of(theirs.last().term()).compareTo(Timeline.of(own.hardState().term()));
-    if (course < 0) {
-      throw StoreException.refused("the snapshot is from an earlier timeline");
+    if (timelineOrder < 0) {
+      throw StoreException.rejected("the snapshot is from an earlier timeline");
     }
-    if (course == 0 && theirs.last().index() < own.start().index()) {
-      throw StoreException.refused("the snapshot is older than this server's log");
+    if (timelineOrder == 0 && theirs.last().index() < own.start().index()) {
+      throw StoreException.rejected("the snapshot is older than this server's log");
     }
-    if (course == 0) {
+    if (timelineOrder == 0) {
       return Optional.empty();
     }
     return Optional.of(
         own.summary(Long.MAX_VALUE)
             .lastCommon(theirs)
             .orElseThrow(() ->
-                StoreException.refused(
+                StoreException.rejected(
                     "cannot determine which writes only this server has, because its log no longer shares an entry with the later timeline: keep a copy of its data directory, and replace this server with a new member")));
   }
 

@@ -13,7 +13,7 @@ import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Pacer;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.file.Path;
 import java.sql.ResultSet;
@@ -63,7 +63,7 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   private final Path directory;
   private final Consumer<SnapshotSource> onClosed;
-  private final SpareRoom room;
+  private final SpareSpace space;
   private final long term;
   private final Sqlite sqlite;
   private final boolean withLog;
@@ -115,11 +115,11 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   /// A part that has been read. It is packed after the transaction.
   private interface Unpacked {
-    SnapshotPart pack(boolean compresses);
+    SnapshotPart pack(boolean compress);
   }
 
   /// The applied state that the open transaction sees.
-  private record Now(long index, long id, String digest) {}
+  private record AppliedPoint(long index, long id, String digest) {}
 
   /// @param term identifies this server in cursors, together with its member key
   /// @param withLog whether the snapshot includes the log up to the last applied command
@@ -127,7 +127,7 @@ final class SnapshotSource implements SnapshotStore.Source {
   ///   never split
   SnapshotSource(
       DataDirectory data,
-      SpareRoom room,
+      SpareSpace space,
       LogFiles log,
       ConversationIndex index,
       long term,
@@ -138,18 +138,18 @@ final class SnapshotSource implements SnapshotStore.Source {
     this.tableBytes = tableBytes;
     this.directory = data.directory();
     this.onClosed = onClosed;
-    this.room = room;
+    this.space = space;
     this.log = log;
     this.index = index;
     this.verifier = new RowVerifier(data.main());
     this.term = term;
-    sqlite = Sqlite.openToRead(data.main(), CACHE_KIB);
+    sqlite = Sqlite.openQueryOnly(data.main(), CACHE_KIB);
     pacer = new Pacer(sqlite, PAUSE_FACTOR);
     long pages = sqlite.number("PRAGMA page_count") - sqlite.number("PRAGMA freelist_count");
     bytes = pages * Schema.PAGE_BYTES + (withLog ? log.bytes() : 0);
-    Stream.concat(SnapshotTables.OF_MESSAGES.stream(), SnapshotTables.APPENDED.stream())
+    Stream.concat(SnapshotTables.OF_MESSAGES.stream(), SnapshotTables.APPEND_ONLY.stream())
         .forEach(table -> appended.put(table, sqlite.prepare(rowsOf(table))));
-    SnapshotTables.CHANGED.forEach(
+    SnapshotTables.MUTABLE.forEach(
         table -> small.put(table, sqlite.prepare("SELECT * FROM " + table)));
   }
 
@@ -177,16 +177,16 @@ final class SnapshotSource implements SnapshotStore.Source {
       return Optional.of(chunk(tail.orElseThrow(), chunk.get(), reached));
     }
     dropTail();
-    long begunNanos = System.nanoTime();
+    long startNanos = System.nanoTime();
     Optional<Unpacked> read = readOrReport(reached, cursor);
-    boolean compresses =
-        compression.compresses(begunNanos - returnedNanos, System.nanoTime() - begunNanos);
+    boolean compress =
+        compression.shouldCompress(startNanos - returnedNanos, System.nanoTime() - startNanos);
     try {
-      pacer.afterStep(begunNanos);
+      pacer.afterStep(startNanos);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    Optional<SnapshotPart> part = read.map(unpacked -> unpacked.pack(compresses));
+    Optional<SnapshotPart> part = read.map(unpacked -> unpacked.pack(compress));
     returnedNanos = System.nanoTime();
     return part;
   }
@@ -197,19 +197,20 @@ final class SnapshotSource implements SnapshotStore.Source {
     try {
       return index.read(sqlite, indexed -> read(reached, cursor, indexed));
     } catch (DiskFailedException e) {
-      if (e.damagedFile().equals(Optional.of(sqlite.file()))) {
-        index.damage().report(e.getMessage());
+      if (e.corruptFile().equals(Optional.of(sqlite.file()))) {
+        index.corruption().report(e.getMessage());
       }
       throw e;
     }
   }
 
   private Optional<Unpacked> read(String reached, SnapshotCursor asked, IndexRows indexed) {
-    Now now =
+    AppliedPoint now =
         sqlite
             .query("SELECT applied_index, applied_id, running_digest FROM state")
             .first(row ->
-                new Now(row.getLong(1), row.getLong(2), HexFormat.of().formatHex(row.getBytes(3))))
+                new AppliedPoint(
+                    row.getLong(1), row.getLong(2), HexFormat.of().formatHex(row.getBytes(3))))
             .orElseThrow();
     if (now.index() < asked.readIndex()) {
       return Optional.empty();
@@ -227,19 +228,19 @@ final class SnapshotSource implements SnapshotStore.Source {
     for (Map.Entry<String, PreparedQuery> table : appended.entrySet()) {
       upTo = append(rows, indexed, table.getKey(), table.getValue().with(cursor.id(), upTo), upTo);
     }
-    upTo = repeatChanged(rows, indexed, cursor.id(), Math.max(begunId, cursor.id()), upTo);
+    upTo = resendChanged(rows, indexed, cursor.id(), Math.max(begunId, cursor.id()), upTo);
     if (withLog) {
       upTo = appendLog(rows, copied, upTo);
     }
-    rows.cutAfter(upTo);
+    rows.truncateAfter(upTo);
     SnapshotCursor to =
         new SnapshotCursor(
             log.memberKey(), term, schema, begunId, upTo, now.index(), now.digest(), withLog, 0);
     if (upTo < now.id()) {
-      return Optional.of(compresses -> part(reached, to, begins, false, rows.packed(compresses)));
+      return Optional.of(compress -> part(reached, to, begins, false, rows.packed(compress)));
     }
     LogPosition position = SnapshotState.of(sqlite).position();
-    SnapshotTail chunks = new SnapshotTail(directory, room);
+    SnapshotTail chunks = new SnapshotTail(directory, space);
     Tail made = new Tail(reached, begins, to.atId(cursor.id()), to, position, chunks);
     tail = Optional.of(made);
     addSmallTables(chunks, rows, log.summary(position.index()));
@@ -301,9 +302,9 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   /// Adds the current version of each message with an id up to `sent` that a command after `after`
   /// has changed. Returns the id of the last command covered, or `upTo` if all changes fit.
-  private long repeatChanged(RowBatch rows, IndexRows indexed, long sent, long after, long upTo) {
+  private long resendChanged(RowBatch rows, IndexRows indexed, long sent, long after, long upTo) {
     long enough = rows.bytes() + partBytes;
-    Set<Long> repeated = new HashSet<>();
+    Set<Long> resent = new HashSet<>();
     long[] last = {NO_KEY};
     boolean[] cut = {false};
     sqlite
@@ -316,8 +317,8 @@ final class SnapshotSource implements SnapshotStore.Source {
           cut[0] = id != last[0] && rows.bytes() > enough;
           if (!cut[0]) {
             last[0] = id;
-            if (repeated.add(row.getLong(2))) {
-              repeat(rows, indexed, id, row.getLong(2));
+            if (resent.add(row.getLong(2))) {
+              resend(rows, indexed, id, row.getLong(2));
             }
           }
           return !cut[0];
@@ -325,7 +326,7 @@ final class SnapshotSource implements SnapshotStore.Source {
     return cut[0] ? last[0] : upTo;
   }
 
-  private void repeat(RowBatch rows, IndexRows indexed, long change, long id) {
+  private void resend(RowBatch rows, IndexRows indexed, long change, long id) {
     SnapshotTables.OF_MESSAGES.forEach(table -> rows.delete(table, change, id));
     for (String table : SnapshotTables.OF_MESSAGES) {
       sqlite
@@ -370,7 +371,7 @@ final class SnapshotSource implements SnapshotStore.Source {
   }
 
   /// Frees the disk space that the tail uses. Thread-safe.
-  void yieldRoom() {
+  void releaseSpace() {
     tail.filter(t -> t.chunks().isOnDisk()).ifPresent(t -> t.chunks().close());
   }
 

@@ -72,5 +72,5 @@ public interface SnapshotStore {
   ///
   /// @throws DiskFullException if an incoming snapshot was deleted; the message says how much space
   ///   is needed
-  void yieldRoom() throws IOException;
+  void releaseSpace() throws IOException;
 }

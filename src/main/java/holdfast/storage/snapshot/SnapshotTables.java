@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /// them.
 public final class SnapshotTables {
   /// Tables whose rows are never changed or deleted and whose `id` ascends.
-  public static final List<String> APPENDED =
+  public static final List<String> APPEND_ONLY =
       List.of("mark", "room_event", "request", "message_change", "mention", "announcement", "file");
 
   /// Tables whose rows change only together with a new row of `message_change` for their message.
@@ -15,7 +15,7 @@ public final class SnapshotTables {
   public static final List<String> OF_MESSAGES = List.of("message", "reaction");
 
   /// Small tables that are copied as a whole.
-  public static final List<String> CHANGED =
+  public static final List<String> MUTABLE =
       List.of(
           "account",
           "room",
@@ -39,7 +39,7 @@ public final class SnapshotTables {
 
   /// All replicated tables.
   public static final List<String> ALL =
-      Stream.of(OF_MESSAGES, APPENDED, CHANGED).flatMap(List::stream).toList();
+      Stream.of(OF_MESSAGES, APPEND_ONLY, MUTABLE).flatMap(List::stream).toList();
 
   private SnapshotTables() {}
 }

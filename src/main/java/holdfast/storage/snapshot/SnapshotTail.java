@@ -1,8 +1,8 @@
 package holdfast.storage.snapshot;
 
-import holdfast.storage.sqlite.DiskCondition;
 import holdfast.storage.sqlite.DiskFullException;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.DiskMonitor;
+import holdfast.storage.sqlite.SpareSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -21,7 +21,7 @@ final class SnapshotTail implements AutoCloseable {
   static final long MEMORY_BYTES_MAX = 8L << 20;
 
   private final Path directory;
-  private final SpareRoom room;
+  private final SpareSpace space;
   private final List<byte[]> inMemory = new ArrayList<>();
   private long memoryBytes;
   private Optional<FileChannel> file = Optional.empty();
@@ -29,9 +29,9 @@ final class SnapshotTail implements AutoCloseable {
   /// The end offset of each chunk in the file.
   private final List<Long> ends = new ArrayList<>();
 
-  SnapshotTail(Path directory, SpareRoom room) {
+  SnapshotTail(Path directory, SpareSpace space) {
     this.directory = directory;
-    this.room = room;
+    this.space = space;
   }
 
   /// Adds a chunk of packed rows.
@@ -43,7 +43,7 @@ final class SnapshotTail implements AutoCloseable {
       memoryBytes += chunk.length;
       return;
     }
-    room.require("the last part of a snapshot", chunk.length);
+    space.require("the last part of a snapshot", chunk.length);
     long end = ends.isEmpty() ? 0 : ends.getLast();
     ByteBuffer bytes = ByteBuffer.wrap(chunk);
     try {
@@ -54,7 +54,7 @@ final class SnapshotTail implements AutoCloseable {
         file.get().write(bytes, end + bytes.position());
       }
     } catch (IOException e) {
-      throw DiskCondition.failure(directory, e);
+      throw DiskMonitor.failure(directory, e);
     }
     ends.add(end + chunk.length);
   }
@@ -87,7 +87,7 @@ final class SnapshotTail implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      throw DiskCondition.failure(directory, e);
+      throw DiskMonitor.failure(directory, e);
     }
     return bytes.array();
   }
@@ -106,7 +106,7 @@ final class SnapshotTail implements AutoCloseable {
         file.get().close();
       }
     } catch (IOException e) {
-      throw DiskCondition.failure(directory, e);
+      throw DiskMonitor.failure(directory, e);
     } finally {
       file = Optional.empty();
     }

@@ -7,7 +7,7 @@ import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.Schema;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
@@ -22,7 +22,7 @@ public final class Snapshots implements SnapshotStore {
   /// The maximum size of each table's rows in a part.
   private static final long TABLE_BYTES_MAX = 128 << 10;
 
-  final SpareRoom room; // tests replace how it is measured
+  final SpareSpace space; // tests replace how it is measured
   long tableBytes = TABLE_BYTES_MAX; // tests lower it
 
   private final DataDirectory data;
@@ -35,12 +35,12 @@ public final class Snapshots implements SnapshotStore {
   private final Set<SnapshotSource> sources = ConcurrentHashMap.newKeySet();
 
   /// The incoming snapshot, which is opened on first use.
-  private Optional<SnapshotBuilder> arriving = Optional.empty();
+  private Optional<SnapshotBuilder> incoming = Optional.empty();
 
-  public Snapshots(DataDirectory data, SpareRoom room, LogFiles log, ConversationIndex index)
+  public Snapshots(DataDirectory data, SpareSpace space, LogFiles log, ConversationIndex index)
       throws IOException {
     this.data = data;
-    this.room = room;
+    this.space = space;
     this.files = new SnapshotFiles(data);
     this.log = log;
     this.index = index;
@@ -49,8 +49,8 @@ public final class Snapshots implements SnapshotStore {
 
   /// Deletes the previous process's leftover snapshot files. Must run before anything is written to
   /// the directory, because they may have filled the disk.
-  public static void tidy(DataDirectory data, SpareRoom room) throws IOException {
-    SnapshotFiles.tidy(data, room);
+  public static void cleanUp(DataDirectory data, SpareSpace space) throws IOException {
+    SnapshotFiles.cleanUp(data, space);
   }
 
   // ---- sending
@@ -58,7 +58,7 @@ public final class Snapshots implements SnapshotStore {
   @Override
   public Source source(long term, boolean withLog) {
     SnapshotSource source =
-        new SnapshotSource(data, room, log, index, term, withLog, tableBytes, sources::remove);
+        new SnapshotSource(data, space, log, index, term, withLog, tableBytes, sources::remove);
     sources.add(source);
     return source;
   }
@@ -66,7 +66,7 @@ public final class Snapshots implements SnapshotStore {
   /// Copies the state to `target`, a new file.
   public void copyTo(Path target) throws IOException, StoreException {
     try (Source source = source(0, false);
-        SnapshotBuilder copy = new SnapshotBuilder(target, room)) {
+        SnapshotBuilder copy = new SnapshotBuilder(target, space)) {
       while (!copy.add(source.next(copy.reached(), true).orElseThrow())) {}
       copy.finish();
     }
@@ -79,71 +79,71 @@ public final class Snapshots implements SnapshotStore {
     return installed;
   }
 
-  private SnapshotBuilder arriving() throws IOException {
-    if (arriving.isEmpty()) {
-      arriving = Optional.of(new SnapshotBuilder(files.arriving(), room));
+  private SnapshotBuilder incoming() throws IOException {
+    if (incoming.isEmpty()) {
+      incoming = Optional.of(new SnapshotBuilder(files.incoming(), space));
     }
-    return arriving.get();
+    return incoming.get();
   }
 
   @Override
   public String reached() throws IOException {
-    return arriving().reached();
+    return incoming().reached();
   }
 
   @Override
   public boolean add(SnapshotPart part) throws IOException, StoreException {
-    return arriving().add(part);
+    return incoming().add(part);
   }
 
   @Override
   public LogPosition prepare(Optional<String> clusterId) throws IOException, StoreException {
-    Sqlite copy = arriving().database();
-    Schema.MAIN.upgrade(copy, files.arriving());
+    Sqlite copy = incoming().database();
+    Schema.MAIN.upgrade(copy, files.incoming());
     SnapshotState state = SnapshotState.of(copy);
     if (clusterId.isPresent() && !clusterId.get().equals(state.clusterId())) {
-      throw StoreException.refused("the snapshot is from another cluster: " + state.clusterId());
+      throw StoreException.rejected("the snapshot is from another cluster: " + state.clusterId());
     }
-    Optional<LogPosition> _ = SnapshotInstall.checkUseful(log, SnapshotInstall.summaryOf(copy));
-    room.require(
+    Optional<LogPosition> _ = SnapshotInstall.checkUsable(log, SnapshotInstall.summaryOf(copy));
+    space.require(
         "the log of an incoming snapshot",
         copy.number("SELECT coalesce(sum(length(command)), 0) FROM copied_log"));
     ConversationIndex.build(
         copy,
         () -> {
-          room.require("the index of an incoming snapshot", 0);
-          room.limit(copy);
+          space.require("the index of an incoming snapshot", 0);
+          space.limit(copy);
         });
     return state.position();
   }
 
   @Override
   public void installAtNextStart() throws IOException {
-    arriving().finish();
+    incoming().finish();
     files.markReady();
   }
 
   @Override
   public void drop() throws IOException {
-    arriving().drop();
+    incoming().drop();
   }
 
   @Override
   public void pause() {
-    arriving.ifPresent(SnapshotBuilder::close);
-    arriving = Optional.empty();
+    incoming.ifPresent(SnapshotBuilder::close);
+    incoming = Optional.empty();
   }
 
   @Override
-  public void yieldRoom() throws IOException {
-    if (room.bytes() >= 0) {
+  public void releaseSpace() throws IOException {
+    if (space.bytes() >= 0) {
       return;
     }
-    sources.forEach(SnapshotSource::yieldRoom);
+    sources.forEach(SnapshotSource::releaseSpace);
     try {
-      room.require("an incoming snapshot", 0);
+      space.require("an incoming snapshot", 0);
     } catch (DiskFullException e) {
-      if (Files.exists(files.arriving())) {
+      if (Files.exists(files.incoming())) {
         drop();
         throw e;
       }

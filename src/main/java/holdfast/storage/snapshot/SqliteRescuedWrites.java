@@ -31,15 +31,15 @@ import java.util.function.Supplier;
 /// method returns.
 public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   /// The reason for `unreplayable` when `translated` returns empty.
-  public static final String NAMES_WHAT_IS_NOT_THERE =
+  public static final String UNTRANSLATABLE =
       "it depends on a write that could not be resubmitted, or an operator has to make this decision again";
 
   /// The value of the column `done` for an applied write, which is kept for its id while others
   /// wait. A waiting write has 0.
-  private static final int SETTLED = 1;
+  private static final int APPLIED = 1;
 
   /// The value of the column `done` for an unreplayable write.
-  private static final int GIVEN_UP = 2;
+  private static final int UNREPLAYABLE = 2;
 
   private static final int CACHE_KIB = 1024;
   private static final int CHECKPOINT_PAGES = 256;
@@ -126,13 +126,13 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
               "INSERT INTO rescued(position, old_id, first, since, command) VALUES (?, ?, ?, ?, ?)");
       rows.inTransaction(() -> {
         if (rows.prepare("INSERT OR IGNORE INTO move VALUES (?)").with(move).update() > 0) {
-          rows.run("UPDATE rescued SET done = 0 WHERE done = " + SETTLED);
+          rows.run("UPDATE rescued SET done = 0 WHERE done = " + APPLIED);
           // Writes that were rescued earlier may share less history with the new timeline than with
           // the previous one.
           rows.prepare("UPDATE rescued SET since = ?1 WHERE since > ?1").with(since).update();
           source.accept((oldId, command, unreplayable) -> {
             insert.with(++position[0], oldId, before + 1, since).set(5, command).update();
-            unreplayable.ifPresent(reason -> giveUp(rows, position[0], reason));
+            unreplayable.ifPresent(reason -> markUnreplayable(rows, position[0], reason));
           });
         }
       });
@@ -143,7 +143,7 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   /// Returns the number of waiting writes in a stopped server's directory, or 0 if they cannot be
   /// read.
   public static long waitingIn(Path directory) {
-    try (Sqlite sqlite = Sqlite.openUntouched(directory.resolve(FILE), CACHE_KIB)) {
+    try (Sqlite sqlite = Sqlite.openReadOnly(directory.resolve(FILE), CACHE_KIB)) {
       return sqlite.number("SELECT count(*) FROM rescued WHERE done = 0");
     } catch (DiskFailedException e) {
       return 0;
@@ -165,14 +165,15 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   @Override
   public Optional<Command.Write> translated(RescuedCommand rescued, ChatMachine machine) {
     return IdTranslation.of(
-            rescued.command(), id -> presentId(id, rescued, machine), Optional.of(rescued.since()))
-        .map(command -> voidingUnknownSession(command, machine));
+            rescued.command(), id -> currentId(id, rescued, machine), Optional.of(rescued.since()))
+        .map(command -> revokeAllIfSessionUnknown(command, machine));
   }
 
   /// Turns the end of an unknown login session into revoking all tokens of the account. A session
   /// that began and ended in the lost timeline is unknown here, so its signed token would be valid
   /// again.
-  private static Command.Write voidingUnknownSession(Command.Write command, ChatMachine machine) {
+  private static Command.Write revokeAllIfSessionUnknown(
+      Command.Write command, ChatMachine machine) {
     RequestKey key = command.request();
     if (command instanceof Command.EndSession end
         && !machine.hasLoginSession(key.account(), end.session())) {
@@ -195,30 +196,30 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   /// unless the log no longer had that write. The rescued writes are searched first, even if the
   /// id's timeline is part of this history: an entry that was never committed can have the same id
   /// as one that was.
-  private Optional<Long> presentId(long id, RescuedCommand naming, ChatMachine machine) {
-    Optional<RescuedCommand> made =
+  private Optional<Long> currentId(long id, RescuedCommand referrer, ChatMachine machine) {
+    Optional<RescuedCommand> creator =
         rows()
             .query(ROWS + "old_id = ? AND position >= ? ORDER BY position LIMIT 1")
-            .with(id, naming.firstPosition())
+            .with(id, referrer.firstPosition())
             .first(this::rescued);
-    if (made.isEmpty()) {
-      boolean isCut = naming.since() > 0 && id > naming.since();
-      return isCut || timelines.get().isLost(id) ? Optional.empty() : Optional.of(id);
+    if (creator.isEmpty()) {
+      boolean isCompacted = referrer.since() > 0 && id > referrer.since();
+      return isCompacted || timelines.get().isLost(id) ? Optional.empty() : Optional.of(id);
     }
-    return presentKey(made.get(), machine)
+    return currentKey(creator.get(), machine)
         .flatMap(machine::findEarlier)
-        .flatMap(SqliteRescuedWrites::made);
+        .flatMap(SqliteRescuedWrites::createdId);
   }
 
   /// Translates the request key of a rescued write. The recursion terminates, because a write's
   /// account was created before the write.
-  private Optional<RequestKey> presentKey(RescuedCommand made, ChatMachine machine) {
+  private Optional<RequestKey> currentKey(RescuedCommand creator, ChatMachine machine) {
     return IdTranslation.of(
-        made.command().request(),
-        id -> id < made.oldId() ? presentId(id, made, machine) : Optional.empty());
+        creator.command().request(),
+        id -> id < creator.oldId() ? currentId(id, creator, machine) : Optional.empty());
   }
 
-  private static Optional<Long> made(ChatMachine.EarlierRequest remembered) {
+  private static Optional<Long> createdId(ChatMachine.EarlierRequest remembered) {
     return switch (remembered) {
       case ChatMachine.EarlierRequest.Duplicate(Outcome outcome) ->
           switch (outcome) {
@@ -231,20 +232,20 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   }
 
   @Override
-  public void settled(long position) {
-    finish(rows(), position, SETTLED);
+  public void markApplied(long position) {
+    finish(rows(), position, APPLIED);
     waiting--;
   }
 
   @Override
   public void unreplayable(long position, String reason) {
-    rows().inTransaction(() -> giveUp(rows(), position, reason));
+    rows().inTransaction(() -> markUnreplayable(rows(), position, reason));
     waiting--;
     unreplayableCount++;
   }
 
-  private static void giveUp(Sqlite rows, long position, String reason) {
-    finish(rows, position, GIVEN_UP);
+  private static void markUnreplayable(Sqlite rows, long position, String reason) {
+    finish(rows, position, UNREPLAYABLE);
     rows.query(
             "INSERT INTO unreplayable(position, old_id, command, reason)"
                 + " SELECT position, old_id, command, ? FROM rescued WHERE position = ?")
@@ -282,7 +283,7 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   }
 
   @Override
-  public void forget(long position) {
+  public void deleteUnreplayable(long position) {
     if (unreplayableCount > 0) {
       unreplayableCount -=
           rows().query("DELETE FROM unreplayable WHERE position <= ?").with(position).update();

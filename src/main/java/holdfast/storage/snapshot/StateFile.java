@@ -33,12 +33,12 @@ public record StateFile(
   ///   corrupt
   public static StateFile verified(Path file) throws IOException, StoreException {
     if (!Files.isRegularFile(file)) {
-      throw new StoreException(Kind.REFUSED, file + " does not exist or is not a file");
+      throw new StoreException(Kind.REJECTED, file + " does not exist or is not a file");
     }
     if (file.endsWith(DataDirectory.MAIN)) {
-      DirectorySeeder.checkAtRest(file.toAbsolutePath().getParent());
+      DirectorySeeder.checkStopped(file.toAbsolutePath().getParent());
     }
-    try (Sqlite sqlite = Sqlite.openUntouched(file, CACHE_KIB)) {
+    try (Sqlite sqlite = Sqlite.openReadOnly(file, CACHE_KIB)) {
       boolean isOld = Schema.isBeforeVersion1(sqlite);
       if (!isOld) {
         Schema.MAIN.verifyKnown(sqlite, file);
@@ -46,7 +46,7 @@ public record StateFile(
       sqlite.checkPages();
       SnapshotState state = isOld ? OldBackup.state(sqlite) : SnapshotState.of(sqlite);
       if (state.position().index() == 0) {
-        throw StoreException.refused(file + " is empty");
+        throw StoreException.rejected(file + " is empty");
       }
       return new StateFile(
           file,
@@ -57,7 +57,7 @@ public record StateFile(
           sqlite.number("SELECT count(*) FROM message"));
     } catch (DiskFailedException e) {
       throw new StoreException(
-          Kind.REFUSED, "cannot read %s as a backup: %s".formatted(file, e.getMessage()), e);
+          Kind.REJECTED, "cannot read %s as a backup: %s".formatted(file, e.getMessage()), e);
     }
   }
 }

@@ -62,11 +62,11 @@ final class TimelineMove {
   static void rescue(
       DataDirectory data, LogFiles entries, LogPosition common, long snapshotId, WriteCodec writes)
       throws IOException, StoreException {
-    try (Sqlite old = Sqlite.openToRead(data.main(), CACHE_KIB)) {
+    try (Sqlite old = Sqlite.openQueryOnly(data.main(), CACHE_KIB)) {
       TimelineMove move = new TimelineMove(old, entries, writes);
       if (common.index() < entries.start().index()) {
         if (SnapshotState.of(old).position().index() > 0) {
-          putAside(data.main(), entries.start());
+          keepOldDatabase(data.main(), entries.start());
         } else {
           log.warn(
               "some writes made during the split are no longer in the log, and exist only in the corrupt database");
@@ -79,7 +79,7 @@ final class TimelineMove {
           "moving to a later timeline: {} writes that only this server has will be submitted again",
           count);
     } catch (IllegalStateException e) {
-      throw StoreException.refused(
+      throw StoreException.rejected(
           "cannot read an entry of this server's log: %s".formatted(e.getMessage()));
     }
   }
@@ -107,7 +107,7 @@ final class TimelineMove {
     LostOutcomes outcomes = LostOutcomes.after(idOf(common), old.file(), entries, writes);
     while (index < entries.last().index()) {
       for (LogEntry entry : entries.read(index + 1, Integer.MAX_VALUE, STEP_BYTES)) {
-        if (isWanted(entry, outcomes.refused())) {
+        if (isWanted(entry, outcomes.rejected())) {
           into.add(
               idOf(entry.position()),
               entry.command(),
@@ -119,14 +119,14 @@ final class TimelineMove {
   }
 
   /// Keeps the old database under a second name, which remains when the snapshot replaces it.
-  private static void putAside(Path own, LogPosition start) throws StoreException {
+  private static void keepOldDatabase(Path own, LogPosition start) throws StoreException {
     Path kept = own.resolveSibling("holdfast-before-%d.db".formatted(idOf(start)));
     try {
       if (!Files.exists(kept) || !Files.isSameFile(kept, own)) {
         link(kept, own);
       }
     } catch (IOException e) {
-      throw StoreException.refused("cannot keep %s as %s: %s".formatted(own, kept, e));
+      throw StoreException.rejected("cannot keep %s as %s: %s".formatted(own, kept, e));
     }
     log.warn(
         "this server ran alone for longer than its log reaches back: accounts and rooms created in that time exist only in {}",
@@ -142,17 +142,17 @@ final class TimelineMove {
     }
   }
 
-  private boolean isWanted(LogEntry entry, Set<Digest> refused) {
+  private boolean isWanted(LogEntry entry, Set<Digest> rejected) {
     Optional<Command.Write> write = writes.writeOf(entry.command());
     return write.isPresent()
-        && !isOfServer(write.get())
-        && !refused.contains(keyOf(entry, write.get()));
+        && !isIssuedByServer(write.get())
+        && !rejected.contains(keyOf(entry, write.get()));
   }
 
   /// Returns whether a server issued the write, rather than a client. Such a write may be outdated:
   /// a guest who left this server may be connected to another, and the cluster may have a newer
   /// certificate. The current primary decides these again.
-  private static boolean isOfServer(Command.Write write) {
+  private static boolean isIssuedByServer(Command.Write write) {
     return write instanceof Command.DeleteAccount delete
         ? delete.isOfGuestWhoLeft()
         : write instanceof Command.SetPreference set && set.request().account() == 0;

@@ -20,7 +20,7 @@ public final class Ballast {
   private static final int STEP_BYTES = 64 << 10;
 
   /// The file may use at most one eighth of the free space.
-  private static final int SHARE_MAX = 8;
+  private static final int FREE_SPACE_DIVISOR = 8;
 
   private Ballast() {}
 
@@ -29,7 +29,7 @@ public final class Ballast {
     Path file = directory.resolve(FILE);
     try {
       if (Files.exists(file)
-          || Files.getFileStore(directory).getUsableSpace() / SHARE_MAX < BYTES) {
+          || Files.getFileStore(directory).getUsableSpace() / FREE_SPACE_DIVISOR < BYTES) {
         return;
       }
       DataDirectory.create(file);
@@ -40,12 +40,12 @@ public final class Ballast {
       }
     } catch (IOException e) {
       log.debug("cannot create the ballast file", e);
-      drop(directory);
+      delete(directory);
     }
   }
 
   /// Deletes the file. Returns false if there was none.
-  public static boolean drop(Path directory) {
+  public static boolean delete(Path directory) {
     try {
       return Files.deleteIfExists(directory.resolve(FILE));
     } catch (IOException e) {

@@ -30,26 +30,26 @@ public final class DataDirectory implements AutoCloseable {
   public static final String LOG = "log";
 
   /// The file name prefix of quarantined databases.
-  public static final String DAMAGED = "damaged-";
+  public static final String QUARANTINE_PREFIX = "damaged-";
 
   /// Preallocation may use at most one eighth of the free space.
-  private static final int RESERVED_SHARE_MAX = 8;
+  private static final int FREE_SPACE_DIVISOR = 8;
 
   /// The size of one page. The kernel would cache larger writes in larger units, and changing one
   /// byte would then write back a whole unit.
-  private static final int RESERVED_STEP_BYTES = 4_096;
+  private static final int PREALLOCATION_STEP_BYTES = 4_096;
 
   private static final int PID_BYTES_MAX = 20;
 
   /// The number of attempts to take the lock. A process that only tests the lock also holds it
   /// briefly.
-  private static final int LOCK_TRIES = 10;
+  private static final int LOCK_ATTEMPTS = 10;
 
-  private static final long LOCK_PAUSE_NANOS = 5_000_000;
+  private static final long LOCK_RETRY_NANOS = 5_000_000;
 
   /// The directories that this process has open. This set is checked before the lock file is
   /// opened, because closing any descriptor of a file releases the process's lock on it (POSIX).
-  private static final Set<Path> OPEN_HERE = ConcurrentHashMap.newKeySet();
+  private static final Set<Path> OPEN_IN_THIS_PROCESS = ConcurrentHashMap.newKeySet();
 
   private final Path directory;
   private final FileChannel lockFile;
@@ -60,43 +60,41 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /// Locks the directory for a server. Fails if the current OS user must not run a server there.
-  public static DataDirectory lockOwn(Path directory) throws IOException, StoreException {
-    Optional<String> refusal = FileOwner.accessProblem(directory);
-    if (refusal.isPresent()) {
-      throw new StoreException(Kind.DISK, refusal.get());
+  public static DataDirectory lockForServer(Path directory) throws IOException, StoreException {
+    Optional<String> rejection = FileOwner.accessProblem(directory);
+    if (rejection.isPresent()) {
+      throw new StoreException(Kind.DISK, rejection.get());
     }
     return lock(directory);
   }
 
   /// Creates the directory if it is missing, and locks it for this process.
-  public static DataDirectory lock(Path wanted) throws StoreException {
+  public static DataDirectory lock(Path path) throws StoreException {
     try {
-      makeDirectory(wanted);
-      Path directory = wanted.toRealPath();
-      if (!OPEN_HERE.add(directory)) {
-        throw taken(directory, ownProcess());
+      makeDirectory(path);
+      Path directory = path.toRealPath();
+      if (!OPEN_IN_THIS_PROCESS.add(directory)) {
+        throw inUseError(directory, ownProcess());
       }
       try {
         return new DataDirectory(directory, lockFile(directory));
       } catch (IOException | StoreException e) {
-        OPEN_HERE.remove(directory);
+        OPEN_IN_THIS_PROCESS.remove(directory);
         throw e;
       }
     } catch (IOException e) {
       throw new StoreException(
-          Kind.DISK,
-          "cannot use data directory %s: %s".formatted(wanted, FileOwner.describe(e)),
-          e);
+          Kind.DISK, "cannot use data directory %s: %s".formatted(path, FileOwner.describe(e)), e);
     }
   }
 
-  private static void makeDirectory(Path wanted) throws IOException {
-    if (Files.isDirectory(wanted)) {
-      OwnerOnly.closeToOthers(wanted);
+  private static void makeDirectory(Path path) throws IOException {
+    if (Files.isDirectory(path)) {
+      OwnerOnly.closeToOthers(path);
       return;
     }
-    Path parent = wanted.toAbsolutePath().getParent();
-    OwnerOnly.createDirectories(wanted);
+    Path parent = path.toAbsolutePath().getParent();
+    OwnerOnly.createDirectories(path);
     if (parent != null) {
       sync(parent);
     }
@@ -108,12 +106,12 @@ public final class DataDirectory implements AutoCloseable {
     FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       FileLock lock = channel.tryLock();
-      for (int tries = 1; lock == null && tries < LOCK_TRIES; tries++) {
-        LockSupport.parkNanos(LOCK_PAUSE_NANOS);
+      for (int attempts = 1; lock == null && attempts < LOCK_ATTEMPTS; attempts++) {
+        LockSupport.parkNanos(LOCK_RETRY_NANOS);
         lock = channel.tryLock();
       }
       if (lock == null) {
-        throw taken(directory, userIn(channel));
+        throw inUseError(directory, readLockHolder(channel));
       }
       channel.truncate(0);
       String pid = Long.toString(ProcessHandle.current().pid());
@@ -125,44 +123,44 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static DirectoryUser ownProcess() {
-    return new DirectoryUser(OptionalLong.of(ProcessHandle.current().pid()));
+  private static LockHolder ownProcess() {
+    return new LockHolder(OptionalLong.of(ProcessHandle.current().pid()));
   }
 
-  private static DirectoryUser userIn(FileChannel channel) throws IOException {
+  private static LockHolder readLockHolder(FileChannel channel) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(PID_BYTES_MAX);
     channel.read(bytes, 0);
     String text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
-    return new DirectoryUser(
+    return new LockHolder(
         text.matches("[0-9]+") ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty());
   }
 
   /// Returns whether any process has locked `directory`. Does not modify it.
-  public static boolean isTaken(Path directory) throws IOException {
-    return user(directory).isPresent();
+  public static boolean isLocked(Path directory) throws IOException {
+    return lockHolder(directory).isPresent();
   }
 
   /// Returns the process that has locked `directory`, if any. Does not modify it.
-  static Optional<DirectoryUser> user(Path directory) throws IOException {
+  static Optional<LockHolder> lockHolder(Path directory) throws IOException {
     Path file = directory.resolve("lock");
     if (!Files.exists(file)) {
       return Optional.empty();
     }
-    if (OPEN_HERE.contains(directory.toRealPath())) {
+    if (OPEN_IN_THIS_PROCESS.contains(directory.toRealPath())) {
       return Optional.of(ownProcess());
     }
     try (FileChannel channel =
             FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
         FileLock lock = channel.tryLock()) {
-      return lock == null ? Optional.of(userIn(channel)) : Optional.empty();
+      return lock == null ? Optional.of(readLockHolder(channel)) : Optional.empty();
     }
   }
 
-  private static StoreException taken(Path directory, DirectoryUser user) {
+  private static StoreException inUseError(Path directory, LockHolder holder) {
     return new StoreException(
-        Kind.TAKEN,
+        Kind.IN_USE,
         "data directory %s is in use by %s: stop that server first, or set a different data.dir for this one"
-            .formatted(directory, user));
+            .formatted(directory, holder));
   }
 
   public Path directory() {
@@ -182,9 +180,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /// Returns the exception that prevents startup with a corrupt file. The file is left unchanged.
-  public static StoreException damaged(Path file, String reason) {
+  public static StoreException corruptionError(Path file, String reason) {
     return new StoreException(
-        Kind.REFUSED,
+        Kind.REJECTED,
         "%s is corrupt (%s): this server cannot safely continue, because it may have lost a vote. Keep the directory. If a majority of the servers is running, replace this server (`holdfast replace`); otherwise see `restore`"
             .formatted(file, reason));
   }
@@ -194,14 +192,14 @@ public final class DataDirectory implements AutoCloseable {
     // Delete the database first: SQLite ignores a write-ahead log without a database, but a
     // database without its write-ahead log is corrupt.
     for (String suffix : new String[] {"", "-wal", "-shm", "-journal"}) {
-      Files.deleteIfExists(besides(database, suffix));
+      Files.deleteIfExists(withSuffix(database, suffix));
     }
   }
 
   /// Deletes a directory and its contents, if it exists.
-  public static void deleteFolder(Path folder) throws IOException {
-    if (Files.exists(folder)) {
-      try (Stream<Path> files = Files.walk(folder)) {
+  public static void deleteRecursively(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(file);
         }
@@ -218,18 +216,18 @@ public final class DataDirectory implements AutoCloseable {
   /// Extends the empty write-ahead log of `main()` to `bytes` with zeros, which SQLite treats as an
   /// empty log. Does nothing if that would use too much of the free space. A failure only affects
   /// performance, and is logged.
-  public void reserveLog(long bytes) {
+  public void preallocateWal(long bytes) {
     if (bytes == 0) {
       return;
     }
-    Path wal = besides(main(), "-wal");
+    Path wal = withSuffix(main(), "-wal");
     try (FileChannel walFile = FileChannel.open(wal, StandardOpenOption.WRITE)) {
-      boolean hasRoom = Files.getFileStore(wal).getUsableSpace() / RESERVED_SHARE_MAX > bytes;
-      if (walFile.size() > 0 || !hasRoom) {
+      boolean hasSpace = Files.getFileStore(wal).getUsableSpace() / FREE_SPACE_DIVISOR > bytes;
+      if (walFile.size() > 0 || !hasSpace) {
         return;
       }
       try {
-        ByteBuffer zeros = ByteBuffer.allocate(RESERVED_STEP_BYTES);
+        ByteBuffer zeros = ByteBuffer.allocate(PREALLOCATION_STEP_BYTES);
         for (long at = 0; at < bytes; at += zeros.capacity()) {
           walFile.write(zeros.clear(), at);
         }
@@ -255,13 +253,13 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       // The lock is released when the process exits, at the latest.
     } finally {
-      OPEN_HERE.remove(directory);
+      OPEN_IN_THIS_PROCESS.remove(directory);
     }
   }
 
   /// Returns the path of `file` with `suffix` appended, which is how SQLite names its companion
   /// files.
-  public static Path besides(Path file, String suffix) {
+  public static Path withSuffix(Path file, String suffix) {
     return file.resolveSibling(file.getFileName() + suffix);
   }
 

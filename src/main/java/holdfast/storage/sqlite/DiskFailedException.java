@@ -10,43 +10,43 @@ import java.util.Optional;
 public final class DiskFailedException extends RuntimeException implements DataLoss {
   private static final long serialVersionUID = 1L;
 
-  private final transient Optional<Path> damagedFile;
+  private final transient Optional<Path> corruptFile;
 
   /// Creates an exception for a failed disk operation.
   public DiskFailedException(String message, Throwable cause) {
     super(message, cause);
-    damagedFile = Optional.empty();
+    corruptFile = Optional.empty();
   }
 
   /// Creates an exception for a corrupt `file`. The message is used as it is.
   DiskFailedException(Path file, String message, Throwable cause) {
     super(message, cause);
-    damagedFile = Optional.of(file);
+    corruptFile = Optional.of(file);
   }
 
   /// Creates an exception for a corrupt `file`. The message is prefixed with the path.
   public DiskFailedException(Path file, String message) {
     super(file + ": " + message);
-    damagedFile = Optional.of(file);
+    corruptFile = Optional.of(file);
   }
 
   /// Returns the corrupt file, or empty if the failure is not caused by corruption.
-  public Optional<Path> damagedFile() {
-    return damagedFile;
+  public Optional<Path> corruptFile() {
+    return corruptFile;
   }
 
   /// Returns whether the failure is only an invalid value in one row. Other servers may have the
   /// same value, so a snapshot or a reindex may not help. Only a comparison of the rows can tell.
   public boolean isInvalidRow() {
-    return damagedFile.isPresent() && getCause() instanceof RuntimeException;
+    return corruptFile.isPresent() && getCause() instanceof RuntimeException;
   }
 
   /// Returns advice only for a corrupt log. A corrupt database is replaced at the next startup, and
   /// a failed disk may work again by then.
   @Override
   public Optional<String> remedy() {
-    return damagedFile
+    return corruptFile
         .filter(file -> file.resolveSibling("").endsWith(DataDirectory.LOG))
-        .map(file -> DataDirectory.damaged(file, getMessage()).getMessage());
+        .map(file -> DataDirectory.corruptionError(file, getMessage()).getMessage());
   }
 }

@@ -18,14 +18,14 @@ public final class LongRead implements AutoCloseable {
   public LongRead(Sqlite reader, long growthBytesMax) {
     this.reader = reader;
     this.growthPagesMax = growthBytesMax / Schema.PAGE_BYTES;
-    this.observer = Sqlite.openToRead(reader.file(), CACHE_KIB);
+    this.observer = Sqlite.openQueryOnly(reader.file(), CACHE_KIB);
   }
 
   /// Runs `read`. Returns false if it was aborted because of concurrent writes, in which case its
   /// transaction is rolled back.
   public boolean run(Runnable read) {
     pagesBefore = logPages();
-    reader.interruptIf(this::mustEnd);
+    reader.interruptIf(this::shouldAbort);
     try {
       read.run();
       return true;
@@ -33,11 +33,11 @@ public final class LongRead implements AutoCloseable {
       reader.rollBack();
       return false;
     } finally {
-      reader.neverInterrupt();
+      reader.clearInterruptCondition();
     }
   }
 
-  private boolean mustEnd() {
+  private boolean shouldAbort() {
     return logPages() - pagesBefore > growthPagesMax;
   }
 

@@ -23,10 +23,10 @@ import org.sqlite.util.LibraryLoaderUtil;
 /// crash the process. So nothing is loaded if the driver has already been used.
 final class NativeLibrary {
   /// The driver's system property for the directory that contains the library.
-  private static final String FOLDER = "org.sqlite.lib.path";
+  private static final String LIBRARY_PATH_PROPERTY = "org.sqlite.lib.path";
 
   /// The driver's system property for the directory in which it cleans up after killed processes.
-  private static final String LEFT_IN = "org.sqlite.tmpdir";
+  private static final String TEMP_DIRECTORY_PROPERTY = "org.sqlite.tmpdir";
 
   private static boolean loaded;
 
@@ -38,7 +38,7 @@ final class NativeLibrary {
   /// @throws IOException if the library cannot be loaded from either directory, or the driver has
   ///   none for this platform
   static synchronized void load(Path file) throws IOException {
-    if (loaded || System.getProperty(FOLDER) != null) {
+    if (loaded || System.getProperty(LIBRARY_PATH_PROPERTY) != null) {
       return;
     }
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
@@ -54,28 +54,28 @@ final class NativeLibrary {
   /// Loads the library with `loader` from the first suitable directory, unless the driver has
   /// already loaded it.
   @SuppressWarnings("LockOnNonEnclosingClassLiteral") // The driver's own lock for loading.
-  static void load(List<Path> folders, Consumer<Path> loader) throws IOException {
+  static void load(List<Path> directories, Consumer<Path> loader) throws IOException {
     synchronized (SQLiteJDBCLoader.class) {
-      if (isThere()) {
+      if (isLoadedByDriver()) {
         return;
       }
-      Path copy = copyAndLoad(folders, loader);
-      System.setProperty(FOLDER, copy.getParent().toString());
-      System.setProperty(LEFT_IN, copy.getParent().toString());
+      Path copy = copyAndLoad(directories, loader);
+      System.setProperty(LIBRARY_PATH_PROPERTY, copy.getParent().toString());
+      System.setProperty(TEMP_DIRECTORY_PROPERTY, copy.getParent().toString());
       try {
         SQLiteJDBCLoader.initialize();
       } catch (Exception e) {
         throw new IOException("cannot initialize SQLite's native library: " + e.getMessage(), e);
       } finally {
-        System.clearProperty(FOLDER);
-        System.clearProperty(LEFT_IN);
+        System.clearProperty(LIBRARY_PATH_PROPERTY);
+        System.clearProperty(TEMP_DIRECTORY_PROPERTY);
         remove(copy);
       }
     }
   }
 
   /// Returns whether the driver's native methods can be called. Loads nothing.
-  private static boolean isThere() throws IOException {
+  private static boolean isLoadedByDriver() throws IOException {
     try {
       new NativeDB("", "", new SQLiteConfig()).libversion();
       return true;
@@ -88,11 +88,11 @@ final class NativeLibrary {
 
   /// Copies the library to a new subdirectory of each candidate in turn, until `loader` can load
   /// it. Returns the loaded copy.
-  static Path copyAndLoad(List<Path> folders, Consumer<Path> loader) throws IOException {
+  static Path copyAndLoad(List<Path> directories, Consumer<Path> loader) throws IOException {
     List<String> reasons = new ArrayList<>();
-    for (Path folder : folders) {
+    for (Path directory : directories) {
       try {
-        Path copy = copy(folder);
+        Path copy = copy(directory);
         try {
           loader.accept(copy);
           return copy;
@@ -106,13 +106,13 @@ final class NativeLibrary {
     }
     throw new IOException(
         "cannot load SQLite's native library from any of "
-            + folders
+            + directories
             + "; specify a directory that is writable and allows execution"
             + " (JDK_JAVA_OPTIONS=-Djava.io.tmpdir=DIR): "
             + String.join("; ", reasons));
   }
 
-  private static Path copy(Path folder) throws IOException {
+  private static Path copy(Path directory) throws IOException {
     String name = LibraryLoaderUtil.getNativeLibName();
     String resource = LibraryLoaderUtil.getNativeLibResourcePath() + "/" + name;
     try (InputStream library = SQLiteJDBCLoader.class.getResourceAsStream(resource)) {
@@ -120,7 +120,7 @@ final class NativeLibrary {
         throw new IOException("the SQLite driver has no library for this platform: " + resource);
       }
       Path copy =
-          Files.createTempDirectory(folder.toAbsolutePath(), "holdfast-sqlite-").resolve(name);
+          Files.createTempDirectory(directory.toAbsolutePath(), "holdfast-sqlite-").resolve(name);
       try {
         Files.copy(library, copy);
       } catch (IOException e) {

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 /// runs at full speed. Not thread-safe.
 public final class Pacer {
   /// A server counts as idle after this long without a commit.
-  static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// The minimum amount of work between two pauses. With a pause after each small part, the send
   /// window of a snapshot would never fill, and so never grow.
@@ -20,7 +20,7 @@ public final class Pacer {
   private final LongSupplier dataVersion;
   private final int pauseFactor;
   private long seenVersion;
-  private long quietFromNanos;
+  private long idleFromNanos;
   private long workNanos;
 
   /// @param sqlite the job's connection
@@ -34,22 +34,22 @@ public final class Pacer {
     this.dataVersion = dataVersion;
     this.pauseFactor = pauseFactor;
     seenVersion = dataVersion.getAsLong();
-    quietFromNanos = nowNanos;
+    idleFromNanos = nowNanos;
   }
 
-  /// Pauses, if necessary, after a step that began at `begunNanos`. No transaction may be open.
+  /// Pauses, if necessary, after a step that began at `startNanos`. No transaction may be open.
   ///
   /// @throws InterruptedException if the thread is interrupted, even if no pause is due
-  public void afterStep(long begunNanos) throws InterruptedException {
+  public void afterStep(long startNanos) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    TimeUnit.NANOSECONDS.sleep(pauseNanos(begunNanos, System.nanoTime()));
+    TimeUnit.NANOSECONDS.sleep(pauseNanos(startNanos, System.nanoTime()));
   }
 
   /// Records a step, and returns how long to pause after it.
-  long pauseNanos(long begunNanos, long nowNanos) {
-    workNanos += nowNanos - begunNanos;
+  long pauseNanos(long startNanos, long nowNanos) {
+    workNanos += nowNanos - startNanos;
     if (workNanos < WORK_NANOS_MIN) {
       return 0;
     }
@@ -58,8 +58,8 @@ public final class Pacer {
     long version = dataVersion.getAsLong();
     if (version != seenVersion) {
       seenVersion = version;
-      quietFromNanos = nowNanos + QUIET_NANOS;
+      idleFromNanos = nowNanos + IDLE_NANOS;
     }
-    return nowNanos - quietFromNanos < 0 ? pause : 0;
+    return nowNanos - idleFromNanos < 0 ? pause : 0;
   }
 }

@@ -24,7 +24,7 @@ public final class PreparedQuery {
 
   /// True while a visitor iterates over the rows. The visitor must not use this statement, which is
   /// shared by all callers with the same SQL.
-  private boolean isVisited;
+  private boolean isIterating;
 
   PreparedQuery(Path file, Connection connection, String sql) throws SQLException {
     this.file = file;
@@ -34,7 +34,7 @@ public final class PreparedQuery {
   }
 
   private PreparedStatement statement() throws SQLException {
-    Check.that(!isVisited, "statement reused while iterating over its rows");
+    Check.that(!isIterating, "statement reused while iterating over its rows");
     if (failed) {
       statement.close();
       statement = connection.prepareStatement(sql);
@@ -131,7 +131,7 @@ public final class PreparedQuery {
   /// Passes each row to `visitor` until there are no more or it returns false.
   public void visit(RowReader<Boolean> visitor) {
     try (ResultSet row = statement().executeQuery()) {
-      isVisited = true;
+      isIterating = true;
       while (row.next()) {
         if (!visitor.read(row)) {
           return;
@@ -140,7 +140,7 @@ public final class PreparedQuery {
     } catch (SQLException e) {
       throw failure(e);
     } finally {
-      isVisited = false;
+      isIterating = false;
     }
   }
 

@@ -43,7 +43,7 @@ public final class RawRow {
   }
 
   /// Returns an exception for a row that is corrupt although SQLite can read it.
-  public static SQLException damaged(String message) {
+  public static SQLException corruptionError(String message) {
     return new SQLiteException(message, SQLiteErrorCode.SQLITE_CORRUPT);
   }
 

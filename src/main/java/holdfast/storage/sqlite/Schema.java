@@ -140,7 +140,7 @@ public final class Schema {
   /// @throws StoreException if the version is unknown
   public void createAs(Sqlite sqlite, int version) throws StoreException {
     if (version < 1 || version > version()) {
-      throw StoreException.refused(
+      throw StoreException.rejected(
           "the other server has schema version %d, but this program supports up to %d: install the same version of Holdfast on both"
               .formatted(version, version()));
     }
@@ -153,7 +153,7 @@ public final class Schema {
 
   /// Returns the exception for a file that was written by a build before version 1.
   public static StoreException beforeVersion1(Path file) {
-    return StoreException.refused(
+    return StoreException.rejected(
         file
             + " was written by a build before version 1. Run `backup --last` with the last such build, then `restore` with this one: see docs/CHANGELOG.md");
   }
@@ -215,8 +215,8 @@ public final class Schema {
 
   /// Returns the tables and indexes of `version`. `reference` only supplies the path for error
   /// messages.
-  private List<Definition> definitions(Sqlite beside, int version) {
-    try (Sqlite model = Sqlite.inMemory(beside)) {
+  private List<Definition> definitions(Sqlite reference, int version) {
+    try (Sqlite model = Sqlite.inMemory(reference)) {
       create(model, version);
       return definitions(model);
     }
@@ -231,7 +231,7 @@ public final class Schema {
     if (inHeader.isEmpty()) {
       return inHeader;
     }
-    try (Sqlite sqlite = Sqlite.openUntouchedTolerantly(file)) {
+    try (Sqlite sqlite = Sqlite.openReadOnlyLenient(file)) {
       List<Definition> found = definitions(sqlite);
       IntToLongFunction inCommon =
           version -> definitions(sqlite, version).stream().filter(found::contains).count();
@@ -261,14 +261,14 @@ public final class Schema {
     long foundId = sqlite.number("PRAGMA application_id");
     if (foundId != applicationId) {
       throw new StoreException(
-          StoreException.Kind.REFUSED,
+          StoreException.Kind.REJECTED,
           "%s is a database of another program (application id %d): move it away, or set a different data.dir for this server"
               .formatted(file, foundId));
     }
     long found = sqlite.number("PRAGMA user_version");
     if (found < 1 || found > version()) {
       throw new StoreException(
-          StoreException.Kind.REFUSED,
+          StoreException.Kind.REJECTED,
           "%s has schema version %d, but this program supports up to %d: start the version of Holdfast that wrote it, or a newer one"
               .formatted(file, found, version()));
     }

@@ -49,7 +49,7 @@ public final class Sqlite implements AutoCloseable {
   private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "bcachefs");
 
   /// Makes SQLite keep the WAL index on the heap. No other process can then open the file.
-  private static final String ALONE = "?vfs=unix-excl";
+  private static final String EXCLUSIVE_VFS = "?vfs=unix-excl";
 
   private final Path file;
   private final Connection connection;
@@ -62,11 +62,11 @@ public final class Sqlite implements AutoCloseable {
 
   /// Opens `file` with a page cache of `cacheKib`, and runs `pragmas`. Does not check the content.
   public static Sqlite open(Path file, int cacheKib, String... pragmas) {
-    return open(file, isCopiedOnWrite(file), cacheKib, pragmas);
+    return open(file, isOnCopyOnWriteFileSystem(file), cacheKib, pragmas);
   }
 
   /// @param exclusive whether to prevent other processes from opening the file
-  static Sqlite open(Path file, boolean alone, int cacheKib, String... pragmas) {
+  static Sqlite open(Path file, boolean exclusive, int cacheKib, String... pragmas) {
     SQLiteConfig config = new SQLiteConfig();
     config.setBusyTimeout(BUSY_TIMEOUT_MS);
     // Otherwise the driver would run a SELECT after every INSERT, which costs more than the INSERT.
@@ -76,7 +76,7 @@ public final class Sqlite implements AutoCloseable {
     Connection connection;
     loadLibrary(file);
     try {
-      connection = config.createConnection(url(file) + (alone ? ALONE : ""));
+      connection = config.createConnection(url(file) + (exclusive ? EXCLUSIVE_VFS : ""));
       // Otherwise the driver would try to begin a transaction after each statement.
       connection.unwrap(SQLiteConnection.class).getConnectionConfig().setAutoCommit(false);
     } catch (SQLException e) {
@@ -100,23 +100,23 @@ public final class Sqlite implements AutoCloseable {
   }
 
   /// Opens `file` with a connection that rejects all statements that write.
-  public static Sqlite openToRead(Path file, int cacheKib) {
+  public static Sqlite openQueryOnly(Path file, int cacheKib) {
     return open(file, cacheKib, "query_only=ON");
   }
 
   /// Opens `file` in read-only mode. Unlike `openQueryOnly`, this never modifies the file, not even
   /// to checkpoint the write-ahead log of a crashed process. Large results spill to temporary
   /// files.
-  public static Sqlite openUntouched(Path file, int cacheKib) {
-    return openUntouched(file, "cache_size=-" + cacheKib);
+  public static Sqlite openReadOnly(Path file, int cacheKib) {
+    return openReadOnly(file, "cache_size=-" + cacheKib);
   }
 
   /// Opens `file` like `openReadOnly`, but tolerates invalid table and index definitions.
-  static Sqlite openUntouchedTolerantly(Path file) {
-    return openUntouched(file, "writable_schema=ON");
+  static Sqlite openReadOnlyLenient(Path file) {
+    return openReadOnly(file, "writable_schema=ON");
   }
 
-  private static Sqlite openUntouched(Path file, String pragma) {
+  private static Sqlite openReadOnly(Path file, String pragma) {
     SQLiteConfig config = new SQLiteConfig();
     config.setBusyTimeout(BUSY_TIMEOUT_MS);
     config.setReadOnly(true);
@@ -136,7 +136,7 @@ public final class Sqlite implements AutoCloseable {
   }
 
   /// Opens a scratch copy of a corrupt file. Its schema may be invalid, and is writable.
-  public static Sqlite openDamaged(Path file) {
+  public static Sqlite openCorrupt(Path file) {
     Sqlite sqlite = connect(file, url(file));
     try {
       sqlite.run("PRAGMA writable_schema=ON");
@@ -149,8 +149,8 @@ public final class Sqlite implements AutoCloseable {
   }
 
   /// Opens an empty in-memory database. `reference` only supplies the path for error messages.
-  static Sqlite inMemory(Sqlite beside) {
-    return connect(beside.file, "jdbc:sqlite::memory:");
+  static Sqlite inMemory(Sqlite reference) {
+    return connect(reference.file, "jdbc:sqlite::memory:");
   }
 
   private static Sqlite connect(Path file, String url) {
@@ -162,7 +162,7 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  private static boolean isCopiedOnWrite(Path file) {
+  private static boolean isOnCopyOnWriteFileSystem(Path file) {
     try {
       return COPY_ON_WRITE.contains(Files.getFileStore(file.toAbsolutePath().getParent()).type());
     } catch (IOException e) {
@@ -266,7 +266,7 @@ public final class Sqlite implements AutoCloseable {
   }
 
   /// Returns whether `failure` is a constraint violation.
-  public static boolean isViolation(RuntimeException failure) {
+  public static boolean isConstraintViolation(RuntimeException failure) {
     return failure.getCause() instanceof SQLiteException sqlite
         && (sqlite.getResultCode().code & 0xff) == SQLiteErrorCode.SQLITE_CONSTRAINT.code;
   }
@@ -291,9 +291,9 @@ public final class Sqlite implements AutoCloseable {
   ///
   /// @throws DiskFailedException if a page is corrupt
   public void checkPages() {
-    String verdict = query("PRAGMA quick_check(1)").first(row -> row.getString(1)).orElseThrow();
-    if (!verdict.equals("ok")) {
-      throw new DiskFailedException(file, verdict.replace('\n', ' '));
+    String result = query("PRAGMA quick_check(1)").first(row -> row.getString(1)).orElseThrow();
+    if (!result.equals("ok")) {
+      throw new DiskFailedException(file, result.replace('\n', ' '));
     }
   }
 
@@ -314,12 +314,12 @@ public final class Sqlite implements AutoCloseable {
 
   /// Makes statements fail with InterruptedQueryException once `shouldAbort` returns true. The
   /// condition is tested frequently, on the thread that runs the statement.
-  void interruptIf(BooleanSupplier mustEnd) {
+  void interruptIf(BooleanSupplier shouldAbort) {
     ProgressHandler handler =
         new ProgressHandler() {
           @Override
           protected int progress() {
-            return mustEnd.getAsBoolean() ? 1 : 0;
+            return shouldAbort.getAsBoolean() ? 1 : 0;
           }
         };
     try {
@@ -329,7 +329,7 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  void neverInterrupt() {
+  void clearInterruptCondition() {
     try {
       ProgressHandler.clearHandler(connection);
     } catch (SQLException e) {
@@ -370,7 +370,7 @@ public final class Sqlite implements AutoCloseable {
       return new DiskFullException(message, e);
     }
     // SQLite reports an exhausted quota as an I/O error.
-    if (code == SQLiteErrorCode.SQLITE_IOERR_WRITE && !DiskCondition.takesMore(file)) {
+    if (code == SQLiteErrorCode.SQLITE_IOERR_WRITE && !DiskMonitor.probeWrite(file)) {
       return new DiskFullException(message, e);
     }
     if (isLocked(e)) {
@@ -383,10 +383,10 @@ public final class Sqlite implements AutoCloseable {
       return new InterruptedQueryException(message, e);
     }
     int primary = code.code & 0xff;
-    boolean damaged =
+    boolean isCorrupt =
         primary == SQLiteErrorCode.SQLITE_CORRUPT.code
             || primary == SQLiteErrorCode.SQLITE_NOTADB.code;
-    return damaged
+    return isCorrupt
         ? new DiskFailedException(file, message, e)
         : new DiskFailedException(message, e);
   }

@@ -21,18 +21,18 @@ public final class StoreException extends Exception {
   }
 
   /// Returns an exception of kind `REJECTED`.
-  public static StoreException refused(String sentence) {
-    return new StoreException(Kind.REFUSED, sentence);
+  public static StoreException rejected(String message) {
+    return new StoreException(Kind.REJECTED, message);
   }
 
   /// Returns an exception of kind `DISK`, with the reason from `cause` appended to the message.
-  public static StoreException disk(String sentence, Exception cause) {
+  public static StoreException disk(String message, Exception cause) {
     // The message of an AccessDeniedException is only a path.
     String reason =
         cause instanceof AccessDeniedException denied
             ? FileOwner.describe(denied)
             : cause.getMessage();
-    return new StoreException(Kind.DISK, sentence + ": " + reason, cause);
+    return new StoreException(Kind.DISK, message + ": " + reason, cause);
   }
 
   public Kind kind() {
@@ -42,10 +42,10 @@ public final class StoreException extends Exception {
   /// The kind of failure; each has its own exit status.
   public enum Kind {
     /// Another process uses the directory.
-    TAKEN,
+    IN_USE,
     /// The content belongs to another program, is newer than this program, or is corrupt. Nothing
     /// was changed.
-    REFUSED,
+    REJECTED,
     /// The disk failed, or the current user lacks permission.
     DISK
   }

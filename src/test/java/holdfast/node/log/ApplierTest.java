@@ -7,7 +7,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerCodec.DecodedEntry;
@@ -33,8 +33,8 @@ final class ApplierTest {
   void logOneEntry() throws Exception {
     CommandCodec codec = new CommandCodec();
     store = SqliteStore.open(temp.resolve("data"), StoreSettings.defaults(), codec, codec);
-    StoreBench.save(store, new HardState(1, Optional.empty()));
-    StoreBench.append(store, List.of(entry(LOGGED_TIME)));
+    StoreFixture.save(store, new HardState(1, Optional.empty()));
+    StoreFixture.append(store, List.of(entry(LOGGED_TIME)));
     applier = new Applier(store, ChatLimits.defaults());
   }
 

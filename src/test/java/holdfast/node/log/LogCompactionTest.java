@@ -12,7 +12,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.wire.CommandCodec;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ final class LogCompactionTest {
   void open() throws Exception {
     CommandCodec codec = new CommandCodec();
     store = SqliteStore.open(temp.resolve("data"), new StoreSettings(64, 10, 0), codec, codec);
-    StoreBench.save(store, new HardState(1, Optional.of(SELF)));
+    StoreFixture.save(store, new HardState(1, Optional.of(SELF)));
     for (int index = 1; index <= 10; index++) {
       apply(index, BEGUN + index * LogCompaction.AGE_MS_MAX / 10);
       store.commit();
@@ -77,7 +77,7 @@ final class LogCompactionTest {
 
   private void apply(long index, long time) {
     byte[] command = CommandCodec.stamp(CommandCodec.body(new Command.Seen(0, List.of())), time);
-    StoreBench.append(store, List.of(new LogEntry(index, 1, command)));
+    StoreFixture.append(store, List.of(new LogEntry(index, 1, command)));
     store.begin();
     store.setApplied(index, index, new byte[32]);
   }

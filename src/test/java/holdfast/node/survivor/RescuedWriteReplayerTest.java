@@ -127,7 +127,7 @@ final class RescuedWriteReplayerTest {
             () -> machine.get(), _ -> Optional.empty(), channel, TIMEOUT, System::nanoTime, 1);
     replayer =
         new RescuedWriteReplayer(
-            loser.store.rescue(), pendingWrites, () -> machine.get(), System::nanoTime);
+            loser.store.rescuedWrites(), pendingWrites, () -> machine.get(), System::nanoTime);
   }
 
   /// The work of the replica thread at the end of each pass.
@@ -304,7 +304,7 @@ final class RescuedWriteReplayerTest {
   @Test
   void writeThatBecameUnreplayableDoesNotBlockTheNextOne() throws Exception {
     long hall =
-        loser.made(
+        loser.create(
             TERM,
             new Command.CreateRoom(1, TimelineServer.request(ALICE, "hall"), "#hall", "", false));
     lose(
@@ -361,7 +361,7 @@ final class RescuedWriteReplayerTest {
   @Test
   void writeWhoseObjectIsMissingIsUnreplayableAndNotSubmitted() throws Exception {
     winner.write(TERM + 1, TimelineServer.register("bob", "theirs"));
-    long bob = loser.made(TERM, TimelineServer.register("bob", "mine"));
+    long bob = loser.create(TERM, TimelineServer.register("bob", "mine"));
     lose(
         TestCommands.send(
             1,
@@ -376,7 +376,7 @@ final class RescuedWriteReplayerTest {
     assertEquals(List.of("mine"), submittedRequests());
     commit();
     waits(0, 2);
-    assertEquals(SqliteRescuedWrites.NAMES_WHAT_IS_NOT_THERE, reasons().getLast());
+    assertEquals(SqliteRescuedWrites.UNTRANSLATABLE, reasons().getLast());
   }
 
   // ---- a full disk

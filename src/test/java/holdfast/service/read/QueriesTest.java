@@ -27,7 +27,7 @@ import holdfast.session.Login;
 import holdfast.session.NameCache;
 import holdfast.session.Presence;
 import holdfast.storage.Reads;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.SearchReads.SearchPage;
@@ -60,7 +60,7 @@ final class QueriesTest {
   @Test
   void everyPageIsFullUnfinishedOrTheLast() throws Exception {
     List<Integer> sizes = new ArrayList<>();
-    try (StoreBench bench = new StoreBench(temp.resolve("data"))) {
+    try (StoreFixture bench = new StoreFixture(temp.resolve("data"))) {
       for (String name : List.of("alice", "bob")) {
         RequestKey key = new RequestKey(0, Optional.of(name), "r", Digest.of(new byte[0]));
         bench.write(TestCommands.register(1, key, "hash"));
@@ -107,7 +107,7 @@ final class QueriesTest {
   void pageOfLongMessagesIsAlsoBoundedInMemory() {
     String text = "é".repeat(16_000);
     ConversationId talk = ConversationId.direct(1, 2);
-    try (StoreBench bench = new StoreBench(temp.resolve("data"))) {
+    try (StoreFixture bench = new StoreFixture(temp.resolve("data"))) {
       for (String name : List.of("alice", "bob")) {
         RequestKey key = new RequestKey(0, Optional.of(name), "r", Digest.of(new byte[0]));
         bench.write(TestCommands.register(1, key, "hash"));

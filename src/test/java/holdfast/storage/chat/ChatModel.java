@@ -12,7 +12,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.RequestKey;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.ConversationReads.Unread;
@@ -31,7 +31,7 @@ import java.util.TreeSet;
 /// without any index.
 public final class ChatModel {
   private final MemoryChatState state = new MemoryChatState();
-  private final ChatMachine machine = new ChatMachine(state, StoreBench.LIMITS);
+  private final ChatMachine machine = new ChatMachine(state, StoreFixture.LIMITS);
   private final TreeSet<Long> accounts = new TreeSet<>();
   private final TreeSet<Long> rooms = new TreeSet<>();
   private final Map<ConversationId, List<Long>> messages = new TreeMap<>();
@@ -149,7 +149,7 @@ public final class ChatModel {
 
   /// Returns the time before which requests have expired. Some of their rows may have been purged.
   public long retentionStart() {
-    return state.dedupFreeze().retentionStart(state.time(), StoreBench.LIMITS.requestAgeMs());
+    return state.dedupFreeze().retentionStart(state.time(), StoreFixture.LIMITS.requestAgeMs());
   }
 
   public List<Message> messagesOf(ConversationId conversation) {

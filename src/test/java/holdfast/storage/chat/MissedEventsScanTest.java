@@ -21,7 +21,7 @@ import holdfast.chat.model.RoomRole;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,13 +43,13 @@ final class MissedEventsScanTest {
 
   @BeforeEach
   void open() {
-    store = StoreBench.open(temp, StoreSettings.defaults());
+    store = StoreFixture.open(temp, StoreSettings.defaults());
     store.begin();
     List<LogEntry> entries = new ArrayList<>();
     for (long index = 1; index <= FAR; index++) {
       entries.add(new LogEntry(index, 1, new byte[1]));
     }
-    StoreBench.append(store, entries);
+    StoreFixture.append(store, entries);
     store.chat().addAccount(new Account(1, "ann", "hash", 0, 1, 1));
     store.chat().addAccount(new Account(2, "bob", "hash", 0, 1, 1));
     applied(2);

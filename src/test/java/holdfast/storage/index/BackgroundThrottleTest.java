@@ -16,62 +16,71 @@ final class BackgroundThrottleTest {
   private final AtomicLong now = new AtomicLong(-SECOND);
   private final List<Long> rests = new ArrayList<>();
   private final BackgroundThrottle throttle =
-      new BackgroundThrottle(rows::get, now::get, this::rest);
+      new BackgroundThrottle(rows::get, now::get, this::sleep);
 
-  private void rest(long nanos) {
+  private void sleep(long nanos) {
     rests.add(nanos);
     now.addAndGet(nanos);
   }
 
   /// Returns the pause after a step at the end of a second in which `newRows` rows arrived.
-  private long restAfter(long cameMeanwhile) {
-    rows.addAndGet(cameMeanwhile);
+  private long pauseAfter(long newRows) {
+    rows.addAndGet(newRows);
     now.addAndGet(SECOND - STEP);
     throttle.begin();
     now.addAndGet(STEP);
-    return throttle.restNanos();
+    return throttle.pauseNanos();
   }
 
   @Test
   void pausesGrowWithTheRateOfNewRows() {
-    assertEquals(BackgroundThrottle.CALM * STEP, restAfter(0));
-    assertEquals(BackgroundThrottle.CALM * STEP, restAfter(BackgroundThrottle.WRITING_ROWS - 1));
-    assertEquals(BackgroundThrottle.WRITING * STEP, restAfter(BackgroundThrottle.WRITING_ROWS));
-    assertEquals(BackgroundThrottle.WRITING * STEP, restAfter(BackgroundThrottle.FLOODED_ROWS - 1));
-    assertEquals(BackgroundThrottle.FLOODED * STEP, restAfter(BackgroundThrottle.FLOODED_ROWS));
-    assertEquals(BackgroundThrottle.CALM * STEP, restAfter(1), "earlier heavy load must not count");
+    assertEquals(BackgroundThrottle.IDLE_FACTOR * STEP, pauseAfter(0));
+    assertEquals(
+        BackgroundThrottle.IDLE_FACTOR * STEP,
+        pauseAfter(BackgroundThrottle.MODERATE_ROWS_PER_SECOND - 1));
+    assertEquals(
+        BackgroundThrottle.MODERATE_FACTOR * STEP,
+        pauseAfter(BackgroundThrottle.MODERATE_ROWS_PER_SECOND));
+    assertEquals(
+        BackgroundThrottle.MODERATE_FACTOR * STEP,
+        pauseAfter(BackgroundThrottle.HEAVY_ROWS_PER_SECOND - 1));
+    assertEquals(
+        BackgroundThrottle.HEAVY_FACTOR * STEP,
+        pauseAfter(BackgroundThrottle.HEAVY_ROWS_PER_SECOND));
+    assertEquals(
+        BackgroundThrottle.IDLE_FACTOR * STEP, pauseAfter(1), "earlier heavy load must not count");
   }
 
   @Test
   void aShortBurstOfRowsDoesNotCountAsHeavyLoad() {
-    restAfter(0);
+    pauseAfter(0);
     throttle.begin();
-    rows.addAndGet(BackgroundThrottle.FLOODED_ROWS);
-    assertEquals(0, throttle.restNanos());
+    rows.addAndGet(BackgroundThrottle.HEAVY_ROWS_PER_SECOND);
+    assertEquals(0, throttle.pauseNanos());
     now.addAndGet(1);
-    assertEquals(1, throttle.restNanos());
+    assertEquals(1, throttle.pauseNanos());
   }
 
   @Test
   void timeWhileTheProcessIsSuspendedDoesNotCountAsWork() {
-    restAfter(BackgroundThrottle.FLOODED_ROWS);
+    pauseAfter(BackgroundThrottle.HEAVY_ROWS_PER_SECOND);
     throttle.begin();
     now.addAndGet(6 * SECOND);
-    assertTrue(throttle.restNanos() <= BackgroundThrottle.FLOODED * STEP * 2);
+    assertTrue(throttle.pauseNanos() <= BackgroundThrottle.HEAVY_FACTOR * STEP * 2);
   }
 
   @Test
   void pausesAfterEachTimeSliceOfAStep() {
-    restAfter(BackgroundThrottle.WRITING_ROWS);
+    pauseAfter(BackgroundThrottle.MODERATE_ROWS_PER_SECOND);
     throttle.begin();
     for (int i = 0; i < 4; i++) {
-      now.addAndGet(BackgroundThrottle.PIECE_NANOS / 2);
-      throttle.breathe();
+      now.addAndGet(BackgroundThrottle.SLICE_NANOS / 2);
+      throttle.pauseIfDue();
     }
-    long rest = BackgroundThrottle.WRITING * BackgroundThrottle.PIECE_NANOS;
+    long rest = BackgroundThrottle.MODERATE_FACTOR * BackgroundThrottle.SLICE_NANOS;
     assertEquals(List.of(rest, rest), rests);
     // Work before the last pause does not count again.
     now.addAndGet(3);
-    assertEquals(3 * BackgroundThrottle.WRITING, throttle.restNanos());
+    assertEquals(3 * BackgroundThrottle.MODERATE_FACTOR, throttle.pauseNanos());
   }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.model.ConversationId;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Cases;
@@ -37,12 +37,12 @@ final class ConversationIndexTest {
   private record Row(ConversationId conversation, long seq, long account, boolean isMessage) {}
 
   private void open(String name, int weightMax) {
-    StoreBench.open(
-            temp.resolve(name), StoreSettings.defaults().running(InstantSource.system(), false))
+    StoreFixture.open(
+            temp.resolve(name), StoreSettings.defaults().withClock(InstantSource.system(), false))
         .close();
     Path file = temp.resolve(name).resolve("holdfast.db");
     main = Sqlite.open(file, 1_024, "synchronous=OFF");
-    reader = Sqlite.openToRead(file, 1_024);
+    reader = Sqlite.openQueryOnly(file, 1_024);
     index = ConversationIndex.open(main, weightMax);
     rows.clear();
   }

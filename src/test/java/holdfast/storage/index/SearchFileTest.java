@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SearchFileTest {
   @TempDir Path temp;
 
-  private interface Damage {
+  private interface Corruption {
     void to(Path file) throws IOException;
   }
 
@@ -33,12 +33,12 @@ final class SearchFileTest {
 
   /// Indexes up to id 7, corrupts the file, reopens it, and returns the id up to which it is
   /// indexed.
-  private long searchedAfter(Damage damage) throws IOException {
+  private long searchedAfter(Corruption corruption) throws IOException {
     Path file = temp.resolve("search.db");
     try (SearchFile words = SearchFile.open(file, "key", 9)) {
       words.moveSearchedId(7);
     }
-    damage.to(file);
+    corruption.to(file);
     try (SearchFile words = SearchFile.open(file, "key", 9)) {
       words.putWords(8, "squid");
       return words.searchedId();
@@ -83,8 +83,8 @@ final class SearchFileTest {
       }
       String segments = "SELECT count(DISTINCT segid) FROM message_words_idx";
       assertEquals(messages, number(file, segments));
-      assertTrue(words.mergeWords());
-      while (words.mergeWords()) {
+      assertTrue(words.mergeSegments());
+      while (words.mergeSegments()) {
         assertEquals(messages, words.searchedId());
       }
       assertTrue(number(file, segments) < 8);

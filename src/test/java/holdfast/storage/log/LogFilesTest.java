@@ -1,7 +1,7 @@
 package holdfast.storage.log;
 
-import static holdfast.storage.StoreBench.MEMBERSHIPS;
-import static holdfast.storage.StoreBench.entry;
+import static holdfast.storage.StoreFixture.MEMBERSHIPS;
+import static holdfast.storage.StoreFixture.entry;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,7 +14,7 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.util.Check;
@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LogFilesTest {
   private static final int SECTOR_BYTES = 512;
   private static final String FIRST = "0000000001";
-  private static final Membership CONFIGURED = StoreBench.membership(0, 1);
+  private static final Membership CONFIGURED = StoreFixture.membership(0, 1);
 
   @TempDir Path temp;
 
@@ -180,7 +180,7 @@ final class LogFilesTest {
 
   private Path copyOf(Map<String, byte[]> files) throws IOException {
     Path copy = temp.resolve("copy");
-    DataDirectory.deleteFolder(copy);
+    DataDirectory.deleteRecursively(copy);
     Path folder = Files.createDirectories(copy.resolve(DataDirectory.LOG));
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
@@ -253,13 +253,13 @@ final class LogFilesTest {
     LogEntry next;
     try (LogFiles found = LogFiles.open(directory, settings, MEMBERSHIPS)) {
       assertTrue(allowed.contains(contentOf(found)));
-      assertEquals(Optional.empty(), found.evidence());
+      assertEquals(Optional.empty(), found.quarantineDirectory());
       next = entry(found.last().index() + 1, hardState.term(), "next");
       found.append(hardState, List.of(next), 0);
     }
-    LogFiles again = LogFiles.look(directory, MEMBERSHIPS);
+    LogFiles again = LogFiles.inspect(directory, MEMBERSHIPS);
     assertEquals(List.of(next), again.read(next.index(), 9, 99));
-    assertEquals(0, again.doubtTerm());
+    assertEquals(0, again.lostTailTerm());
   }
 
   /// Appends a vote, and then a record with entries of these lengths. Returns its offset.
@@ -276,7 +276,7 @@ final class LogFilesTest {
   }
 
   private LogFiles lookWith(byte[] first) throws IOException {
-    return LogFiles.look(copyOf(Map.of(FIRST, first)), MEMBERSHIPS);
+    return LogFiles.inspect(copyOf(Map.of(FIRST, first)), MEMBERSHIPS);
   }
 
   /// Each round appends 1,064 bytes, an odd multiple of 8, so every field eventually lands on a
@@ -366,9 +366,9 @@ final class LogFilesTest {
 
   // ---- corruption
 
-  private void assertRefused(Map<String, byte[]> disk, String what) throws IOException {
+  private void assertRejected(Map<String, byte[]> disk, String what) throws IOException {
     Path copy = copyOf(disk);
-    assertThrows(DiskFailedException.class, () -> LogFiles.look(copy, MEMBERSHIPS), what);
+    assertThrows(DiskFailedException.class, () -> LogFiles.inspect(copy, MEMBERSHIPS), what);
   }
 
   @Test
@@ -382,7 +382,7 @@ final class LogFilesTest {
       byte[] rest = Arrays.copyOfRange(whole, offset, offset + 2_000);
       rest[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
       assertEquals(
-          LogTail.Kind.DAMAGED, new LogTail(rest, offset, tag).kind(hardState, true), "bit " + bit);
+          LogTail.Kind.CORRUPT, new LogTail(rest, offset, tag).kind(hardState, true), "bit " + bit);
     }
   }
 
@@ -394,19 +394,20 @@ final class LogFilesTest {
     first[offset + 100] ^= 1;
     Files.write(temp.resolve("log/" + FIRST), first);
     reopen();
-    assertEquals(List.of(0L, 1L), List.of(log.last().index(), log.doubtTerm()));
+    assertEquals(List.of(0L, 1L), List.of(log.last().index(), log.lostTailTerm()));
     assertArrayEquals(
         Arrays.copyOfRange(first, offset, recordEnds(first).getLast()),
-        Files.readAllBytes(log.evidence().orElseThrow().resolve(FIRST + "-at-" + offset)));
+        Files.readAllBytes(
+            log.quarantineDirectory().orElseThrow().resolve(FIRST + "-at-" + offset)));
     HardState later = new HardState(2, Optional.empty());
     log.replace(new LogSummary(new LogPosition(1, 9)), later, log.cluster(), _ -> List.of());
     reopen();
     assertEquals(1, log.storedLog(CONFIGURED, 9).lostTailTerm());
-    log.endDoubt();
+    log.clearLostTail();
     reopen();
-    assertEquals(0, log.doubtTerm());
-    DataDirectory.deleteFolder(log.evidence().orElseThrow());
-    assertEquals(Optional.empty(), log.evidence());
+    assertEquals(0, log.lostTailTerm());
+    DataDirectory.deleteRecursively(log.quarantineDirectory().orElseThrow());
+    assertEquals(Optional.empty(), log.quarantineDirectory());
   }
 
   @Test
@@ -454,7 +455,7 @@ final class LogFilesTest {
     byte[] first = files().get(FIRST);
     int end = recordEnds(first).getLast();
     Arrays.fill(first, end, end + 2 * SECTOR_BYTES, (byte) 'x');
-    assertEquals(1, lookWith(first).doubtTerm());
+    assertEquals(1, lookWith(first).lostTailTerm());
     ByteBuffer head = ByteBuffer.wrap(first).slice(LogFile.PAGE_BYTES, LogFile.PAGE_BYTES);
     ByteBuffer content = head.slice(LogFile.FRAME_BYTES, head.getInt(Long.BYTES));
     content.put(content.limit() - 1, (byte) 0);
@@ -475,18 +476,18 @@ final class LogFilesTest {
     for (String name : names.subList(1, 4)) {
       Map<String, byte[]> disk = files();
       disk.remove(name);
-      assertRefused(disk, name + " is missing");
+      assertRejected(disk, name + " is missing");
     }
     Map<String, byte[]> disk = files();
     disk.get(newest)[LogFile.PAGE_BYTES + 30]++;
-    assertRefused(disk, "the header");
+    assertRejected(disk, "the header");
     disk = files();
     disk.get(newest)[new String(disk.get(newest), StandardCharsets.ISO_8859_1).indexOf("a vote")]++;
-    assertRefused(disk, "a record before another");
+    assertRejected(disk, "a record before another");
     disk = files();
     disk.put(newest, Arrays.copyOf(disk.get(newest), LogFile.PAGE_BYTES + 1_500));
-    assertRefused(disk, "the end of the newest file");
-    assertRefused(Map.of(), "all files");
+    assertRejected(disk, "the end of the newest file");
+    assertRejected(Map.of(), "all files");
   }
 
   /// Corrupts the seal, the header or a step of an older file, or a step of the newest file, which
@@ -504,12 +505,12 @@ final class LogFilesTest {
     byte[] file = files().get(name);
     file[at > 0 ? at : recordEnds(file).getLast() + at]++;
     Files.write(temp.resolve("log/" + name), file);
-    assertEquals(OptionalLong.empty(), log.damagedUpTo());
+    assertEquals(OptionalLong.empty(), log.corruptUpTo());
     assertThrows(DiskFailedException.class, log::verify);
-    assertTrue(log.compact(log.damagedUpTo().orElseThrow(), 0, () -> {}).isPresent());
-    assertEquals(OptionalLong.empty(), log.damagedUpTo());
+    assertTrue(log.compact(log.corruptUpTo().orElseThrow(), 0, () -> {}).isPresent());
+    assertEquals(OptionalLong.empty(), log.corruptUpTo());
     assertFalse(files().containsKey(name));
-    assertTrue(Files.exists(log.evidence().orElseThrow().resolve(name)));
+    assertTrue(Files.exists(log.quarantineDirectory().orElseThrow().resolve(name)));
     step();
     reopen();
     log.verify();
@@ -536,7 +537,7 @@ final class LogFilesTest {
       now = now.plus(Duration.ofDays(1));
     }
     LogFiles.Cluster cluster = new LogFiles.Cluster("id", "salt");
-    log.belongsTo(cluster);
+    log.setCluster(cluster);
     Path first = temp.resolve("log/0000000001");
     assertEquals(Optional.empty(), log.compact(2, log.bytes(), () -> {}));
     List<Boolean> existedAtSync = new ArrayList<>();

@@ -1,7 +1,7 @@
 package holdfast.storage.log;
 
-import static holdfast.storage.StoreBench.MEMBERSHIPS;
-import static holdfast.storage.StoreBench.entry;
+import static holdfast.storage.StoreFixture.MEMBERSHIPS;
+import static holdfast.storage.StoreFixture.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.replication.log.HardState;
@@ -9,7 +9,7 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ final class LogRepairTest {
     return temp.resolve("log/000000000" + number);
   }
 
-  private void damageEntry(int number) throws IOException {
+  private void corruptEntry(int number) throws IOException {
     String content = Files.readString(file(number), StandardCharsets.ISO_8859_1);
     Files.writeString(
         file(number), content.replace("an entry", "an entrz"), StandardCharsets.ISO_8859_1);
@@ -75,7 +75,7 @@ final class LogRepairTest {
             temp, SETTINGS, MEMBERSHIPS, new LogRepair.Applied(CLUSTER, applied), false)) {
       assertEquals(key, log.memberKey());
       log.verify();
-      return log.storedLog(StoreBench.membership(0, 1), applied.index());
+      return log.storedLog(StoreFixture.membership(0, 1), applied.index());
     }
   }
 
@@ -105,7 +105,7 @@ final class LogRepairTest {
   void theLogContinuesAfterADatabaseThatHasAppliedTheCorruptLastRecord(long term)
       throws IOException {
     write(4, term);
-    damageEntry(5);
+    corruptEntry(5);
     StoredLog stored = start(new LogPosition(term, 5));
     assertLog(5, 5, true, 2, stored);
     assertEquals(term, stored.last().term());
@@ -113,10 +113,11 @@ final class LogRepairTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"one bit of the seal", "all zeros", "all noise"})
-  void aFileWithoutItsSealIsDroppedIfTheDatabaseHasItsEntries(String damage) throws IOException {
+  void aFileWithoutItsSealIsDroppedIfTheDatabaseHasItsEntries(String corruption)
+      throws IOException {
     write(4, 1);
     byte[] bytes = Files.readAllBytes(file(2));
-    switch (damage) {
+    switch (corruption) {
       case "all zeros" -> bytes = new byte[bytes.length];
       case "all noise" -> bytes = "x".repeat(bytes.length).getBytes(StandardCharsets.UTF_8);
       default -> bytes[20] ^= 1;
@@ -129,7 +130,7 @@ final class LogRepairTest {
   @Test
   void committedEntriesThatTheDatabaseLacksAreQuarantinedAndASnapshotIsNeeded() throws IOException {
     write(4, 1);
-    damageEntry(3);
+    corruptEntry(3);
     assertLog(3, 5, false, 0, start(LogPosition.NONE));
     assertEquals(List.of("1", "2", "3"), evidence());
   }
@@ -137,7 +138,7 @@ final class LogRepairTest {
   @Test
   void corruptionOfPossiblyUncommittedEntriesIsRecordedAsALostTail() throws IOException {
     write(2, 1);
-    damageEntry(4);
+    corruptEntry(4);
     assertLog(2, 2, true, 2, start(new LogPosition(1, 2)));
     assertEquals(List.of("3", "4", "5"), evidence());
   }

@@ -16,7 +16,7 @@ final class CompressionChoiceTest {
   private long compressed(long waitMs, int partsPerWait) {
     return IntStream.range(0, PARTS)
         .mapToLong(part -> part % partsPerWait == 0 ? TimeUnit.MILLISECONDS.toNanos(waitMs) : 0)
-        .filter(waited -> choice.compresses(waited, TimeUnit.MILLISECONDS.toNanos(1)))
+        .filter(waited -> choice.shouldCompress(waited, TimeUnit.MILLISECONDS.toNanos(1)))
         .count();
   }
 

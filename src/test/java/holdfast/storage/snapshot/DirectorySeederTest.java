@@ -18,7 +18,7 @@ import holdfast.storage.DatabaseCheck;
 import holdfast.storage.RandomChat;
 import holdfast.storage.RawSql;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.sqlite.Schema;
@@ -45,21 +45,22 @@ final class DirectorySeederTest {
   private final ChatModel model = new ChatModel();
   private final RandomChat chat = new RandomChat(new SplittableRandom(5), model);
 
-  private StoreBench source() {
-    StoreBench bench = new StoreBench(temp.resolve("source"));
-    StoreBench.save(bench.store, new HardState(StoreBench.TERM, Optional.of(new ServerId(2))));
-    write(bench, TestCommands.bootstrap(1, "c0ffee", new byte[32]));
+  private StoreFixture source() {
+    StoreFixture fixture = new StoreFixture(temp.resolve("source"));
+    StoreFixture.save(
+        fixture.store, new HardState(StoreFixture.TERM, Optional.of(new ServerId(2))));
+    write(fixture, TestCommands.bootstrap(1, "c0ffee", new byte[32]));
     for (int i = 1; i < COMMANDS; i++) {
-      write(bench, chat.next());
+      write(fixture, chat.next());
     }
-    return bench;
+    return fixture;
   }
 
-  private void write(StoreBench bench, Command command) {
-    assertEquals(model.apply(command), bench.write(command));
+  private void write(StoreFixture fixture, Command command) {
+    assertEquals(model.apply(command), fixture.write(command));
   }
 
-  private StateFile backup(StoreBench source) throws Exception {
+  private StateFile backup(StoreFixture source) throws Exception {
     Path file = temp.resolve("backup");
     Files.deleteIfExists(file);
     source.store.snapshots().copyTo(file);
@@ -68,10 +69,10 @@ final class DirectorySeederTest {
 
   @Test
   void aBackupReportsItsContent() throws Exception {
-    try (StoreBench source = source()) {
+    try (StoreFixture source = source()) {
       StateFile stateFile = backup(source);
       assertEquals("c0ffee", stateFile.clusterId());
-      assertEquals(new LogPosition(StoreBench.TERM, COMMANDS), stateFile.position());
+      assertEquals(new LogPosition(StoreFixture.TERM, COMMANDS), stateFile.position());
       assertEquals(source.store.chat().time(), stateFile.time());
       assertEquals(model.accountIds().size(), stateFile.accounts());
     }
@@ -79,23 +80,23 @@ final class DirectorySeederTest {
 
   @Test
   void aSeededDirectoryHasTheStateAndNewIdentities() throws Exception {
-    try (StoreBench source = source()) {
+    try (StoreFixture source = source()) {
       StateFile stateFile = backup(source);
       DirectorySeeder.NewCluster cluster = DirectorySeeder.NewCluster.random(NOW);
       List<String> keys = new ArrayList<>();
       for (String name : new String[] {"one", "two"}) {
-        DirectorySeeder.make(stateFile, temp.resolve(name), cluster);
-        try (SqliteStore store = StoreBench.open(temp.resolve(name), StoreSettings.defaults())) {
+        DirectorySeeder.seed(stateFile, temp.resolve(name), cluster);
+        try (SqliteStore store = StoreFixture.open(temp.resolve(name), StoreSettings.defaults())) {
           assertEquals(Optional.of(cluster.clusterId()), store.clusterId());
           assertNotEquals("c0ffee", cluster.clusterId());
           assertArrayEquals(source.store.runningDigest(), store.runningDigest());
           assertEquals(source.store.appliedId(), store.appliedId());
-          StoredLog log = store.storedLog(StoreBench.membership(0, 3));
+          StoredLog log = store.storedLog(StoreFixture.membership(0, 3));
           assertEquals(stateFile.position(), log.compacted());
           assertEquals(stateFile.position(), log.last());
           assertEquals(List.of(), log.memberships(), "the configured members apply");
           assertEquals(
-              new HardState(EntryId.firstTermAfter(StoreBench.TERM), Optional.empty()),
+              new HardState(EntryId.firstTermAfter(StoreFixture.TERM), Optional.empty()),
               log.hardState());
           assertEquals(model.accountIds().size(), accounts(temp.resolve(name)).size());
           keys.add(store.memberKey());
@@ -109,10 +110,10 @@ final class DirectorySeederTest {
   /// The clocks of all old servers were ahead.
   @Test
   void futureTimesAreSetBackToTheStartOfTheNewCluster() throws Exception {
-    try (StoreBench source = source()) {
+    try (StoreFixture source = source()) {
       StateFile stateFile = backup(source);
       long middle = stateFile.time() / 2;
-      DirectorySeeder.make(
+      DirectorySeeder.seed(
           stateFile,
           temp.resolve("new"),
           DirectorySeeder.NewCluster.random(Instant.ofEpochMilli(middle)));
@@ -140,7 +141,7 @@ final class DirectorySeederTest {
 
   @Test
   void aRunningServersDatabaseOrACorruptFileIsRejectedAsABackup() throws Exception {
-    try (StoreBench source = source()) {
+    try (StoreFixture source = source()) {
       backup(source);
       assertThrows(
           StoreException.class, () -> StateFile.verified(temp.resolve("source/holdfast.db")));
@@ -152,30 +153,30 @@ final class DirectorySeederTest {
     }
     StoreException damaged =
         assertThrows(StoreException.class, () -> StateFile.verified(temp.resolve("backup")));
-    assertEquals(StoreException.Kind.REFUSED, damaged.kind());
+    assertEquals(StoreException.Kind.REJECTED, damaged.kind());
     assertTrue(damaged.getMessage().contains("as a backup"), damaged::getMessage);
   }
 
   @Test
   void aStoppedServersDirectoryIsReadWithoutChangingIt() throws Exception {
     Path directory = temp.resolve("source");
-    try (StoreBench source = source()) {
-      StoreBench.append(
-          source.store, List.of(StoreBench.entry(COMMANDS + 1, StoreBench.TERM, "members 3")));
-      StoreBench.append(
-          source.store, List.of(StoreBench.entry(COMMANDS + 2, StoreBench.TERM + 1, "more")));
+    try (StoreFixture source = source()) {
+      StoreFixture.append(
+          source.store, List.of(StoreFixture.entry(COMMANDS + 1, StoreFixture.TERM, "members 3")));
+      StoreFixture.append(
+          source.store, List.of(StoreFixture.entry(COMMANDS + 2, StoreFixture.TERM + 1, "more")));
       assertThrows(
           StoreException.class,
-          () -> OfflineDirectory.look(directory, StoreBench.MEMBERSHIPS),
+          () -> OfflineDirectory.inspect(directory, StoreFixture.MEMBERSHIPS),
           "it is open");
     }
     byte[] before = Files.readAllBytes(directory.resolve("holdfast.db"));
-    OfflineDirectory survivor = OfflineDirectory.look(directory, StoreBench.MEMBERSHIPS);
-    assertEquals(new LogPosition(StoreBench.TERM + 1, COMMANDS + 2), survivor.last());
+    OfflineDirectory survivor = OfflineDirectory.inspect(directory, StoreFixture.MEMBERSHIPS);
+    assertEquals(new LogPosition(StoreFixture.TERM + 1, COMMANDS + 2), survivor.last());
     assertEquals(COMMANDS, survivor.appliedIndex());
-    assertEquals(StoreBench.membership(COMMANDS + 1, 3), survivor.membership());
+    assertEquals(StoreFixture.membership(COMMANDS + 1, 3), survivor.membership());
     survivor.copyTo(temp.resolve("copy"));
-    try (SqliteStore copy = StoreBench.open(temp.resolve("copy"), StoreSettings.defaults())) {
+    try (SqliteStore copy = StoreFixture.open(temp.resolve("copy"), StoreSettings.defaults())) {
       assertEquals(COMMANDS + 2, copy.lastIndex());
       assertEquals(survivor.memberKey(), copy.memberKey());
     }
@@ -186,19 +187,19 @@ final class DirectorySeederTest {
   @Test
   void aDirectoryWithoutItsLogRestoresOnlyTheDatabase() throws Exception {
     Path killed = Files.createDirectories(temp.resolve("killed"));
-    try (StoreBench _ = source()) {
+    try (StoreFixture _ = source()) {
       for (String name : List.of("holdfast.db", "holdfast.db-wal")) {
         Files.copy(temp.resolve("source").resolve(name), killed.resolve(name));
       }
     }
     StoreException refused =
         assertThrows(
-            StoreException.class, () -> OfflineDirectory.look(killed, StoreBench.MEMBERSHIPS));
+            StoreException.class, () -> OfflineDirectory.inspect(killed, StoreFixture.MEMBERSHIPS));
     Path database = killed.resolve("holdfast.db");
     assertTrue(refused.getMessage().contains("restore from " + database), refused::getMessage);
-    DirectorySeeder.make(
+    DirectorySeeder.seed(
         StateFile.verified(database), temp.resolve("new"), DirectorySeeder.NewCluster.random(NOW));
-    try (SqliteStore restored = StoreBench.open(temp.resolve("new"), StoreSettings.defaults())) {
+    try (SqliteStore restored = StoreFixture.open(temp.resolve("new"), StoreSettings.defaults())) {
       assertEquals(COMMANDS, restored.appliedIndex());
     }
   }
@@ -215,24 +216,24 @@ final class DirectorySeederTest {
 
   @Test
   void aCheckFindsNoFaultsAndEqualDigestsInEqualDatabases() throws Exception {
-    try (StoreBench source = source()) {
+    try (StoreFixture source = source()) {
       DatabaseCheck.Result all = source.store.check().run(COMMANDS);
       assertEquals(List.of(), all.faults());
       assertEquals(
           SnapshotTables.OF_MESSAGES.size()
-              + SnapshotTables.APPENDED.size()
-              + SnapshotTables.CHANGED.size(),
+              + SnapshotTables.APPEND_ONLY.size()
+              + SnapshotTables.MUTABLE.size(),
           all.tables().size());
       DatabaseCheck.Result half = source.store.check().run(COMMANDS / 2);
       assertNotEquals(message(all), message(half));
       backup(source);
     }
-    DirectorySeeder.make(
+    DirectorySeeder.seed(
         StateFile.verified(temp.resolve("backup")),
         temp.resolve("other"),
         DirectorySeeder.NewCluster.random(NOW));
-    try (SqliteStore other = StoreBench.open(temp.resolve("other"), StoreSettings.defaults());
-        StoreBench source = new StoreBench(temp.resolve("source"))) {
+    try (SqliteStore other = StoreFixture.open(temp.resolve("other"), StoreSettings.defaults());
+        StoreFixture source = new StoreFixture(temp.resolve("source"))) {
       assertEquals(
           message(source.store.check().run(COMMANDS)), message(other.check().run(COMMANDS)));
     }
@@ -247,7 +248,7 @@ final class DirectorySeederTest {
 
   @Test
   void aCheckFindsRowsChangedOutsideTheServer() throws Exception {
-    try (StoreBench source = source()) {
+    try (StoreFixture source = source()) {
       DatabaseCheck.Table before = message(source.store.check().run(COMMANDS));
       source.store.main.run(
           "UPDATE message SET text = 'forged' WHERE id = (SELECT max(id) FROM message)");
@@ -273,7 +274,7 @@ final class DirectorySeederTest {
             .map(match -> match.group(1))
             .toList();
     assertEquals(2, queries.size());
-    try (StoreBench source = source()) {
+    try (StoreFixture source = source()) {
       StateFile backup = backup(source);
       for (Path database : List.of(backup.file(), temp.resolve("source/holdfast.db"))) {
         assertFalse(RawSql.strings(database, queries.getFirst()).isEmpty());

@@ -54,8 +54,8 @@ final class GuestsAfterASplitTest {
     for (TimelineServer server : List.of(winner, loser)) {
       server.write(TERM, FOUND, TimelineServer.register("alice", "r"));
       server.write(TERM, new Command.SetRegistration(1, allow, Registration.GUESTS));
-      hall = server.made(TERM, new Command.CreateRoom(1, create, "#hall", "t", false));
-      guest = server.made(TERM, new Command.EnterAsGuest(1, enter));
+      hall = server.create(TERM, new Command.CreateRoom(1, create, "#hall", "t", false));
+      guest = server.create(TERM, new Command.EnterAsGuest(1, enter));
       server.write(TERM, new Command.JoinRoom(1, TimelineServer.request(guest, "join"), hall));
     }
   }
@@ -68,8 +68,9 @@ final class GuestsAfterASplitTest {
 
   private void heal() throws Exception {
     loser.moveTo(winner);
-    Steps.until(() -> loser.store.rescue().waiting() == 0, () -> loser.bringIn(winner, FIRST));
-    assertEquals(0, loser.store.rescue().unreplayableCount());
+    Steps.until(
+        () -> loser.store.rescuedWrites().waiting() == 0, () -> loser.resubmitNext(winner, FIRST));
+    assertEquals(0, loser.store.rescuedWrites().unreplayableCount());
   }
 
   private Command.Send say(long from, String text) {

@@ -17,9 +17,9 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomOptions;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.DatabaseCheck;
-import holdfast.storage.SnapshotCourier;
+import holdfast.storage.SnapshotTransfer;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.TableDigests;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.Schema;
@@ -47,7 +47,7 @@ final class MigrationTest {
 
   @TempDir Path temp;
 
-  private StoreBench bench;
+  private StoreFixture fixture;
   private long anna;
   private ConversationId room;
   private int requests;
@@ -57,8 +57,8 @@ final class MigrationTest {
   /// request ids.
   @BeforeEach
   void writeWithVersion2() {
-    bench = new StoreBench(temp.resolve("server"));
-    bench.write(new Command.Found(TIME, "c0ffee", new byte[32], Command.VERSION_1_1));
+    fixture = new StoreFixture(temp.resolve("server"));
+    fixture.write(new Command.Found(TIME, "c0ffee", new byte[32], Command.VERSION_1_1));
     anna = done(register("anna", ANNA));
     room =
         ConversationId.room(
@@ -69,94 +69,94 @@ final class MigrationTest {
     for (int i = 0; i < OLD_MESSAGES; i++) {
       messages.add(imported(Message.importedRequestId(ORIGINAL_TIME, "n" + i), 0, false));
     }
-    bench.write(messages);
+    fixture.write(messages);
   }
 
   @AfterEach
   void close() {
-    bench.close();
+    fixture.close();
   }
 
   @Test
   void openingADatabaseDoesNotMigrateIt() {
-    bench.reopen();
-    assertEquals(2, Schema.versionOf(bench.store.main));
-    bench.write(MIGRATE);
-    assertEquals(3, Schema.versionOf(bench.store.main));
-    bench.reopen();
-    Schema.MAIN.checkDefinitions(bench.store.main);
+    fixture.reopen();
+    assertEquals(2, Schema.versionOf(fixture.store.main));
+    fixture.write(MIGRATE);
+    assertEquals(3, Schema.versionOf(fixture.store.main));
+    fixture.reopen();
+    Schema.MAIN.checkDefinitions(fixture.store.main);
   }
 
   @Test
   void aNewClusterHasTheDefinitionsOfAMigratedOne() {
-    bench.write(MIGRATE);
-    try (StoreBench fresh = new StoreBench(temp.resolve("fresh"))) {
+    fixture.write(MIGRATE);
+    try (StoreFixture fresh = new StoreFixture(temp.resolve("fresh"))) {
       fresh.write(new Command.Found(TIME, "beef", new byte[32], Command.VERSION_1_2));
-      assertEquals(Schema.definitions(bench.store.main), Schema.definitions(fresh.store.main));
+      assertEquals(Schema.definitions(fixture.store.main), Schema.definitions(fresh.store.main));
     }
   }
 
   @Test
   void anIdentityMovesToItsColumnAndItsAccountStaysTheSame() {
-    Account before = bench.reads().accountOf(ANNA).orElseThrow();
-    bench.write(MIGRATE);
+    Account before = fixture.reads().accountOf(ANNA).orElseThrow();
+    fixture.write(MIGRATE);
 
     assertEquals(0, number("SELECT count(*) FROM account WHERE password_hash GLOB 'oidc*'"));
     assertEquals(1, number("SELECT count(*) FROM account WHERE identity <> ''"));
-    assertEquals(Optional.of(before), bench.reads().accountOf(ANNA));
-    assertEquals(Optional.of(before), bench.store.chat().accountOf(ANNA));
+    assertEquals(Optional.of(before), fixture.reads().accountOf(ANNA));
+    assertEquals(Optional.of(before), fixture.store.chat().accountOf(ANNA));
     assertTrue(before.isSso());
     assertFalse(before.isGuest());
-    assertEquals(List.of(), bench.store.chat().guests());
-    assertTrue(bench.store.chat().hasPasswords());
+    assertEquals(List.of(), fixture.store.chat().guests());
+    assertTrue(fixture.store.chat().hasPasswords());
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void commandsOfVersion2HaveTheSameOutcomesBeforeAndAfterTheMigration(boolean isMigrated) {
     if (isMigrated) {
-      bench.write(MIGRATE);
+      fixture.write(MIGRATE);
     }
     refused(register("other", ANNA));
     refused(Command.DeleteAccount.ofGuestWhoLeft(anna));
     Digest verified = Digest.of(Digest.bytesOf("oidc https://id.example a b\0ü"));
     done(new Command.DeleteAccount(TIME, key(anna), verified));
-    assertEquals(Optional.empty(), bench.reads().accountOf(ANNA));
+    assertEquals(Optional.empty(), fixture.reads().accountOf(ANNA));
 
     long second = done(register("second", ANNA));
     done(new Command.ResetPassword(TIME, key(0), second, "hash"));
-    assertEquals(Optional.empty(), bench.reads().accountOf(ANNA));
+    assertEquals(Optional.empty(), fixture.reads().accountOf(ANNA));
     done(new Command.SsoLink(TIME, key(second), ANNA, Digest.of(Digest.bytesOf("hash"))));
-    Account linked = bench.reads().accountOf(ANNA).orElseThrow();
+    Account linked = fixture.reads().accountOf(ANNA).orElseThrow();
     assertEquals(second, linked.id());
     assertFalse(linked.isReset());
   }
 
   @Test
   void aStatementPreparedBeforeTheMigrationReadsOldAndNewRows() throws Exception {
-    Message old = bench.store.chat().messageAt(room, 1).orElseThrow();
-    assertEquals(Optional.of(old), bench.reads().messageAt(room, 1));
-    bench.write(MIGRATE);
-    bench.write(newMessage());
+    Message old = fixture.store.chat().messageAt(room, 1).orElseThrow();
+    assertEquals(Optional.of(old), fixture.reads().messageAt(room, 1));
+    fixture.write(MIGRATE);
+    fixture.write(newMessage());
 
     assertEquals(ORIGINAL_TIME, old.sentAt());
-    assertEquals(Optional.of(old), bench.reads().messageAt(room, 1));
-    Message added = bench.store.chat().messageAt(room, seq).orElseThrow();
+    assertEquals(Optional.of(old), fixture.reads().messageAt(room, 1));
+    Message added = fixture.store.chat().messageAt(room, seq).orElseThrow();
     assertEquals(ORIGINAL_TIME + 1, added.sentAt());
     assertTrue(added.isImported() && added.broadcast());
-    assertEquals(Optional.of(added), bench.reads().messageAt(room, seq));
+    assertEquals(Optional.of(added), fixture.reads().messageAt(room, seq));
   }
 
   @Test
   void aMigrationThatIsRolledBackLeavesNoTraceAndRunsAgain() {
-    List<Schema.Definition> before = Schema.definitions(bench.store.main);
-    bench.applyAndRollBack(List.of(MIGRATE, register("bob", new Identity("https://b", "1"))));
-    assertEquals(before, Schema.definitions(bench.store.main));
-    assertEquals(anna, bench.store.chat().accountOf(ANNA).orElseThrow().id());
+    List<Schema.Definition> before = Schema.definitions(fixture.store.main);
+    fixture.applyAndRollBack(List.of(MIGRATE, register("bob", new Identity("https://b", "1"))));
+    assertEquals(before, Schema.definitions(fixture.store.main));
+    assertEquals(anna, fixture.store.chat().accountOf(ANNA).orElseThrow().id());
 
-    bench.write(List.of(MIGRATE, newMessage()));
-    Schema.MAIN.checkDefinitions(bench.store.main);
-    assertEquals(anna, bench.reads().accountOf(ANNA).orElseThrow().id());
+    fixture.write(List.of(MIGRATE, newMessage()));
+    Schema.MAIN.checkDefinitions(fixture.store.main);
+    assertEquals(anna, fixture.reads().accountOf(ANNA).orElseThrow().id());
   }
 
   @Test
@@ -175,11 +175,11 @@ final class MigrationTest {
 
   @Test
   void messagesHaveTheSameDigestBeforeAndAfterTheMigration() throws Exception {
-    long index = bench.store.appliedIndex();
-    DatabaseCheck.Table before = bench.store.check().run(index).tables().getFirst();
-    bench.write(List.of(MIGRATE, newMessage()));
+    long index = fixture.store.appliedIndex();
+    DatabaseCheck.Table before = fixture.store.check().run(index).tables().getFirst();
+    fixture.write(List.of(MIGRATE, newMessage()));
 
-    DatabaseCheck.Result after = bench.store.check().run(index);
+    DatabaseCheck.Result after = fixture.store.check().run(index);
     assertEquals("message", before.name());
     assertEquals(before, after.tables().getFirst());
     assertEquals(List.of(), after.faults());
@@ -187,10 +187,10 @@ final class MigrationTest {
 
   @Test
   void aScrubConnectionFromBeforeTheMigrationHashesTheNewColumns() {
-    try (TableDigests early = bench.store.check().digests()) {
+    try (TableDigests early = fixture.store.check().digests()) {
       digests(early);
-      bench.write(List.of(MIGRATE, newMessage()));
-      assertEquals(digests(bench.store), digests(early));
+      fixture.write(List.of(MIGRATE, newMessage()));
+      assertEquals(digests(fixture.store), digests(early));
 
       for (String flip :
           List.of(
@@ -198,7 +198,7 @@ final class MigrationTest {
               "message SET broadcast = 0, original_time = 1 WHERE seq = 1",
               "account SET identity = identity || 'x'")) {
         List<String> before = digests(early);
-        bench.store.main.run("UPDATE " + flip);
+        fixture.store.main.run("UPDATE " + flip);
         assertNotEquals(before, digests(early), flip);
       }
     }
@@ -206,27 +206,27 @@ final class MigrationTest {
 
   @Test
   void aSnapshotInProgressStartsOverWithTheNewSchema() throws Exception {
-    bench.store.snapshots().tableBytes = 500;
+    fixture.store.snapshots().tableBytes = 500;
     List<SnapshotPart> parts = new ArrayList<>();
-    try (SnapshotStore.Source source = bench.store.snapshots().source(1, false)) {
+    try (SnapshotStore.Source source = fixture.store.snapshots().source(1, false)) {
       parts.add(source.next("", true).orElseThrow());
       parts.add(source.next(parts.getLast().to(), true).orElseThrow());
-      bench.write(List.of(MIGRATE, newMessage()));
+      fixture.write(List.of(MIGRATE, newMessage()));
       while (!parts.getLast().last()) {
         parts.add(source.next(parts.getLast().to(), true).orElseThrow());
       }
     }
     assertEquals(List.of(2, 0, 3, 0), parts.stream().limit(4).map(SnapshotPart::schema).toList());
-    try (StoreBench receiver = receive(parts)) {
-      assertEquals(digests(bench.store), digests(receiver.store));
+    try (StoreFixture receiver = receive(parts)) {
+      assertEquals(digests(fixture.store), digests(receiver.store));
     }
   }
 
   @Test
   void aSnapshotFromBeforeTheMigrationKeepsItsSchemaUntilTheLogMigratesIt() throws Exception {
-    try (StoreBench receiver = receive(SnapshotCourier.snapshotOf(bench.store))) {
+    try (StoreFixture receiver = receive(SnapshotTransfer.snapshotOf(fixture.store))) {
       assertEquals(2, Schema.versionOf(receiver.store.main));
-      assertEquals(digests(bench.store), digests(receiver.store));
+      assertEquals(digests(fixture.store), digests(receiver.store));
     }
   }
 
@@ -234,14 +234,14 @@ final class MigrationTest {
   @ValueSource(booleans = {false, true})
   void aRestoredClusterNeedsTheCommandVersionOfItsSchema(boolean isMigrated) throws Exception {
     if (isMigrated) {
-      bench.write(MIGRATE);
+      fixture.write(MIGRATE);
     }
     Path directory = temp.resolve("restored");
-    DirectorySeeder.make(
+    DirectorySeeder.seed(
         StateFile.verified(backup()),
         directory,
         DirectorySeeder.NewCluster.random(Instant.ofEpochMilli(TIME)));
-    try (StoreBench restored = new StoreBench(directory)) {
+    try (StoreFixture restored = new StoreFixture(directory)) {
       assertEquals(isMigrated ? 3 : 2, Schema.versionOf(restored.store.main));
       assertEquals(isMigrated ? 3 : 1, restored.store.chat().commandVersion());
       assertEquals(anna, restored.reads().accountOf(ANNA).orElseThrow().id());
@@ -250,15 +250,15 @@ final class MigrationTest {
 
   @Test
   void salvageFindsAMigrationThatIsOnlyInTheWriteAheadLog() throws Exception {
-    bench.reopen();
-    bench.write(List.of(MIGRATE, newMessage()));
+    fixture.reopen();
+    fixture.write(List.of(MIGRATE, newMessage()));
     Path crashed = temp.resolve("crashed.db");
-    SnapshotFiles.copyDatabase(bench.store.main.file(), crashed);
+    SnapshotFiles.copyDatabase(fixture.store.main.file(), crashed);
     assertEquals(2, Schema.MAIN.versionInHeader(crashed).orElseThrow());
 
     Path saved = temp.resolve("saved.db");
     assertEquals(List.of(), Salvage.run(crashed, saved));
-    try (Sqlite sqlite = Sqlite.openUntouched(saved, 64)) {
+    try (Sqlite sqlite = Sqlite.openReadOnly(saved, 64)) {
       assertEquals(1, sqlite.number("SELECT count(*) FROM account WHERE identity <> ''"));
       assertEquals(1, sqlite.number("SELECT count(*) FROM message WHERE broadcast"));
     }
@@ -267,29 +267,29 @@ final class MigrationTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void aBitFlipInTheSchemaVersionLosesNoColumn(int flipped) throws Exception {
-    bench.write(List.of(MIGRATE, newMessage()));
-    List<String> before = digests(bench.store);
-    bench.close();
+    fixture.write(List.of(MIGRATE, newMessage()));
+    List<String> before = digests(fixture.store);
+    fixture.close();
     try (RandomAccessFile file =
-        new RandomAccessFile(bench.directory.resolve(DataDirectory.MAIN).toFile(), "rw")) {
+        new RandomAccessFile(fixture.directory.resolve(DataDirectory.MAIN).toFile(), "rw")) {
       file.seek(60); // user_version
       file.writeInt(flipped);
     }
-    bench.reopen();
-    assertEquals(3, Schema.versionOf(bench.store.main));
-    assertEquals(before, digests(bench.store));
+    fixture.reopen();
+    assertEquals(3, Schema.versionOf(fixture.store.main));
+    assertEquals(before, digests(fixture.store));
   }
 
-  private StoreBench receive(List<SnapshotPart> parts) throws Exception {
-    StoreBench receiver = new StoreBench(temp.resolve("receiver"));
-    SnapshotCourier.receive(receiver.store, parts);
+  private StoreFixture receive(List<SnapshotPart> parts) throws Exception {
+    StoreFixture receiver = new StoreFixture(temp.resolve("receiver"));
+    SnapshotTransfer.receive(receiver.store, parts);
     receiver.reopen();
     return receiver;
   }
 
   private Path backup() throws Exception {
     Path file = temp.resolve("backup.db");
-    bench.store.snapshots().copyTo(file);
+    fixture.store.snapshots().copyTo(file);
     return file;
   }
 
@@ -311,15 +311,15 @@ final class MigrationTest {
   }
 
   private long number(String sql) {
-    return bench.store.main.number(sql);
+    return fixture.store.main.number(sql);
   }
 
   private long done(Command command) {
-    return assertInstanceOf(Outcome.Done.class, bench.write(command).outcome()).id();
+    return assertInstanceOf(Outcome.Done.class, fixture.write(command).outcome()).id();
   }
 
   private void refused(Command command) {
-    assertInstanceOf(Outcome.Rejected.class, bench.write(command).outcome());
+    assertInstanceOf(Outcome.Rejected.class, fixture.write(command).outcome());
   }
 
   private RequestKey key(long account) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.TestCommands;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -28,23 +28,23 @@ final class NewDirectoriesTest {
   private StateFile backup() throws Exception {
     Path file = temp.resolve("backup");
     if (!Files.exists(file)) {
-      found(temp.resolve("source"), "backed-up");
-      try (StoreBench source = new StoreBench(temp.resolve("source"))) {
+      bootstrap(temp.resolve("source"), "backed-up");
+      try (StoreFixture source = new StoreFixture(temp.resolve("source"))) {
         source.store.snapshots().copyTo(file);
       }
     }
     return StateFile.verified(file);
   }
 
-  private static void found(Path directory, String clusterId) throws Exception {
+  private static void bootstrap(Path directory, String clusterId) throws Exception {
     Files.createDirectories(directory.getParent());
-    try (StoreBench bench = new StoreBench(directory)) {
-      bench.write(TestCommands.bootstrap(1, clusterId, new byte[32]));
+    try (StoreFixture fixture = new StoreFixture(directory)) {
+      fixture.write(TestCommands.bootstrap(1, clusterId, new byte[32]));
     }
   }
 
   private Optional<String> cluster(int server) throws Exception {
-    return DirectorySummary.look(directory(server)).map(DirectorySummary::clusterId);
+    return DirectorySummary.inspect(directory(server)).map(DirectorySummary::clusterId);
   }
 
   private NewDirectories written(int... servers) throws Exception {
@@ -57,22 +57,23 @@ final class NewDirectoriesTest {
 
   @Test
   void beforeTheCommitTheOldClusterIsUntouchedAndAnEmptyServerIsWarned() throws Exception {
-    found(directory(1), "old");
+    bootstrap(directory(1), "old");
     written(1, 2);
     assertEquals(Optional.empty(), NewDirectories.install(directory(1), NOW));
     assertEquals(Optional.empty(), NewDirectories.install(directory(2), NOW));
     assertEquals(Optional.of("old"), cluster(1));
-    assertTrue(NewDirectories.putAside(directory(2)).orElseThrow().contains("run it again"));
+    assertTrue(
+        NewDirectories.describeNearbyData(directory(2)).orElseThrow().contains("run it again"));
   }
 
   @Test
   void afterTheCommitEachServerInstallsItsNewDatabase() throws Exception {
-    found(directory(1), "old");
+    bootstrap(directory(1), "old");
     written(1, 2).commit();
     Optional<Path> aside = NewDirectories.install(directory(1), NOW);
     assertEquals(Optional.of(temp.resolve("data/server-1.old-20261222-031000")), aside);
     assertEquals(
-        Optional.of("old"), DirectorySummary.look(aside.get()).map(DirectorySummary::clusterId));
+        Optional.of("old"), DirectorySummary.inspect(aside.get()).map(DirectorySummary::clusterId));
     assertEquals(Optional.of(NEW.clusterId()), cluster(1));
     assertEquals(Optional.empty(), cluster(2));
     assertEquals(Optional.empty(), NewDirectories.install(directory(2), NOW));
@@ -83,7 +84,7 @@ final class NewDirectoriesTest {
 
   @Test
   void anInterruptionAfterTheOldDirectoryWasRenamedIsCompleted() throws Exception {
-    found(directory(1), "old");
+    bootstrap(directory(1), "old");
     written(1).commit();
     Files.move(directory(1), temp.resolve("data/server-1.old-1"));
     assertEquals(Optional.empty(), NewDirectories.install(directory(1), NOW));
@@ -111,23 +112,23 @@ final class NewDirectoriesTest {
 
   @Test
   void anEmptyServerFindsTheNewestRenamedDirectory() throws Exception {
-    assertEquals(Optional.empty(), NewDirectories.putAside(directory(1)));
+    assertEquals(Optional.empty(), NewDirectories.describeNearbyData(directory(1)));
     for (String name : List.of("server-1.old-1", "server-1.old-2", "server-2.old-3")) {
-      found(temp.resolve("data").resolve(name), "old");
+      bootstrap(temp.resolve("data").resolve(name), "old");
     }
     Files.createDirectory(temp.resolve("data/server-1.old-4"));
-    String found = NewDirectories.putAside(directory(1)).orElseThrow();
+    String found = NewDirectories.describeNearbyData(directory(1)).orElseThrow();
     assertTrue(found.contains("server-1.old-2: to use it"), found);
   }
 
   @Test
   void aSummaryCountsEntriesAndAccounts() throws Exception {
-    assertEquals(Optional.empty(), DirectorySummary.look(directory(1)));
+    assertEquals(Optional.empty(), DirectorySummary.inspect(directory(1)));
     Files.createDirectories(temp.resolve("data"));
-    new StoreBench(directory(1)).close();
-    assertEquals(Optional.empty(), DirectorySummary.look(directory(1)), "never bootstrapped");
-    found(directory(1), "old");
-    DirectorySummary summary = DirectorySummary.look(directory(1)).orElseThrow();
+    new StoreFixture(directory(1)).close();
+    assertEquals(Optional.empty(), DirectorySummary.inspect(directory(1)), "never bootstrapped");
+    bootstrap(directory(1), "old");
+    DirectorySummary summary = DirectorySummary.inspect(directory(1)).orElseThrow();
     assertEquals(1, summary.logEntries());
     assertEquals(0, summary.accounts());
   }

@@ -11,9 +11,9 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.DatabaseCheck;
 import holdfast.storage.RandomChat;
-import holdfast.storage.SnapshotCourier;
+import holdfast.storage.SnapshotTransfer;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.index.ConversationIndex;
@@ -47,40 +47,40 @@ final class SnapshotStreamTest {
 
   /// A server that applies the shared log, possibly lagging behind the others.
   private final class Sender implements AutoCloseable {
-    final StoreBench bench;
+    final StoreFixture fixture;
     final boolean withLog;
     SnapshotStore.Source source;
     private long term;
 
     Sender(String name, boolean withLog) {
       this.withLog = withLog;
-      bench = new StoreBench(temp.resolve(name), SETTINGS);
-      bench.store.snapshots().tableBytes = 2_000;
-      source = bench.store.snapshots().source(0, withLog);
+      fixture = new StoreFixture(temp.resolve(name), SETTINGS);
+      fixture.store.snapshots().tableBytes = 2_000;
+      source = fixture.store.snapshots().source(0, withLog);
     }
 
     void follow(List<Command> log, long upTo) {
-      long from = bench.store.appliedIndex();
+      long from = fixture.store.appliedIndex();
       if (from < upTo) {
-        bench.write(log.subList((int) from, (int) upTo));
+        fixture.write(log.subList((int) from, (int) upTo));
       }
     }
 
     /// Compacts part of the log while it is being copied.
     void compact(RandomGenerator random) {
-      bench.store.compact(random.nextLong(bench.store.appliedIndex() + 1), 0);
+      fixture.store.compact(random.nextLong(fixture.store.appliedIndex() + 1), 0);
     }
 
     /// Restarts the transfer, as after an election.
     void restart() {
       source.close();
-      source = bench.store.snapshots().source(++term, withLog);
+      source = fixture.store.snapshots().source(++term, withLog);
     }
 
     @Override
     public void close() {
       source.close();
-      bench.close();
+      fixture.close();
     }
   }
 
@@ -98,12 +98,12 @@ final class SnapshotStreamTest {
         Path directory = temp.resolve("receiver" + seed);
         int parts = copy(random, chat, log, List.of(one, two), directory);
         assertTrue(parts > 8, parts + " parts");
-        try (StoreBench installed = new StoreBench(directory, SETTINGS)) {
+        try (StoreFixture installed = new StoreFixture(directory, SETTINGS)) {
           other.follow(log, installed.store.appliedIndex());
           // Both have applied the same commands, so all tables must be equal.
-          assertEqualTables(other.bench.store, installed.store, "seed " + seed);
+          assertEqualTables(other.fixture.store, installed.store, "seed " + seed);
           if (withLog) {
-            assertEqualLogs(other.bench.store, installed.store);
+            assertEqualLogs(other.fixture.store, installed.store);
           }
         }
       }
@@ -130,7 +130,7 @@ final class SnapshotStreamTest {
       Path directory)
       throws Exception {
     int parts = 0;
-    try (SqliteStore receiver = StoreBench.open(directory, SETTINGS)) {
+    try (SqliteStore receiver = StoreFixture.open(directory, SETTINGS)) {
       Sender sender = senders.getFirst();
       while (true) {
         // Slow down the writes towards the end, so that the copy catches up.
@@ -177,7 +177,7 @@ final class SnapshotStreamTest {
   }
 
   private static void assertEqualLogs(SqliteStore expected, SqliteStore actual) {
-    long first = actual.storedLog(StoreBench.membership(0, 1)).compacted().index() + 1;
+    long first = actual.storedLog(StoreFixture.membership(0, 1)).compacted().index() + 1;
     assertEquals(expected.lastIndex(), actual.lastIndex());
     if (first <= actual.lastIndex()) {
       assertEquals(
@@ -190,36 +190,36 @@ final class SnapshotStreamTest {
 
   @Test
   void onlyAServerWithTheSameHistoryResumesACopy() {
-    try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS)) {
+    try (StoreFixture source = new StoreFixture(temp.resolve("source"), SETTINGS)) {
       source.write(List.of(new Command.Noop(), new Command.Noop()));
       Map<Long, byte[]> digests = new HashMap<>();
       digests.put(2L, source.store.runningDigest());
       LongFunction<Optional<byte[]>> same = index -> Optional.ofNullable(digests.get(index));
       SnapshotCursor cursor =
-          SnapshotCursor.parse(SnapshotCourier.snapshotOf(source.store).getLast().to());
-      assertTrue(cursor.canBeContinuedBy("another", 1, same));
-      assertFalse(cursor.canBeContinuedBy("another", 1, _ -> Optional.of(new byte[32])));
-      assertFalse(cursor.canBeContinuedBy("another", 1, _ -> Optional.empty()));
-      assertTrue(cursor.canBeContinuedBy(source.store.memberKey(), 1, _ -> Optional.empty()));
+          SnapshotCursor.parse(SnapshotTransfer.snapshotOf(source.store).getLast().to());
+      assertTrue(cursor.canBeResumedBy("another", 1, same));
+      assertFalse(cursor.canBeResumedBy("another", 1, _ -> Optional.of(new byte[32])));
+      assertFalse(cursor.canBeResumedBy("another", 1, _ -> Optional.empty()));
+      assertTrue(cursor.canBeResumedBy(source.store.memberKey(), 1, _ -> Optional.empty()));
       assertFalse(
-          cursor.canBeContinuedBy(source.store.memberKey(), 2, _ -> Optional.empty()),
+          cursor.canBeResumedBy(source.store.memberKey(), 2, _ -> Optional.empty()),
           "it may have another history in a later term");
-      assertFalse(SnapshotCursor.parse("").canBeContinuedBy("another", 1, same));
-      assertFalse(SnapshotCursor.parse("1 2 x 4 5 6 7 8 9 0").canBeContinuedBy("another", 1, same));
+      assertFalse(SnapshotCursor.parse("").canBeResumedBy("another", 1, same));
+      assertFalse(SnapshotCursor.parse("1 2 x 4 5 6 7 8 9 0").canBeResumedBy("another", 1, same));
     }
   }
 
   @Test
   void aCopyOfAnotherHistoryStartsOver() throws Exception {
-    try (StoreBench wrong = new StoreBench(temp.resolve("wrong"), SETTINGS);
-        StoreBench right = new StoreBench(temp.resolve("right"), SETTINGS);
-        SqliteStore receiver = StoreBench.open(temp.resolve("receiver"), SETTINGS)) {
+    try (StoreFixture wrong = new StoreFixture(temp.resolve("wrong"), SETTINGS);
+        StoreFixture right = new StoreFixture(temp.resolve("right"), SETTINGS);
+        SqliteStore receiver = StoreFixture.open(temp.resolve("receiver"), SETTINGS)) {
       RandomChat chat = new RandomChat(new SplittableRandom(1), new ChatModel());
       for (int i = 0; i < 300; i++) {
         wrong.write(chat.next());
       }
       right.write(List.of(new Command.Noop(), new Command.Noop()));
-      for (SnapshotPart part : SnapshotCourier.snapshotOf(wrong.store)) {
+      for (SnapshotPart part : SnapshotTransfer.snapshotOf(wrong.store)) {
         receiver.snapshots().add(part);
       }
       try (SnapshotStore.Source source = right.store.snapshots().source(1, false)) {
@@ -227,7 +227,7 @@ final class SnapshotStreamTest {
         assertTrue(receiver.snapshots().add(part));
       }
       assertEquals(
-          new LogPosition(StoreBench.TERM, 2), receiver.snapshots().prepare(Optional.empty()));
+          new LogPosition(StoreFixture.TERM, 2), receiver.snapshots().prepare(Optional.empty()));
     }
   }
 
@@ -235,10 +235,10 @@ final class SnapshotStreamTest {
 
   @Test
   void aCorruptPartIsRejectedAndTheCopyIsKept() throws Exception {
-    try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS);
-        SqliteStore receiver = StoreBench.open(temp.resolve("receiver"), SETTINGS)) {
+    try (StoreFixture source = new StoreFixture(temp.resolve("source"), SETTINGS);
+        SqliteStore receiver = StoreFixture.open(temp.resolve("receiver"), SETTINGS)) {
       source.write(List.of(new Command.Noop(), new Command.Noop()));
-      SnapshotPart part = SnapshotCourier.snapshotOf(source.store).getFirst();
+      SnapshotPart part = SnapshotTransfer.snapshotOf(source.store).getFirst();
       byte[] rows = part.rows().clone();
       rows[rows.length / 2] ^= 1;
       SnapshotPart damaged =
@@ -251,28 +251,28 @@ final class SnapshotStreamTest {
 
   @Test
   void aMessageThatTheIndexContradictsIsCopiedOnlyOnceOthersConfirmTheRows() {
-    try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS)) {
+    try (StoreFixture source = new StoreFixture(temp.resolve("source"), SETTINGS)) {
       source.write(Stream.generate(chat(new SplittableRandom(1))).limit(400).toList());
       source.reopen();
       source.store.main.run("UPDATE message_index SET last_seq = last_seq + 1000");
-      assertThrows(DiskFailedException.class, () -> SnapshotCourier.snapshotOf(source.store));
-      assertTrue(source.store.indexDamage().fault().isPresent());
-      assertTrue(source.store.indexDamage().reindexAtNextStart());
-      assertTrue(SnapshotCourier.snapshotOf(source.store).getLast().last());
+      assertThrows(DiskFailedException.class, () -> SnapshotTransfer.snapshotOf(source.store));
+      assertTrue(source.store.indexCorruption().fault().isPresent());
+      assertTrue(source.store.indexCorruption().reindexAtNextStart());
+      assertTrue(SnapshotTransfer.snapshotOf(source.store).getLast().last());
     }
   }
 
   @Test
   void aSnapshotOfAnotherClusterIsRejected() throws Exception {
-    try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS);
-        SqliteStore receiver = StoreBench.open(temp.resolve("receiver"), SETTINGS)) {
+    try (StoreFixture source = new StoreFixture(temp.resolve("source"), SETTINGS);
+        SqliteStore receiver = StoreFixture.open(temp.resolve("receiver"), SETTINGS)) {
       source.store.begin();
-      StoreBench.append(source.store, List.of(StoreBench.entry(1, StoreBench.TERM, "found")));
+      StoreFixture.append(source.store, List.of(StoreFixture.entry(1, StoreFixture.TERM, "found")));
       source.store.chat().setClusterIdentity("one", new byte[32]);
-      source.store.setApplied(1, EntryId.of(StoreBench.TERM, 1), new byte[32]);
+      source.store.setApplied(1, EntryId.of(StoreFixture.TERM, 1), new byte[32]);
       source.store.commit();
       Snapshots snapshots = receiver.snapshots();
-      SnapshotCourier.snapshotOf(source.store)
+      SnapshotTransfer.snapshotOf(source.store)
           .forEach(part -> {
             try {
               snapshots.add(part);
@@ -281,7 +281,7 @@ final class SnapshotStreamTest {
             }
           });
       assertThrows(StoreException.class, () -> snapshots.prepare(Optional.of("two")));
-      assertEquals(new LogPosition(StoreBench.TERM, 1), snapshots.prepare(Optional.of("one")));
+      assertEquals(new LogPosition(StoreFixture.TERM, 1), snapshots.prepare(Optional.of("one")));
     }
   }
 
@@ -289,11 +289,11 @@ final class SnapshotStreamTest {
 
   @Test
   void everyTableIsEitherCopiedOrLocal() {
-    TreeSet<String> known = new TreeSet<>(SnapshotTables.APPENDED);
+    TreeSet<String> known = new TreeSet<>(SnapshotTables.APPEND_ONLY);
     known.addAll(SnapshotTables.OF_MESSAGES);
-    known.addAll(SnapshotTables.CHANGED);
+    known.addAll(SnapshotTables.MUTABLE);
     known.addAll(ConversationIndex.TABLES);
-    try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS)) {
+    try (StoreFixture source = new StoreFixture(temp.resolve("source"), SETTINGS)) {
       TreeSet<String> tables =
           new TreeSet<>(
               source
@@ -315,7 +315,7 @@ final class SnapshotStreamTest {
               .filter(one -> !one.toString().endsWith("Salvage.java"))
               .toList()) {
         String text = Files.readString(file);
-        for (String table : SnapshotTables.APPENDED) {
+        for (String table : SnapshotTables.APPEND_ONLY) {
           for (String change : List.of("UPDATE ", "DELETE FROM ", "REPLACE INTO ")) {
             assertFalse(
                 text.matches("(?s).*" + change + table + "\\b.*"), file + ": " + change + table);

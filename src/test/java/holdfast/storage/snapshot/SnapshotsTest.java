@@ -14,9 +14,9 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.RandomChat;
-import holdfast.storage.SnapshotCourier;
+import holdfast.storage.SnapshotTransfer;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.sqlite.Sqlite;
@@ -46,25 +46,26 @@ final class SnapshotsTest {
 
   /// Returns a store that has applied `commands` random commands, which are also applied to
   /// `model`.
-  private StoreBench source(int commands) {
-    StoreBench bench = new StoreBench(temp.resolve("source"), new StoreSettings(32, 10, 1 << 20));
-    writeSome(bench, commands);
-    return bench;
+  private StoreFixture source(int commands) {
+    StoreFixture fixture =
+        new StoreFixture(temp.resolve("source"), new StoreSettings(32, 10, 1 << 20));
+    writeSome(fixture, commands);
+    return fixture;
   }
 
-  private void writeSome(StoreBench bench, int commands) {
+  private void writeSome(StoreFixture fixture, int commands) {
     for (int i = 0; i < commands; i++) {
       Command command = chat.next();
-      assertEquals(model.apply(command), bench.write(command));
+      assertEquals(model.apply(command), fixture.write(command));
     }
   }
 
   private SqliteStore receiver() {
-    return StoreBench.open(temp.resolve("receiver"), StoreSettings.defaults());
+    return StoreFixture.open(temp.resolve("receiver"), StoreSettings.defaults());
   }
 
   private static LogPosition receive(SqliteStore receiver, SqliteStore source) throws Exception {
-    return SnapshotCourier.receive(receiver, SnapshotCourier.snapshotOf(source));
+    return SnapshotTransfer.receive(receiver, SnapshotTransfer.snapshotOf(source));
   }
 
   private void assertHoldsTheModel(SqliteStore store) {
@@ -90,12 +91,12 @@ final class SnapshotsTest {
 
   @Test
   void anInstalledSnapshotHasTheSendersStateAndTheReceiversIdentity() throws Exception {
-    try (StoreBench source = source(400)) {
-      StoreBench.save(source.store, new HardState(9, Optional.of(new ServerId(2))));
+    try (StoreFixture source = source(400)) {
+      StoreFixture.save(source.store, new HardState(9, Optional.of(new ServerId(2))));
       SqliteStore receiver = receiver();
-      StoreBench.save(receiver, new HardState(7, Optional.of(new ServerId(3))));
+      StoreFixture.save(receiver, new HardState(7, Optional.of(new ServerId(3))));
       String memberKey = receiver.memberKey();
-      assertEquals(new LogPosition(StoreBench.TERM, 400), receive(receiver, source.store));
+      assertEquals(new LogPosition(StoreFixture.TERM, 400), receive(receiver, source.store));
       assertEquals(0, receiver.appliedIndex(), "nothing changes before the next start");
       assertEquals(0, receiver.snapshots().installed());
       receiver.close();
@@ -105,9 +106,9 @@ final class SnapshotsTest {
         assertEquals(source.store.appliedId(), installed.appliedId());
         assertEquals(memberKey, installed.memberKey());
         assertNotEquals(source.store.memberKey(), installed.memberKey());
-        StoredLog log = installed.storedLog(StoreBench.membership(0, 1));
+        StoredLog log = installed.storedLog(StoreFixture.membership(0, 1));
         assertEquals(new HardState(7, Optional.of(new ServerId(3))), log.hardState());
-        assertEquals(new LogPosition(StoreBench.TERM, 400), log.compacted());
+        assertEquals(new LogPosition(StoreFixture.TERM, 400), log.compacted());
         assertEquals(log.compacted(), log.last());
         assertEquals(400, installed.snapshots().installed());
         assertEquals(
@@ -128,10 +129,10 @@ final class SnapshotsTest {
   void theIndexesOfTheOldStateAreDropped() throws Exception {
     ChatModel own = new ChatModel();
     RandomChat ownChat = new RandomChat(new SplittableRandom(12), own);
-    StoreSettings settings = new StoreSettings(32, 10, 0).running(InstantSource.system(), false);
+    StoreSettings settings = new StoreSettings(32, 10, 0).withClock(InstantSource.system(), false);
     Path search = temp.resolve("receiver/search.db");
-    try (StoreBench source = source(400);
-        StoreBench receiver = new StoreBench(temp.resolve("receiver"), settings);
+    try (StoreFixture source = source(400);
+        StoreFixture receiver = new StoreFixture(temp.resolve("receiver"), settings);
         Sqlite words = Sqlite.open(search, 100)) {
       for (int i = 0; i < 100; i++) {
         Command command = ownChat.next();
@@ -140,8 +141,8 @@ final class SnapshotsTest {
       words.run("UPDATE searched SET id = 100");
       receive(receiver.store, source.store);
     }
-    try (SqliteStore installed = StoreBench.open(temp.resolve("receiver"), settings);
-        Sqlite words = Sqlite.openToRead(search, 100)) {
+    try (SqliteStore installed = StoreFixture.open(temp.resolve("receiver"), settings);
+        Sqlite words = Sqlite.openQueryOnly(search, 100)) {
       assertEquals(0, words.number("SELECT id FROM searched"));
       assertHoldsTheModel(installed);
     }
@@ -161,19 +162,19 @@ final class SnapshotsTest {
   // ---- the receiver's log
 
   private static void append(SqliteStore store, LogEntry... entries) {
-    StoreBench.append(store, List.of(entries));
+    StoreFixture.append(store, List.of(entries));
   }
 
   private static LogEntry[] entries(long from, long to, long term) {
     List<LogEntry> entries = new ArrayList<>();
     for (long index = from; index <= to; index++) {
-      entries.add(StoreBench.entry(index, term, index + " of " + term));
+      entries.add(StoreFixture.entry(index, term, index + " of " + term));
     }
     return entries.toArray(LogEntry[]::new);
   }
 
   private StoredLog installedOver(LogEntry... entries) throws Exception {
-    try (StoreBench source = source(50)) {
+    try (StoreFixture source = source(50)) {
       try (SqliteStore receiver = receiver()) {
         append(receiver, entries);
         receive(receiver, source.store);
@@ -182,15 +183,15 @@ final class SnapshotsTest {
       try (SqliteStore installed = receiver()) {
         assertEquals(50, installed.appliedIndex());
         assertHoldsTheModel(installed);
-        return installed.storedLog(StoreBench.membership(0, 1));
+        return installed.storedLog(StoreFixture.membership(0, 1));
       }
     }
   }
 
   @Test
   void aLogThatContinuesAfterTheSnapshotIsKept() throws Exception {
-    List<LogEntry> mine = new ArrayList<>(List.of(entries(1, 60, StoreBench.TERM)));
-    mine.add(StoreBench.entry(61, 5, "members 4"));
+    List<LogEntry> mine = new ArrayList<>(List.of(entries(1, 60, StoreFixture.TERM)));
+    mine.add(StoreFixture.entry(61, 5, "members 4"));
     StoredLog log = installedOver(mine.toArray(LogEntry[]::new));
     assertEquals(new LogPosition(5, 61), log.last());
     assertEquals(LogPosition.NONE, log.compacted());
@@ -204,31 +205,31 @@ final class SnapshotsTest {
   @Test
   void aLogThatEndsAtTheSnapshotIsKept() throws Exception {
     assertEquals(
-        new LogPosition(StoreBench.TERM, 50),
-        installedOver(entries(1, 50, StoreBench.TERM)).last());
+        new LogPosition(StoreFixture.TERM, 50),
+        installedOver(entries(1, 50, StoreFixture.TERM)).last());
   }
 
   @Test
   void aLogThatEndsBeforeTheSnapshotIsDropped() throws Exception {
-    StoredLog log = installedOver(entries(1, 49, StoreBench.TERM));
-    assertEquals(new LogPosition(StoreBench.TERM, 50), log.compacted());
+    StoredLog log = installedOver(entries(1, 49, StoreFixture.TERM));
+    assertEquals(new LogPosition(StoreFixture.TERM, 50), log.compacted());
     assertEquals(log.compacted(), log.last());
   }
 
   @Test
   void aLogThatDiffersAtTheSnapshotIsDropped() throws Exception {
-    StoredLog log = installedOver(entries(1, 60, StoreBench.TERM - 1));
-    assertEquals(new LogPosition(StoreBench.TERM, 50), log.last());
-    assertEquals(StoreBench.TERM, log.hardState().term(), "no entry is of a later term");
+    StoredLog log = installedOver(entries(1, 60, StoreFixture.TERM - 1));
+    assertEquals(new LogPosition(StoreFixture.TERM, 50), log.last());
+    assertEquals(StoreFixture.TERM, log.hardState().term(), "no entry is of a later term");
   }
 
   @Test
   void aSnapshotOlderThanTheLogIsIgnored() throws Exception {
-    try (StoreBench source = source(50)) {
+    try (StoreFixture source = source(50)) {
       try (SqliteStore receiver =
-          StoreBench.open(temp.resolve("receiver"), new StoreSettings(64, 10, 0))) {
-        append(receiver, entries(1, 55, StoreBench.TERM));
-        append(receiver, entries(56, 60, StoreBench.TERM));
+          StoreFixture.open(temp.resolve("receiver"), new StoreSettings(64, 10, 0))) {
+        append(receiver, entries(1, 55, StoreFixture.TERM));
+        append(receiver, entries(56, 60, StoreFixture.TERM));
         receiver.begin();
         receiver.setApplied(60, 60, new byte[32]);
         receiver.commit();
@@ -238,8 +239,8 @@ final class SnapshotsTest {
       try (SqliteStore same = receiver()) {
         assertEquals(60, same.appliedIndex());
         assertEquals(
-            new LogPosition(StoreBench.TERM, 55),
-            same.storedLog(StoreBench.membership(0, 1)).compacted());
+            new LogPosition(StoreFixture.TERM, 55),
+            same.storedLog(StoreFixture.membership(0, 1)).compacted());
         assertEquals(0, same.snapshots().installed());
       }
     }
@@ -250,7 +251,7 @@ final class SnapshotsTest {
   void aLogContinuedAfterASnapshotSurvivesEveryRestart() throws Exception {
     assertEquals(50, installedOver(entries(1, 1, 1)).last().index());
     List<LogPosition> terms = new ArrayList<>();
-    for (long term : new long[] {StoreBench.TERM, StoreBench.TERM, 7}) {
+    for (long term : new long[] {StoreFixture.TERM, StoreFixture.TERM, 7}) {
       try (SqliteStore receiver = receiver()) {
         long last = receiver.lastIndex();
         append(receiver, entries(last + 1, last + 10, term));
@@ -259,27 +260,27 @@ final class SnapshotsTest {
         }
       }
       try (SqliteStore receiver = receiver()) {
-        assertEquals(terms, receiver.storedLog(StoreBench.membership(0, 1)).terms());
+        assertEquals(terms, receiver.storedLog(StoreFixture.membership(0, 1)).terms());
       }
     }
   }
 
   @Test
   void aSecondSnapshotKeepsTheLogContinuedAfterTheFirst() throws Exception {
-    try (StoreBench source = source(50)) {
+    try (StoreFixture source = source(50)) {
       try (SqliteStore receiver = receiver()) {
         receive(receiver, source.store);
       }
       writeSome(source, 5);
       try (SqliteStore receiver = receiver()) {
-        append(receiver, entries(51, 60, StoreBench.TERM));
+        append(receiver, entries(51, 60, StoreFixture.TERM));
         receive(receiver, source.store);
       }
     }
     try (SqliteStore installed = receiver()) {
-      StoredLog log = installed.storedLog(StoreBench.membership(0, 1));
+      StoredLog log = installed.storedLog(StoreFixture.membership(0, 1));
       assertEquals(55, log.appliedIndex());
-      assertEquals(new LogPosition(StoreBench.TERM, 60), log.last());
+      assertEquals(new LogPosition(StoreFixture.TERM, 60), log.last());
     }
   }
 
@@ -291,16 +292,16 @@ final class SnapshotsTest {
     for (int step = 0; step < 5; step++) {
       Path directory = temp.resolve("cut" + step);
       String memberKey;
-      try (StoreBench source = new StoreBench(temp.resolve("source" + step));
-          SqliteStore receiver = StoreBench.open(directory, StoreSettings.defaults())) {
+      try (StoreFixture source = new StoreFixture(temp.resolve("source" + step));
+          SqliteStore receiver = StoreFixture.open(directory, StoreSettings.defaults())) {
         source.write(List.of(new Command.Noop(), new Command.Noop(), new Command.Noop()));
-        append(receiver, entries(1, 2, StoreBench.TERM));
+        append(receiver, entries(1, 2, StoreFixture.TERM));
         memberKey = receiver.memberKey();
         receive(receiver, source.store);
       }
-      SnapshotCourier.interruptInstall(
-          directory, step, done -> StoreBench.open(done, StoreSettings.defaults()).close());
-      try (SqliteStore installed = StoreBench.open(directory, StoreSettings.defaults())) {
+      SnapshotTransfer.interruptInstall(
+          directory, step, done -> StoreFixture.open(done, StoreSettings.defaults()).close());
+      try (SqliteStore installed = StoreFixture.open(directory, StoreSettings.defaults())) {
         assertEquals(3, installed.appliedIndex(), "interrupted at step " + step);
         assertEquals(memberKey, installed.memberKey());
       }
@@ -309,9 +310,9 @@ final class SnapshotsTest {
 
   @Test
   void aCorruptReadySnapshotChangesNothing() throws Exception {
-    try (StoreBench source = source(50)) {
+    try (StoreFixture source = source(50)) {
       try (SqliteStore receiver = receiver()) {
-        append(receiver, entries(1, 2, StoreBench.TERM));
+        append(receiver, entries(1, 2, StoreFixture.TERM));
         receive(receiver, source.store);
       }
       Path ready = temp.resolve("receiver/snapshot-ready.db");
@@ -320,7 +321,7 @@ final class SnapshotsTest {
       }
       try (SqliteStore same = receiver()) {
         assertEquals(0, same.appliedIndex());
-        assertEquals(2, same.storedLog(StoreBench.membership(0, 1)).last().index());
+        assertEquals(2, same.storedLog(StoreFixture.membership(0, 1)).last().index());
       }
       assertFalse(Files.exists(ready));
     }

@@ -12,7 +12,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.Reads;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.TimelineServer;
 import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
 import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
@@ -76,11 +76,12 @@ final class SqliteRescuedWritesTest {
   }
 
   private void submitAll() {
-    Steps.until(() -> loser.store.rescue().waiting() == 0, () -> loser.bringIn(winner, FIRST));
+    Steps.until(
+        () -> loser.store.rescuedWrites().waiting() == 0, () -> loser.resubmitNext(winner, FIRST));
   }
 
   private List<UnreplayableWrite> unreplayable() {
-    return loser.store.rescue().unreplayable(0, 100);
+    return loser.store.rescuedWrites().unreplayable(0, 100);
   }
 
   /// The winner may have applied the write and then forgotten its request id. It must not be
@@ -92,7 +93,7 @@ final class SqliteRescuedWritesTest {
     loser.write(TERM, both, send(ALICE, notes, "alone"));
     winner.write(TERM + 1, both);
     split();
-    for (int i = 0; i < StoreBench.LIMITS.requestsKept(); i++) {
+    for (int i = 0; i < StoreFixture.LIMITS.requestsKept(); i++) {
       winner.write(FIRST, send(ALICE, notes, "more"));
     }
     loser.moveTo(winner);
@@ -101,18 +102,18 @@ final class SqliteRescuedWritesTest {
         List.of("on both sides", "alone"),
         unreplayable().stream().map(row -> ((Command.Send) row.command()).text()).toList());
     assertEquals(
-        StoreBench.LIMITS.requestsKept() + 2, winner.store.reads().lastSeq(notes), "each once");
+        StoreFixture.LIMITS.requestsKept() + 2, winner.store.reads().lastSeq(notes), "each once");
   }
 
   @Test
   void referencesToRescuedWritesAreTranslated() throws Exception {
-    long bob = loser.made(TERM, TimelineServer.register("bob", "r"));
+    long bob = loser.create(TERM, TimelineServer.register("bob", "r"));
     ConversationId talk = ConversationId.direct(ALICE, bob);
-    long hall = loser.made(TERM, new Command.CreateRoom(1, request(bob), "#hall", "t", false));
+    long hall = loser.create(TERM, new Command.CreateRoom(1, request(bob), "#hall", "t", false));
     ConversationId inHall = ConversationId.room(hall);
     loser.write(TERM, new Command.JoinRoom(1, request(ALICE), hall));
-    long hello = loser.made(TERM, send(bob, inHall, "hello"));
-    long typo = loser.made(TERM, send(ALICE, talk, "typo"));
+    long hello = loser.create(TERM, send(bob, inHall, "hello"));
+    long typo = loser.create(TERM, send(ALICE, talk, "typo"));
     loser.write(
         TERM,
         TestCommands.send(1, request(ALICE), inHall, "hello, bob", Optional.of(hello)),
@@ -124,7 +125,7 @@ final class SqliteRescuedWritesTest {
         new Command.Block(1, request(bob), ALICE));
     split();
     loser.moveTo(winner);
-    assertEquals(12, loser.store.rescue().waiting());
+    assertEquals(12, loser.store.rescuedWrites().waiting());
     assertEquals(12, SqliteRescuedWrites.waitingIn(loser.directory));
     submitAll();
 
@@ -172,8 +173,8 @@ final class SqliteRescuedWritesTest {
   void writesThatReferToMissingOnesAreUnreplayable() throws Exception {
     // Each side has another bob: a message to the loser's bob must not reach the winner's.
     Command theirBob = TimelineServer.register("bob", "theirs");
-    long bob = loser.made(TERM, TimelineServer.register("bob", "mine"));
-    long room = loser.made(TERM, new Command.CreateRoom(1, request(bob), "#r", "", false));
+    long bob = loser.create(TERM, TimelineServer.register("bob", "mine"));
+    long room = loser.create(TERM, new Command.CreateRoom(1, request(bob), "#r", "", false));
     loser.write(
         TERM,
         send(bob, ConversationId.room(room), "secret"),
@@ -183,17 +184,17 @@ final class SqliteRescuedWritesTest {
     split();
     loser.moveTo(winner);
     submitAll();
-    assertEquals(4, loser.store.rescue().unreplayableCount());
+    assertEquals(4, loser.store.rescuedWrites().unreplayableCount());
     assertEquals(
         List.of(
             "bob is taken; choose another name",
-            SqliteRescuedWrites.NAMES_WHAT_IS_NOT_THERE,
-            SqliteRescuedWrites.NAMES_WHAT_IS_NOT_THERE,
-            SqliteRescuedWrites.NAMES_WHAT_IS_NOT_THERE),
+            SqliteRescuedWrites.UNTRANSLATABLE,
+            SqliteRescuedWrites.UNTRANSLATABLE,
+            SqliteRescuedWrites.UNTRANSLATABLE),
         unreplayable().stream().map(UnreplayableWrite::reason).toList());
     UnreplayableWrite secret = unreplayable().get(2);
     assertEquals("secret", ((Command.Send) secret.command()).text());
-    assertEquals(List.of(secret), loser.store.rescue().unreplayable(2, 1), "in pages");
+    assertEquals(List.of(secret), loser.store.rescuedWrites().unreplayable(2, 1), "in pages");
     // The note comes after "here".
     Reads reads = loser.store.reads();
     assertEquals(2, reads.lastSeq(ConversationId.direct(ALICE, ALICE)));
@@ -202,21 +203,21 @@ final class SqliteRescuedWritesTest {
     // These rows are local to this server and are always kept.
     loser.reopen();
     assertEquals(4, unreplayable().size());
-    assertEquals(0, winner.store.rescue().unreplayableCount());
+    assertEquals(0, winner.store.rescuedWrites().unreplayableCount());
     loser.store.begin();
-    loser.store.rescue().forget(secret.position());
+    loser.store.rescuedWrites().deleteUnreplayable(secret.position());
     loser.store.commit();
-    assertEquals(1, loser.store.rescue().unreplayableCount(), "the operator has seen three");
+    assertEquals(1, loser.store.rescuedWrites().unreplayableCount(), "the operator has seen three");
     loser.reopen();
     assertEquals(1, unreplayable().size());
-    assertEquals(1, loser.store.rescue().unreplayableCount());
+    assertEquals(1, loser.store.rescuedWrites().unreplayableCount());
   }
 
   @Test
   void aDuplicateOfAWinnersWriteIsSkippedAndItsMessageCanBeReferredTo() throws Exception {
     // The client got no response from one side, and retried on the other.
     Command.Send asked = send(ALICE, ConversationId.direct(ALICE, ALICE), "once");
-    long there = loser.made(TERM, asked);
+    long there = loser.create(TERM, asked);
     loser.write(
         TERM, new Command.Edit(1, request(ALICE), asked.conversation(), there, "once, edited"));
     split();
@@ -234,8 +235,9 @@ final class SqliteRescuedWritesTest {
   void anIdUsedOnBothSidesRefersToTheObjectOfItsOwnSide() throws Exception {
     // The winner was forced to continue alone, and kept its uncommitted entries. They have the same
     // timeline and index as entries that were committed without it.
-    long mine = loser.made(TERM, send(ALICE, ConversationId.direct(ALICE, ALICE), "mine"));
-    long theirs = winner.made(TERM + 1, send(ALICE, ConversationId.direct(ALICE, ALICE), "theirs"));
+    long mine = loser.create(TERM, send(ALICE, ConversationId.direct(ALICE, ALICE), "mine"));
+    long theirs =
+        winner.create(TERM + 1, send(ALICE, ConversationId.direct(ALICE, ALICE), "theirs"));
     assertEquals(mine, theirs);
     loser.write(
         TERM,
@@ -255,10 +257,10 @@ final class SqliteRescuedWritesTest {
   /// Otherwise a message would reach, or seem to come from, the wrong user.
   @Test
   void theIdOfACompactedCommandNeverRefersToAnObjectOfTheOtherSide() throws Exception {
-    long bob = loser.made(TERM, TimelineServer.register("bob", "r"));
+    long bob = loser.create(TERM, TimelineServer.register("bob", "r"));
     loser.write(TERM, send(bob, ConversationId.direct(ALICE, bob), "secret"));
     loser.compact(4);
-    assertEquals(bob, winner.made(TERM + 1, TimelineServer.register("carol", "r")));
+    assertEquals(bob, winner.create(TERM + 1, TimelineServer.register("carol", "r")));
     winner.write(FIRST, ALONE);
     loser.moveTo(winner);
     submitAll();
@@ -272,7 +274,7 @@ final class SqliteRescuedWritesTest {
     loser.write(TERM, new Command.SetPreference(1, request(0), "certificate", Optional.of("old")));
     split();
     loser.moveTo(winner);
-    assertEquals(0, loser.store.rescue().waiting());
+    assertEquals(0, loser.store.rescuedWrites().waiting());
   }
 
   @Test
@@ -281,27 +283,27 @@ final class SqliteRescuedWritesTest {
     loser.write(TERM, send(ALICE, ConversationId.direct(ALICE, ALICE), "two"));
     split();
     loser.moveTo(winner);
-    SqliteRescuedWrites rescuedWrites = loser.store.rescue();
+    SqliteRescuedWrites rescuedWrites = loser.store.rescuedWrites();
     RescuedCommand first = rescuedWrites.next().orElseThrow();
-    rescuedWrites.settled(first.position());
+    rescuedWrites.markApplied(first.position());
     assertEquals(1, rescuedWrites.waiting());
     RescuedCommand second = rescuedWrites.next().orElseThrow();
     rescuedWrites.unreplayable(second.position(), "no");
     assertEquals(1, rescuedWrites.unreplayableCount());
-    assertThrows(Check.InvariantException.class, () -> rescuedWrites.settled(first.position()));
+    assertThrows(Check.InvariantException.class, () -> rescuedWrites.markApplied(first.position()));
     loser.reopen();
-    assertEquals(Optional.empty(), loser.store.rescue().next());
-    assertEquals(1, loser.store.rescue().unreplayableCount());
+    assertEquals(Optional.empty(), loser.store.rescuedWrites().next());
+    assertEquals(1, loser.store.rescuedWrites().unreplayableCount());
   }
 
   @Test
   void idsOfTwoLostTimelinesAreTranslatedInTurn() throws Exception {
-    long hall = loser.made(TERM, new Command.CreateRoom(1, request(ALICE), "#hall", "", false));
+    long hall = loser.create(TERM, new Command.CreateRoom(1, request(ALICE), "#hall", "", false));
     loser.write(TERM, send(ALICE, ConversationId.room(hall), "one"));
     split();
     loser.moveTo(winner);
     // The room is created in the first winner's timeline and used there; its first message waits.
-    long again = loser.bringIn(winner, FIRST).map(Outcome::id).orElseThrow();
+    long again = loser.resubmitNext(winner, FIRST).map(Outcome::id).orElseThrow();
     winner.write(FIRST, send(ALICE, ConversationId.room(again), "two"));
     loser.store.begin();
     loser.follow(winner);
@@ -310,7 +312,9 @@ final class SqliteRescuedWritesTest {
       second.write(TERM, FOUND, TimelineServer.register("alice", "r"));
       second.write(SECOND, ALONE);
       loser.moveTo(second);
-      Steps.until(() -> loser.store.rescue().waiting() == 0, () -> loser.bringIn(second, SECOND));
+      Steps.until(
+          () -> loser.store.rescuedWrites().waiting() == 0,
+          () -> loser.resubmitNext(second, SECOND));
       assertEquals(List.of(), unreplayable());
       Reads reads = second.store.reads();
       ConversationId room = ConversationId.room(reads.roomNamed("#hall").orElseThrow().id());

@@ -16,8 +16,8 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.replication.log.StoredLog;
 import holdfast.replication.log.Timeline;
-import holdfast.storage.SnapshotCourier;
-import holdfast.storage.StoreBench;
+import holdfast.storage.SnapshotTransfer;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.TimelineServer;
 import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
 import holdfast.storage.sqlite.DataDirectory;
@@ -71,7 +71,7 @@ final class TimelineMoveTest {
   }
 
   /// Gives all servers the same first entries.
-  private static void found(TimelineServer... servers) {
+  private static void bootstrap(TimelineServer... servers) {
     for (TimelineServer server : servers) {
       server.write(TERM, beginning());
     }
@@ -108,7 +108,8 @@ final class TimelineMoveTest {
       winner.write(FIRST, ALONE, note("the winner's"));
       String memberKey = loser.store.memberKey();
       assertEquals(new LogPosition(FIRST, 6), loser.receive(winner));
-      assertEquals(0, loser.store.rescue().waiting(), "nothing changes before the next start");
+      assertEquals(
+          0, loser.store.rescuedWrites().waiting(), "nothing changes before the next start");
       loser.reopen();
 
       assertEquals(List.of("mine", "mine, too", "who knows"), texts(loser.waiting()));
@@ -134,10 +135,10 @@ final class TimelineMoveTest {
   void aPrefixOfTheWinnersLogHasNothingToKeep() throws Exception {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
-      found(winner, loser);
+      bootstrap(winner, loser);
       winner.write(FIRST, ALONE, note("on"));
       loser.moveTo(winner);
-      assertEquals(Optional.empty(), loser.store.rescue().next());
+      assertEquals(Optional.empty(), loser.store.rescuedWrites().next());
       assertEquals(List.of("on"), notes(loser));
     }
   }
@@ -151,7 +152,7 @@ final class TimelineMoveTest {
       winner.compact(2);
       winner.write(FIRST, ALONE);
       newcomer.moveTo(winner);
-      assertEquals(0, newcomer.store.rescue().waiting());
+      assertEquals(0, newcomer.store.rescuedWrites().waiting());
       assertEquals(FIRST, newcomer.storedLog().hardState().term());
       assertEquals(List.of("one"), notes(newcomer));
     }
@@ -161,7 +162,7 @@ final class TimelineMoveTest {
   void writesRejectedInTheOldTimelineAreNotKept() throws Exception {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
-      found(winner, loser);
+      bootstrap(winner, loser);
       Command refused = TimelineServer.register("alice", "again");
       loser.write(TERM, refused, note("mine"), refused);
       winner.write(FIRST, ALONE);
@@ -175,11 +176,11 @@ final class TimelineMoveTest {
   void rejectedWritesAreNotKeptEvenIfACrashLostTheirOutcomes() throws Exception {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
-      found(winner, loser);
+      bootstrap(winner, loser);
       loser.append(TERM, TimelineServer.register("alice", "again"), note("mine"));
       winner.write(FIRST, ALONE);
       loser.moveTo(winner);
-      assertEquals(1, loser.store.rescue().waiting());
+      assertEquals(1, loser.store.rescuedWrites().waiting());
       assertEquals(List.of("mine"), texts(loser.waiting()));
     }
   }
@@ -188,15 +189,15 @@ final class TimelineMoveTest {
   void aServerWithoutADatabaseFindsTheRejectionsInItsLog() throws Exception {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
-      found(winner, loser);
+      bootstrap(winner, loser);
       Command migration = new Command.Members(1, false, Command.VERSION_1_2);
       loser.write(TERM, migration, TimelineServer.register("alice", "again"), note("mine"));
       loseDatabase(loser);
       winner.write(FIRST, ALONE);
       loser.moveTo(winner);
-      assertEquals(1, loser.store.rescue().waiting());
+      assertEquals(1, loser.store.rescuedWrites().waiting());
       assertEquals(List.of("mine"), texts(loser.waiting()));
-      assertEquals(0, loser.store.rescue().unreplayableCount());
+      assertEquals(0, loser.store.rescuedWrites().unreplayableCount());
     }
   }
 
@@ -204,7 +205,7 @@ final class TimelineMoveTest {
   void writesWhoseOutcomesCannotBeDeterminedAreListedAndNotSubmitted() throws Exception {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
-      found(winner, loser);
+      bootstrap(winner, loser);
       loser.compact(2);
       List<Command> mine = List.of(TimelineServer.register("alice", "again"), note("mine"));
       mine.forEach(command -> loser.write(TERM, command));
@@ -212,9 +213,10 @@ final class TimelineMoveTest {
       assertFalse(loser.store.hasState());
       winner.write(FIRST, ALONE);
       loser.moveTo(winner);
-      assertEquals(0, loser.store.rescue().waiting());
+      assertEquals(0, loser.store.rescuedWrites().waiting());
       assertEquals(
-          mine, loser.store.rescue().unreplayable(0, 10).stream().map(w -> w.command()).toList());
+          mine,
+          loser.store.rescuedWrites().unreplayable(0, 10).stream().map(w -> w.command()).toList());
     }
   }
 
@@ -229,12 +231,12 @@ final class TimelineMoveTest {
     try (TimelineServer first = server("first");
         TimelineServer second = server("second");
         TimelineServer loser = server("loser")) {
-      found(first, second, loser);
+      bootstrap(first, second, loser);
       loser.write(TERM, note("a"), note("b"));
       first.write(FIRST, ALONE);
       loser.moveTo(first);
       assertEquals(List.of("a", "b"), texts(loser.waiting()));
-      loser.bringIn(first, FIRST);
+      loser.resubmitNext(first, FIRST);
       assertEquals(List.of("b"), texts(loser.waiting()));
       second.write(TERM, note("c"));
       second.write(SECOND, ALONE);
@@ -243,12 +245,14 @@ final class TimelineMoveTest {
       // both their original and their later form. The request id identifies them as duplicates.
       assertEquals(List.of("a", "b", "a"), texts(loser.waiting()));
       assertEquals(List.of(1L, 2L, 3L), loser.waiting().stream().map(r -> r.position()).toList());
-      Steps.until(() -> loser.store.rescue().waiting() == 0, () -> loser.bringIn(second, SECOND));
+      Steps.until(
+          () -> loser.store.rescuedWrites().waiting() == 0,
+          () -> loser.resubmitNext(second, SECOND));
       assertEquals(List.of("c", "a", "b"), notes(second));
       assertEquals(List.of("c", "a", "b"), notes(loser));
-      assertEquals(0, loser.store.rescue().unreplayableCount());
+      assertEquals(0, loser.store.rescuedWrites().unreplayableCount());
       loser.reopen();
-      try (Sqlite rows = Sqlite.openToRead(loser.directory.resolve("rescued.db"), 100)) {
+      try (Sqlite rows = Sqlite.openQueryOnly(loser.directory.resolve("rescued.db"), 100)) {
         assertEquals(0, rows.number("SELECT count(*) FROM rescued"), "all is done");
       }
     }
@@ -258,13 +262,13 @@ final class TimelineMoveTest {
   void installingTheSameSnapshotAgainChangesNothing() throws Exception {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
-      found(winner, loser);
+      bootstrap(winner, loser);
       loser.write(TERM, note("a"), note("b"));
       winner.write(FIRST, ALONE);
-      List<SnapshotPart> snapshot = SnapshotCourier.snapshotOf(winner.store, true);
+      List<SnapshotPart> snapshot = SnapshotTransfer.snapshotOf(winner.store, true);
       loser.receive(snapshot);
       loser.reopen();
-      loser.bringIn(winner, FIRST);
+      loser.resubmitNext(winner, FIRST);
       loser.receive(snapshot);
       loser.reopen();
       assertEquals(List.of("b"), texts(loser.waiting()));
@@ -272,7 +276,7 @@ final class TimelineMoveTest {
       loser.store.begin();
       loser.follow(winner);
       loser.store.commit();
-      loser.bringIn(winner, FIRST);
+      loser.resubmitNext(winner, FIRST);
       assertEquals(List.of("a", "b"), notes(loser));
     }
   }
@@ -281,7 +285,7 @@ final class TimelineMoveTest {
   void aSnapshotOfAnEarlierTimelineIsRejected() throws Exception {
     try (TimelineServer earlier = server("earlier");
         TimelineServer later = server("later")) {
-      found(earlier, later);
+      bootstrap(earlier, later);
       for (int i = 0; i < 10; i++) {
         earlier.write(TERM + 5, note("much"));
       }
@@ -298,7 +302,7 @@ final class TimelineMoveTest {
   void aSnapshotMadeBeforeTheNewTimelineIsAppliedBelongsToTheOldOne() throws Exception {
     try (TimelineServer founder = server("founder");
         TimelineServer loser = server("loser")) {
-      found(founder, loser);
+      bootstrap(founder, loser);
       loser.write(TERM, note("mine"));
       founder.append(FIRST, ALONE, note("not applied"));
       assertEquals(new LogPosition(TERM, 2), loser.receive(founder));
@@ -306,7 +310,7 @@ final class TimelineMoveTest {
       StoredLog log = loser.storedLog();
       assertEquals(TERM, log.hardState().term(), "it stays in its timeline");
       assertEquals(new LogPosition(TERM, 3), log.last(), "and has its log");
-      assertEquals(0, loser.store.rescue().waiting());
+      assertEquals(0, loser.store.rescuedWrites().waiting());
     }
   }
 
@@ -318,7 +322,7 @@ final class TimelineMoveTest {
     try (TimelineServer winner = server("winner");
         TimelineServer second = server("second");
         TimelineServer loser = server("loser")) {
-      found(winner, second, loser);
+      bootstrap(winner, second, loser);
       loser.write(TERM, note("mine"));
       for (int i = 0; i < 5; i++) {
         winner.write(TERM + 1, note("far ahead"));
@@ -336,7 +340,7 @@ final class TimelineMoveTest {
   void messagesAreRescuedFromTheirRowsWhenTheLogNoLongerHasThem() throws Exception {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
-      found(winner, loser);
+      bootstrap(winner, loser);
       List<Command> mine = List.of(note("mine"), note("mine, too"), note("the last"));
       mine.forEach(command -> loser.write(TERM, command));
       loser.compact(4);
@@ -354,7 +358,7 @@ final class TimelineMoveTest {
   void writesBeforeTheRestartAreKept() throws Exception {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
-      found(winner, loser);
+      bootstrap(winner, loser);
       winner.write(FIRST, ALONE);
       loser.receive(winner);
       loser.write(TERM, note("late"));
@@ -370,7 +374,7 @@ final class TimelineMoveTest {
       RandomGenerator random = new SplittableRandom(seed);
       try (TimelineServer winner = server("winner" + seed);
           TimelineServer loser = server("loser" + seed)) {
-        found(winner, loser);
+        bootstrap(winner, loser);
         long term = TERM;
         int shared = 2 + random.nextInt(6);
         for (int index = 3; index <= shared; index++) {
@@ -411,23 +415,23 @@ final class TimelineMoveTest {
       server.write(TERM, beginning());
       server.write(TERM, note("before"));
       assertEquals(OptionalLong.empty(), server.store.chat().dedupFreeze().index());
-      assertEquals(0, server.store.logBytesSinceHeld());
+      assertEquals(0, server.store.logBytesSinceFreeze());
       server.write(TERM, TestCommands.members(1, true), note("since"));
       server.write(TERM, note("since"));
       assertEquals(OptionalLong.of(3), server.store.chat().dedupFreeze().index());
-      long since = server.store.logBytesSinceHeld();
+      long since = server.store.logBytesSinceFreeze();
       assertTrue(0 < since && since < server.store.logBytes());
       server.compact(6);
       assertEquals(LogPosition.NONE, server.storedLog().compacted());
       server.reopen();
       server.compact(6);
       assertEquals(LogPosition.NONE, server.storedLog().compacted());
-      assertEquals(since, server.store.logBytesSinceHeld(), "the same after a restart");
+      assertEquals(since, server.store.logBytesSinceFreeze(), "the same after a restart");
       server.append(TERM, note("not applied"));
-      assertTrue(server.store.logBytesSinceHeld() > since);
+      assertTrue(server.store.logBytesSinceFreeze() > since);
       server.write(TERM, TestCommands.members(1, false));
       assertEquals(OptionalLong.empty(), server.store.chat().dedupFreeze().index());
-      assertEquals(0, server.store.logBytesSinceHeld());
+      assertEquals(0, server.store.logBytesSinceFreeze());
       server.compact(7);
       assertEquals(7, server.storedLog().compacted().index());
     }
@@ -444,7 +448,7 @@ final class TimelineMoveTest {
       newcomer.reopen();
       assertEquals(source.store.chat().dedupFreeze(), newcomer.store.chat().dedupFreeze());
       assertEquals(OptionalLong.of(2), newcomer.store.chat().dedupFreeze().index());
-      assertEquals(0, newcomer.store.logBytesSinceHeld());
+      assertEquals(0, newcomer.store.logBytesSinceFreeze());
     }
   }
 
@@ -474,7 +478,7 @@ final class TimelineMoveTest {
           source.storedLog().terms().stream().filter(run -> run.index() <= 100).toList(),
           log.terms());
       newcomer.store.begin();
-      StoreBench.append(newcomer.store, source.log(101));
+      StoreFixture.append(newcomer.store, source.log(101));
       newcomer.apply(122);
       newcomer.store.commit();
       newcomer.reopen();
@@ -490,15 +494,15 @@ final class TimelineMoveTest {
     Path directory = temp.resolve("loser");
     try (TimelineServer winner = server("winner")) {
       try (TimelineServer loser = new TimelineServer(directory)) {
-        found(winner, loser);
+        bootstrap(winner, loser);
         loser.write(TERM, note("a"));
         winner.write(FIRST, ALONE);
         loser.receive(winner);
       }
-      SnapshotCourier.interruptInstall(directory, 1, done -> new TimelineServer(done).close());
+      SnapshotTransfer.interruptInstall(directory, 1, done -> new TimelineServer(done).close());
       Files.delete(directory.resolve("snapshot-ready.db"));
       try (TimelineServer loser = new TimelineServer(directory)) {
-        loser.store.rescue().settled(1);
+        loser.store.rescuedWrites().markApplied(1);
         loser.write(TERM, note("b"));
         loser.moveTo(winner);
         assertEquals(List.of("a", "b"), texts(loser.waiting()));
@@ -513,7 +517,7 @@ final class TimelineMoveTest {
       Path directory = temp.resolve("loser" + step);
       try (TimelineServer winner = server("winner" + step)) {
         try (TimelineServer loser = new TimelineServer(directory)) {
-          found(winner, loser);
+          bootstrap(winner, loser);
           loser.write(TERM, note("a"));
           winner.write(FIRST, ALONE);
           loser.moveTo(winner);
@@ -521,7 +525,8 @@ final class TimelineMoveTest {
           winner.write(SECOND, ALONE);
           loser.receive(winner);
         }
-        SnapshotCourier.interruptInstall(directory, step, done -> new TimelineServer(done).close());
+        SnapshotTransfer.interruptInstall(
+            directory, step, done -> new TimelineServer(done).close());
         try (TimelineServer moved = new TimelineServer(directory)) {
           assertEquals(List.of("a", "b"), texts(moved.waiting()), "interrupted at step " + step);
           assertEquals(SECOND, moved.storedLog().hardState().term());

@@ -16,7 +16,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.RandomChat;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
@@ -57,10 +57,11 @@ final class CrashTest {
 
     public static void main(String[] arguments) throws Exception {
       // Small enough to create many log files.
-      StoreSettings settings = new StoreSettings(64, 10, 12 << 10).settling(Duration.ofMillis(2));
+      StoreSettings settings =
+          new StoreSettings(64, 10, 12 << 10).withCommitDelay(Duration.ofMillis(2));
       SqliteStore store =
           SqliteStore.open(
-              Path.of(arguments[0]), settings, StoreBench.MEMBERSHIPS, StoreBench.WRITES);
+              Path.of(arguments[0]), settings, StoreFixture.MEMBERSHIPS, StoreFixture.WRITES);
       System.out.println("open");
       long last = Long.parseLong(arguments[1]);
       applyRest(store);
@@ -78,7 +79,7 @@ final class CrashTest {
 
     static void writeNext(SqliteStore store, long n) {
       HardState voted = new HardState(n, Optional.of(new ServerId((int) (1 + n % 5))));
-      store.save(Optional.of(voted), List.of(StoreBench.entry(n, n, "command " + n)), n);
+      store.save(Optional.of(voted), List.of(StoreFixture.entry(n, n, "command " + n)), n);
       apply(store, n);
     }
 
@@ -116,7 +117,7 @@ final class CrashTest {
 
   /// Checks that the store has the state after transaction `n` of the writer.
   private static void assertWrittenUpTo(SqliteStore store, long n) {
-    StoredLog log = store.storedLog(StoreBench.membership(0, 1));
+    StoredLog log = store.storedLog(StoreFixture.membership(0, 1));
     assertEquals(n, log.last().index());
     assertEquals(n, log.hardState().term());
     assertEquals(Optional.of(new ServerId((int) (1 + n % 5))), log.hardState().vote());
@@ -179,7 +180,7 @@ final class CrashTest {
         writer.destroyForcibly();
         writer.waitFor();
       }
-      try (SqliteStore store = StoreBench.open(data, StoreSettings.defaults())) {
+      try (SqliteStore store = StoreFixture.open(data, StoreSettings.defaults())) {
         assertTrue(store.lastIndex() >= said, store.lastIndex() + " of " + said);
         assertTrue(store.lastIndex() <= said + 1, store.lastIndex() + " of " + said);
         Writer.applyRest(store);
@@ -198,8 +199,8 @@ final class CrashTest {
     List<Long> walBytesAfter = new ArrayList<>();
     // Prevent checkpoints: a checkpoint would first fsync the part that this test truncates.
     try (SqliteStore store =
-        StoreBench.open(
-            data, new StoreSettings(16, 10, 16 << 10).running(InstantSource.system(), false))) {
+        StoreFixture.open(
+            data, new StoreSettings(16, 10, 16 << 10).withClock(InstantSource.system(), false))) {
       walBytesAfter.add(Files.size(data.resolve("holdfast.db-wal")));
       for (long n = 1; n <= TRANSACTIONS; n++) {
         store.begin();
@@ -233,7 +234,7 @@ final class CrashTest {
     while (whole + 1 < walBytesAfter.size() && walBytesAfter.get((int) whole + 1) <= cut) {
       whole++;
     }
-    try (SqliteStore store = StoreBench.open(copy, StoreSettings.defaults())) {
+    try (SqliteStore store = StoreFixture.open(copy, StoreSettings.defaults())) {
       assertTrue(store.appliedIndex() >= whole, store.appliedIndex() + " of " + whole);
       assertEquals(TRANSACTIONS, store.savedCommitIndex());
       Writer.applyRest(store);
@@ -246,26 +247,26 @@ final class CrashTest {
     RandomGenerator random = new SplittableRandom(8);
     ChatModel model = new ChatModel();
     RandomChat chat = new RandomChat(random, model);
-    try (StoreBench bench =
-        new StoreBench(temp.resolve("data"), new StoreSettings(32, 10, 1 << 20))) {
+    try (StoreFixture fixture =
+        new StoreFixture(temp.resolve("data"), new StoreSettings(32, 10, 1 << 20))) {
       for (int i = 0; i < 300; i++) {
         Command command = chat.next();
-        assertEquals(model.apply(command), bench.write(command));
+        assertEquals(model.apply(command), fixture.write(command));
         if (random.nextInt(25) == 0) {
           Path copy = temp.resolve("copy" + i);
-          copyOf(bench.directory, copy);
-          assertSame(bench, model, copy);
+          copyOf(fixture.directory, copy);
+          assertSame(fixture, model, copy);
         }
       }
     }
   }
 
-  private static void assertSame(StoreBench bench, ChatModel model, Path copy) {
-    try (SqliteStore store = StoreBench.open(copy, StoreSettings.defaults())) {
+  private static void assertSame(StoreFixture fixture, ChatModel model, Path copy) {
+    try (SqliteStore store = StoreFixture.open(copy, StoreSettings.defaults())) {
       assertEquals(
-          bench.store.storedLog(StoreBench.membership(0, 1)),
-          store.storedLog(StoreBench.membership(0, 1)));
-      assertArrayEquals(bench.store.runningDigest(), store.runningDigest());
+          fixture.store.storedLog(StoreFixture.membership(0, 1)),
+          store.storedLog(StoreFixture.membership(0, 1)));
+      assertArrayEquals(fixture.store.runningDigest(), store.runningDigest());
       for (ConversationId conversation : model.readable()) {
         OptionalLong none = OptionalLong.empty();
         assertEquals(

@@ -13,7 +13,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.DatabaseFile;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.sqlite.StoreException.Kind;
 import holdfast.util.Processes;
@@ -48,15 +48,15 @@ final class DataDirectoryTest {
   }
 
   private SqliteStore open() {
-    return StoreBench.open(data(), StoreSettings.defaults());
+    return StoreFixture.open(data(), StoreSettings.defaults());
   }
 
-  private StoreException refusal() {
+  private StoreException rejection() {
     return assertThrows(
         StoreException.class,
         () ->
             SqliteStore.open(
-                data(), StoreSettings.defaults(), StoreBench.MEMBERSHIPS, StoreBench.WRITES));
+                data(), StoreSettings.defaults(), StoreFixture.MEMBERSHIPS, StoreFixture.WRITES));
   }
 
   /// Opens a database as another program would, and changes it.
@@ -78,13 +78,13 @@ final class DataDirectoryTest {
   @Test
   void aDirectoryInUseIsRejectedWithTheProcessId() {
     SqliteStore store = open();
-    StoreException taken = refusal();
-    assertEquals(Kind.TAKEN, taken.kind());
+    StoreException taken = rejection();
+    assertEquals(Kind.IN_USE, taken.kind());
     assertTrue(
         taken.getMessage().contains("process " + ProcessHandle.current().pid()),
         taken.getMessage());
     // The rejected attempt must not have released the first lock.
-    assertEquals(Kind.TAKEN, refusal().kind());
+    assertEquals(Kind.IN_USE, rejection().kind());
     store.close();
     open().close();
   }
@@ -93,9 +93,9 @@ final class DataDirectoryTest {
   void aDirectoryMayHaveAnyName() throws IOException {
     Path odd = temp.resolve("what? 'a' 100%20 #1;x=\"y\"&mode=memory");
     for (int start = 1; start <= 2; start++) {
-      try (SqliteStore store = StoreBench.open(odd, StoreSettings.defaults())) {
+      try (SqliteStore store = StoreFixture.open(odd, StoreSettings.defaults())) {
         assertEquals(start - 1, store.storedLog(new Membership(0, List.of())).hardState().term());
-        StoreBench.save(store, new HardState(start, Optional.empty()));
+        StoreFixture.save(store, new HardState(start, Optional.empty()));
       }
     }
     try (Stream<Path> made = Files.list(temp)) {
@@ -106,7 +106,7 @@ final class DataDirectoryTest {
   @Test
   void onlyTheOwnerCanAccessTheFiles() throws IOException {
     try (SqliteStore store = open()) {
-      StoreBench.save(store, HardState.INITIAL);
+      StoreFixture.save(store, HardState.INITIAL);
       assertEquals(
           "rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(data())));
       try (Stream<Path> files = Files.walk(data())) {
@@ -125,9 +125,9 @@ final class DataDirectoryTest {
     Files.createDirectories(data());
     change(main(), "CREATE TABLE theirs(x)", "PRAGMA application_id=77");
     byte[] before = Files.readAllBytes(main());
-    StoreException refused = refusal();
-    assertEquals(Kind.REFUSED, refused.kind());
-    assertTrue(refused.getMessage().contains("another program (application id 77)"));
+    StoreException rejected = rejection();
+    assertEquals(Kind.REJECTED, rejected.kind());
+    assertTrue(rejected.getMessage().contains("another program (application id 77)"));
     assertTrue(Arrays.equals(before, Files.readAllBytes(main())));
   }
 
@@ -135,9 +135,9 @@ final class DataDirectoryTest {
   void aDatabaseWithoutAnApplicationIdIsRejected() throws IOException {
     Files.createDirectories(data());
     change(main(), "CREATE TABLE theirs(x)");
-    StoreException refused = refusal();
-    assertEquals(Kind.REFUSED, refused.kind());
-    assertTrue(refused.getMessage().contains("another program"), refused.getMessage());
+    StoreException rejected = rejection();
+    assertEquals(Kind.REJECTED, rejected.kind());
+    assertTrue(rejected.getMessage().contains("another program"), rejected.getMessage());
   }
 
   @Test
@@ -146,9 +146,9 @@ final class DataDirectoryTest {
     int known = Schema.MAIN.version();
     change(main(), "PRAGMA user_version=" + (known + 1));
     byte[] before = Files.readAllBytes(main());
-    StoreException refused = refusal();
-    assertEquals(Kind.REFUSED, refused.kind());
-    assertMentions(refused.getMessage(), "schema version " + (known + 1), "up to " + known);
+    StoreException rejected = rejection();
+    assertEquals(Kind.REJECTED, rejected.kind());
+    assertMentions(rejected.getMessage(), "schema version " + (known + 1), "up to " + known);
     assertTrue(Arrays.equals(before, Files.readAllBytes(main())));
   }
 
@@ -156,27 +156,27 @@ final class DataDirectoryTest {
   void anUnknownOldSchemaIsRejectedWithItsVersion() {
     open().close();
     change(main(), "PRAGMA user_version=0");
-    StoreException refused = refusal();
-    assertEquals(Kind.REFUSED, refused.kind());
-    assertTrue(refused.getMessage().contains("schema version 0"), refused.getMessage());
+    StoreException rejected = rejection();
+    assertEquals(Kind.REJECTED, rejected.kind());
+    assertTrue(rejected.getMessage().contains("schema version 0"), rejected.getMessage());
   }
 
   @Test
   void aFileThatIsNotADatabaseIsRejectedUnchanged() throws IOException {
     Files.createDirectories(data());
     Files.writeString(main(), "my diary, do not delete");
-    StoreException refused = refusal();
-    assertEquals(Kind.REFUSED, refused.kind());
-    assertTrue(refused.getMessage().contains("corrupt"), refused.getMessage());
+    StoreException rejected = rejection();
+    assertEquals(Kind.REJECTED, rejected.kind());
+    assertTrue(rejected.getMessage().contains("corrupt"), rejected.getMessage());
     assertEquals("my diary, do not delete", Files.readString(main()));
   }
 
   private void writeThreeFiles(boolean compacts) {
-    try (StoreBench bench = new StoreBench(data(), new StoreSettings(64, 10, 0))) {
-      bench.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
-      bench.write(new Command.Noop());
-      bench.write(new Command.Noop());
-      bench.store.compact(compacts ? 2 : 0, 0);
+    try (StoreFixture fixture = new StoreFixture(data(), new StoreSettings(64, 10, 0))) {
+      fixture.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
+      fixture.write(new Command.Noop());
+      fixture.write(new Command.Noop());
+      fixture.store.compact(compacts ? 2 : 0, 0);
     }
   }
 
@@ -214,17 +214,18 @@ final class DataDirectoryTest {
   }
 
   /// Leaves a database that its server has marked as corrupt because of a bad index page.
-  private void condemnForAnIndex(int servers) throws IOException {
+  private void markCorruptIndex(int servers) throws IOException {
     writeThreeFiles(true);
     try (SqliteStore store = open()) {
-      StoreBench.append(store, List.of(StoreBench.entry(4, StoreBench.TERM, "members " + servers)));
+      StoreFixture.append(
+          store, List.of(StoreFixture.entry(4, StoreFixture.TERM, "members " + servers)));
     }
     long page;
     try (Sqlite sqlite = Sqlite.open(main(), 100)) {
       page = sqlite.number("SELECT rootpage FROM sqlite_master WHERE name = 'ban_of_account'");
     }
     overwrite(main(), (page - 1) * Schema.PAGE_BYTES, new byte[Schema.PAGE_BYTES]);
-    assertTrue(DatabaseFile.condemnIfDamaged(new DiskFailedException(main(), "a bad page")));
+    assertTrue(DatabaseFile.markIfCorrupt(new DiskFailedException(main(), "a bad page")));
   }
 
   /// Changes the size of the database file. The extension is sparse, and SQLite ignores everything
@@ -241,10 +242,10 @@ final class DataDirectoryTest {
 
   @Test
   void aSingleServerWithoutSpaceForARebuildKeepsItsDatabaseAndReportsIt() throws IOException {
-    condemnForAnIndex(1);
+    markCorruptIndex(1);
     long bytes = Files.size(main());
     outgrowTheDisk();
-    StoreException refusal = refusal();
+    StoreException refusal = rejection();
     assertEquals(Kind.DISK, refusal.kind());
     assertMentions(refusal.getMessage(), data().toString(), "MiB");
     assertEquals(List.of(), putAside());
@@ -256,7 +257,7 @@ final class DataDirectoryTest {
 
   @Test
   void aMemberWithoutSpaceForARebuildWaitsForASnapshot() throws IOException {
-    condemnForAnIndex(3);
+    markCorruptIndex(3);
     outgrowTheDisk();
     try (SqliteStore store = open()) {
       assertFalse(store.hasState());
@@ -266,13 +267,13 @@ final class DataDirectoryTest {
 
   @Test
   void aCrashDuringARebuildDoesNotDiscardTheRebuiltDatabase() throws IOException {
-    condemnForAnIndex(1);
+    markCorruptIndex(1);
     // Make the marker a non-empty directory, so that startup fails just when it tries to delete it.
     Path mark = data().resolve("holdfast.db-damaged");
     Files.delete(mark);
     Files.createDirectories(mark.resolve("content"));
-    assertEquals(Kind.DISK, refusal().kind());
-    DataDirectory.deleteFolder(mark);
+    assertEquals(Kind.DISK, rejection().kind());
+    DataDirectory.deleteRecursively(mark);
     Files.writeString(mark, "a bad page");
     try (SqliteStore store = open()) {
       assertEquals(3, store.appliedIndex());
@@ -291,8 +292,8 @@ final class DataDirectoryTest {
 
   @Test
   void aCorruptKeySaltInANewClusterIsRepairedByReplayingTheLog() throws IOException {
-    try (StoreBench bench = new StoreBench(data())) {
-      bench.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
+    try (StoreFixture fixture = new StoreFixture(data())) {
+      fixture.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
     }
     change(main(), "UPDATE state SET key_salt = 'c0fgee'");
     try (SqliteStore store = open()) {
@@ -315,13 +316,13 @@ final class DataDirectoryTest {
 
   @Test
   void aBackupReplacesTheDatabaseIfTheLogReachesBackToIt() throws Exception {
-    try (StoreBench bench = new StoreBench(data(), new StoreSettings(64, 10, 0))) {
-      bench.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
+    try (StoreFixture fixture = new StoreFixture(data(), new StoreSettings(64, 10, 0))) {
+      fixture.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
       for (int index = 1; index <= 3; index++) {
-        bench.store.snapshots().copyTo(temp.resolve("backup-" + index));
-        bench.write(new Command.Noop());
+        fixture.store.snapshots().copyTo(temp.resolve("backup-" + index));
+        fixture.write(new Command.Noop());
       }
-      bench.store.compact(2, 0);
+      fixture.store.compact(2, 0);
     }
     for (int index = 1; index <= 3; index++) {
       Files.copy(temp.resolve("backup-" + index), main(), StandardCopyOption.REPLACE_EXISTING);
@@ -336,28 +337,28 @@ final class DataDirectoryTest {
   void aDatabaseFromBeforeVersion1IsRejectedWithUpgradeInstructions() throws IOException {
     Files.createDirectories(data());
     change(main(), "CREATE TABLE log(x)", "PRAGMA application_id=" + 0x484F4C44);
-    assertTrue(refusal().getMessage().contains("backup --last"));
+    assertTrue(rejection().getMessage().contains("backup --last"));
   }
 
   @Test
   void aLogThatIsMissingOrOlderThanTheDatabaseIsRejected() throws IOException {
     open().close();
     Path older = Files.move(data().resolve("log"), temp.resolve("older"));
-    assertTrue(refusal().getMessage().contains("may have lost a vote"));
-    DataDirectory.deleteFolder(data());
+    assertTrue(rejection().getMessage().contains("may have lost a vote"));
+    DataDirectory.deleteRecursively(data());
     writeThreeFiles(false);
-    DataDirectory.deleteFolder(data().resolve("log"));
+    DataDirectory.deleteRecursively(data().resolve("log"));
     Files.move(older, data().resolve("log"));
-    assertTrue(refusal().getMessage().contains("may have lost a vote"));
+    assertTrue(rejection().getMessage().contains("may have lost a vote"));
   }
 
   @Test
   void aMissingDatabaseWithAWriteAheadLogIsRejected() throws IOException {
     Files.createDirectories(data());
     Files.writeString(data().resolve("holdfast.db-wal"), "rest");
-    StoreException refused = refusal();
-    assertEquals(Kind.REFUSED, refused.kind());
-    assertTrue(refused.getMessage().contains("may have lost a vote"), refused.getMessage());
+    StoreException rejected = rejection();
+    assertEquals(Kind.REJECTED, rejected.kind());
+    assertTrue(rejected.getMessage().contains("may have lost a vote"), rejected.getMessage());
   }
 
   @Test
@@ -373,7 +374,7 @@ final class DataDirectoryTest {
   void aPathThatCannotBeADirectoryIsADiskFailure() throws IOException {
     Files.createDirectories(data().getParent());
     Files.writeString(data(), "a file");
-    assertEquals(Kind.DISK, refusal().kind());
+    assertEquals(Kind.DISK, rejection().kind());
   }
 
   @Test
@@ -393,8 +394,8 @@ final class DataDirectoryTest {
     try {
       // It prints its first line once the store is open.
       assertEquals("open", holder.inputReader(StandardCharsets.UTF_8).readLine());
-      StoreException taken = refusal();
-      assertEquals(Kind.TAKEN, taken.kind());
+      StoreException taken = rejection();
+      assertEquals(Kind.IN_USE, taken.kind());
       assertTrue(taken.getMessage().contains("process " + holder.pid()), taken.getMessage());
     } finally {
       holder.destroyForcibly();

@@ -9,7 +9,7 @@ import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.chat.ChatModel;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,43 +48,43 @@ final class DiskFullTest {
 
   @Test
   void aFullDiskLosesNothingAndWritesContinueOnceThereIsSpace() {
-    try (StoreBench bench = new StoreBench(temp.resolve("data"))) {
+    try (StoreFixture fixture = new StoreFixture(temp.resolve("data"))) {
       List<Command> first = List.of(register("ann"), register("bob"), longMessage());
-      assertEquals(applyToModel(first), bench.write(first));
-      long pages = bench.store.main.number("PRAGMA page_count");
-      bench.store.main.number("PRAGMA max_page_count=" + (pages + 20));
+      assertEquals(applyToModel(first), fixture.write(first));
+      long pages = fixture.store.main.number("PRAGMA page_count");
+      fixture.store.main.number("PRAGMA max_page_count=" + (pages + 20));
 
       List<Command> waiting = new ArrayList<>();
       for (int i = 0; i < 20; i++) {
         List<Command> batch = List.of(longMessage(), longMessage());
         waiting.addAll(batch);
         try {
-          bench.write(batch);
+          fixture.write(batch);
           applyToModel(waiting);
           waiting.clear();
         } catch (DiskFullException e) {
-          bench.rollback();
+          fixture.rollback();
         }
-        assertEquals(bench.appended(), bench.store.lastIndex());
-        check(bench);
+        assertEquals(fixture.appended(), fixture.store.lastIndex());
+        check(fixture);
       }
       assertTrue(waiting.size() > 10 && waiting.size() < 40, waiting.size() + " wait");
 
-      bench.store.main.number("PRAGMA max_page_count=1000000");
-      assertEquals(applyToModel(waiting), bench.write(List.of()));
-      check(bench);
-      bench.reopen();
-      check(bench);
+      fixture.store.main.number("PRAGMA max_page_count=1000000");
+      assertEquals(applyToModel(waiting), fixture.write(List.of()));
+      check(fixture);
+      fixture.reopen();
+      check(fixture);
     }
   }
 
-  private void check(StoreBench bench) {
+  private void check(StoreFixture fixture) {
     ConversationId talk = ConversationId.direct(1, 2);
-    assertEquals(model.lastId(), bench.store.appliedIndex());
-    assertEquals(model.lastId(), bench.reads().appliedId());
-    assertEquals(model.state().lastSeq(talk), bench.store.chat().lastSeq(talk));
+    assertEquals(model.lastId(), fixture.store.appliedIndex());
+    assertEquals(model.lastId(), fixture.reads().appliedId());
+    assertEquals(model.state().lastSeq(talk), fixture.store.chat().lastSeq(talk));
     assertEquals(
-        model.history(1, talk, NONE, NONE, 200), bench.reads().history(1, talk, NONE, NONE, 200));
-    assertEquals(model.unreadOf(2), bench.reads().unread(2));
+        model.history(1, talk, NONE, NONE, 200), fixture.reads().history(1, talk, NONE, NONE, 200));
+    assertEquals(model.unreadOf(2), fixture.reads().unread(2));
   }
 }

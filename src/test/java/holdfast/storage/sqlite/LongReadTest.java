@@ -33,7 +33,7 @@ final class LongReadTest {
     writer.run(
         "CREATE TABLE numbers AS WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d) SELECT i FROM n"
             .formatted(ROWS));
-    reader = Sqlite.openToRead(file, CACHE_KIB);
+    reader = Sqlite.openQueryOnly(file, CACHE_KIB);
   }
 
   @AfterEach

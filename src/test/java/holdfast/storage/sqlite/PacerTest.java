@@ -28,7 +28,7 @@ final class PacerTest {
     commits++;
     assertEquals(FACTOR * STEP_NANOS, pauseAfter(STEP_NANOS));
     assertEquals(FACTOR * STEP_NANOS, pauseAfter(STEP_NANOS));
-    nowNanos += Pacer.QUIET_NANOS;
+    nowNanos += Pacer.IDLE_NANOS;
     assertEquals(0, pauseAfter(STEP_NANOS));
   }
 
@@ -45,7 +45,7 @@ final class PacerTest {
   void itNoticesACommitOfAnotherConnectionAndAnInterrupt(@TempDir Path folder) {
     Path file = folder.resolve("paced.db");
     try (Sqlite writer = Sqlite.open(file, 64, "journal_mode=WAL");
-        Sqlite reader = Sqlite.openToRead(file, 64)) {
+        Sqlite reader = Sqlite.openQueryOnly(file, 64)) {
       Pacer real = new Pacer(reader, FACTOR);
       long begun = System.nanoTime();
       assertEquals(0, real.pauseNanos(begun, begun + STEP_NANOS));

@@ -13,8 +13,8 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.SnapshotPart;
-import holdfast.storage.SnapshotCourier;
-import holdfast.storage.StoreBench;
+import holdfast.storage.SnapshotTransfer;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ConversationReads.Ended;
 import holdfast.storage.index.ConversationIndex;
@@ -35,20 +35,20 @@ final class PurgedSpaceTest {
   private static final int SLICE = 200;
 
   @TempDir Path temp;
-  private StoreBench bench;
+  private StoreFixture fixture;
   private long time = 1_000;
   private int requests;
 
   @BeforeEach
   void open() {
-    bench = new StoreBench(temp.resolve("data"), new StoreSettings(400, 10, 0));
+    fixture = new StoreFixture(temp.resolve("data"), new StoreSettings(400, 10, 0));
     RequestKey key = new RequestKey(0, Optional.of("alice"), "r", Digest.of(new byte[0]));
-    bench.write(TestCommands.register(time, key, "hash"));
+    fixture.write(TestCommands.register(time, key, "hash"));
   }
 
   @AfterEach
   void close() {
-    bench.close();
+    fixture.close();
   }
 
   private RequestKey request(Optional<Long> since) {
@@ -64,7 +64,7 @@ final class PurgedSpaceTest {
   /// Fills a room and closes it. Returns the id of its last message.
   private long closedRoom(String name) {
     long room =
-        bench
+        fixture
             .write(new Command.CreateRoom(time, request(Optional.empty()), name, "", false))
             .outcome()
             .id();
@@ -73,24 +73,24 @@ final class PurgedSpaceTest {
       commands.add(send(ConversationId.room(room), Optional.empty()));
     }
     commands.add(TestCommands.leaveRoom(time, request(Optional.empty()), room));
-    return bench.write(commands).getLast().outcome().id() - 1;
+    return fixture.write(commands).getLast().outcome().id() - 1;
   }
 
   private void purge() {
-    time += StoreBench.LIMITS.requestAgeMs() + 1;
-    for (Ended ended : bench.reads().ended(Ended.NONE, time, 100)) {
+    time += StoreFixture.LIMITS.requestAgeMs() + 1;
+    for (Ended ended : fixture.reads().ended(Ended.NONE, time, 100)) {
       for (ConversationId conversation : ended.conversations()) {
-        List<Long> slice = bench.reads().oldest(conversation, SLICE);
+        List<Long> slice = fixture.reads().oldest(conversation, SLICE);
         while (!slice.isEmpty()) {
-          bench.write(new Command.Purge(time, conversation, slice));
-          slice = bench.reads().oldest(conversation, SLICE);
+          fixture.write(new Command.Purge(time, conversation, slice));
+          slice = fixture.reads().oldest(conversation, SLICE);
         }
       }
     }
   }
 
   private static long number(Path file, String query) {
-    try (Sqlite sqlite = Sqlite.openToRead(file, 100)) {
+    try (Sqlite sqlite = Sqlite.openQueryOnly(file, 100)) {
       return sqlite.number(query);
     }
   }
@@ -100,9 +100,9 @@ final class PurgedSpaceTest {
   }
 
   private void awaitIndexed() {
-    bench.reopen();
+    fixture.reopen();
     Path index = temp.resolve("data/search.db");
-    await().until(() -> number(index, "SELECT id FROM searched") >= bench.store.appliedId());
+    await().until(() -> number(index, "SELECT id FROM searched") >= fixture.store.appliedId());
   }
 
   @Test
@@ -120,15 +120,15 @@ final class PurgedSpaceTest {
         0, number(index, "SELECT count(*) FROM message_words WHERE message_words MATCH 'squid'"));
     assertTrue(inMain("SELECT count(*) FROM message_index") <= 1);
     closedRoom("#two");
-    assertEquals(List.of(), bench.store.check().run(bench.store.appliedIndex()).faults());
+    assertEquals(List.of(), fixture.store.check().run(fixture.store.appliedIndex()).faults());
     // A rebuilt index contains only the remaining messages.
     purge();
-    bench.store.close();
+    fixture.store.close();
     try (Sqlite main = Sqlite.open(temp.resolve("data/holdfast.db"), 100)) {
       ConversationIndex.build(main, () -> {});
     }
-    bench.reopen();
-    assertEquals(List.of(), bench.reads().oldest(ConversationId.room(2), SLICE));
+    fixture.reopen();
+    assertEquals(List.of(), fixture.reads().oldest(ConversationId.room(2), SLICE));
   }
 
   /// Whether a request was forgotten is derived from the rows, and all servers must agree on it.
@@ -140,9 +140,9 @@ final class PurgedSpaceTest {
     for (int i = 0; i < 2; i++) {
       Outcome.Rejected refused =
           assertInstanceOf(
-              Outcome.Rejected.class, bench.write(send(notes, Optional.of(last - 1))).outcome());
+              Outcome.Rejected.class, fixture.write(send(notes, Optional.of(last - 1))).outcome());
       assertEquals(RejectionCode.FORGOTTEN, refused.code());
-      bench.reopen();
+      fixture.reopen();
     }
   }
 
@@ -150,7 +150,7 @@ final class PurgedSpaceTest {
   void aSnapshotInProgressDropsThePurgedMessagesToo() throws Exception {
     closedRoom("#one");
     List<SnapshotPart> parts = new ArrayList<>();
-    try (SnapshotStore.Source source = bench.store.snapshots().source(1, false)) {
+    try (SnapshotStore.Source source = fixture.store.snapshots().source(1, false)) {
       parts.add(source.next("", true, 10_000).orElseThrow());
       purge();
       while (!parts.getLast().last()) {
@@ -158,8 +158,8 @@ final class PurgedSpaceTest {
       }
     }
     Path other = temp.resolve("other");
-    try (StoreBench receiver = new StoreBench(other)) {
-      SnapshotCourier.receive(receiver.store, parts);
+    try (StoreFixture receiver = new StoreFixture(other)) {
+      SnapshotTransfer.receive(receiver.store, parts);
       receiver.reopen();
       assertEquals(0, number(other.resolve("holdfast.db"), "SELECT count(*) FROM message"));
       assertTrue(number(other.resolve("holdfast.db"), "SELECT count(*) FROM room") > 0);

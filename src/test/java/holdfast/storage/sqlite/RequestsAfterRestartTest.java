@@ -6,7 +6,7 @@ import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.model.RequestKey;
 import holdfast.storage.RandomChat;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
 import holdfast.util.Cases;
@@ -35,14 +35,14 @@ final class RequestsAfterRestartTest {
       RandomChat chat = new RandomChat(random, model);
       keys.clear();
       StoreSettings settings = new StoreSettings(40, 10, 0);
-      try (StoreBench bench = new StoreBench(temp.resolve("seed" + seed), settings)) {
+      try (StoreFixture fixture = new StoreFixture(temp.resolve("seed" + seed), settings)) {
         for (int start = 1; start <= STARTS; start++) {
-          write(bench, model, chat, 40 + random.nextInt(200), random);
-          bench.reopen();
+          write(fixture, model, chat, 40 + random.nextInt(200), random);
+          fixture.reopen();
           for (RequestKey key : keys) {
             assertEquals(
                 model.findEarlier(key),
-                bench.remembered(key),
+                fixture.remembered(key),
                 "seed %d, start %d, %s".formatted(seed, start, key));
           }
         }
@@ -51,11 +51,15 @@ final class RequestsAfterRestartTest {
   }
 
   private void write(
-      StoreBench bench, ChatModel model, RandomChat chat, int commands, RandomGenerator random) {
+      StoreFixture fixture,
+      ChatModel model,
+      RandomChat chat,
+      int commands,
+      RandomGenerator random) {
     long end = model.lastId() + commands;
     while (model.lastId() < end) {
       if (random.nextInt(10) == 0) {
-        bench.applyAndRollBack(List.of(chat.next(), chat.next(), chat.next()));
+        fixture.applyAndRollBack(List.of(chat.next(), chat.next(), chat.next()));
       }
       List<Command> batch = new ArrayList<>();
       List<ApplyResult> expected = new ArrayList<>();
@@ -67,7 +71,7 @@ final class RequestsAfterRestartTest {
         batch.add(command);
         expected.add(model.apply(command));
       }
-      assertEquals(expected, bench.write(batch));
+      assertEquals(expected, fixture.write(batch));
     }
   }
 }

@@ -14,7 +14,7 @@ import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.replication.log.Timeline;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.index.SearchIndexer;
 import holdfast.storage.index.SearchTerms;
@@ -39,22 +39,22 @@ final class SearchTest {
   private static final ConversationId TALK = ConversationId.direct(ALICE, BOB);
 
   @TempDir Path temp;
-  private StoreBench bench;
+  private StoreFixture fixture;
   private long time = 1_000;
   private int requests;
 
   @BeforeEach
   void open() {
-    bench = new StoreBench(temp.resolve("data"));
+    fixture = new StoreFixture(temp.resolve("data"));
     for (String name : List.of("alice", "bob", "carol")) {
       RequestKey key = new RequestKey(0, Optional.of(name), "r", Digest.of(new byte[0]));
-      bench.write(TestCommands.register(time, key, "hash"));
+      fixture.write(TestCommands.register(time, key, "hash"));
     }
   }
 
   @AfterEach
   void close() {
-    bench.close();
+    fixture.close();
   }
 
   private RequestKey request(long account) {
@@ -63,23 +63,23 @@ final class SearchTest {
   }
 
   private long send(ConversationId conversation, String text) {
-    return bench
+    return fixture
         .write(TestCommands.send(++time, request(ALICE), conversation, text, Optional.empty()))
         .outcome()
         .id();
   }
 
   private void edit(long message, String text) {
-    bench.write(new Command.Edit(++time, request(ALICE), TALK, message, text));
+    fixture.write(new Command.Edit(++time, request(ALICE), TALK, message, text));
   }
 
   private void delete(long message) {
-    bench.write(TestCommands.delete(++time, request(ALICE), TALK, List.of(message), false));
+    fixture.write(TestCommands.delete(++time, request(ALICE), TALK, List.of(message), false));
   }
 
   private SearchPage search(long account, String query, long before, int limit) {
     SearchQuery parsed = SearchQuery.parse(query).orElseThrow();
-    return bench.reads().search(account, parsed, Optional.empty(), before, limit);
+    return fixture.reads().search(account, parsed, Optional.empty(), before, limit);
   }
 
   /// Returns all matching messages, read page by page.
@@ -96,9 +96,9 @@ final class SearchTest {
 
   /// Waits until all applied messages are indexed. The indexer runs a step as soon as it starts.
   private void awaitIndexed() {
-    bench.reopen();
-    try (Sqlite index = Sqlite.openToRead(temp.resolve("data/search.db"), 100)) {
-      await().until(() -> index.number("SELECT id FROM searched") >= bench.store.appliedId());
+    fixture.reopen();
+    try (Sqlite index = Sqlite.openQueryOnly(temp.resolve("data/search.db"), 100)) {
+      await().until(() -> index.number("SELECT id FROM searched") >= fixture.store.appliedId());
     }
   }
 
@@ -110,14 +110,14 @@ final class SearchTest {
     long second = send(TALK, "octopus again");
     assertEquals(List.of(second, first), found(BOB, "octo*"));
     assertEquals(List.of(first), found(BOB, "\"an octopus\""));
-    bench.reopen();
+    fixture.reopen();
     assertEquals(List.of(second, first), found(ALICE, "octopus"));
   }
 
   @Test
   void aSearchSkipsTheIdsBetweenTwoTimelines() {
     long old = send(TALK, "an octopus");
-    bench.term = new Timeline(1, 0).firstTerm();
+    fixture.term = new Timeline(1, 0).firstTerm();
     send(TALK, "after a restore");
     awaitIndexed();
     // However slow the machine, a page covers one range of ids.
@@ -151,7 +151,7 @@ final class SearchTest {
     awaitIndexed();
     assertEquals(List.of(), found(BOB, "squid"));
     assertEquals(List.of(one), found(BOB, "octopus"));
-    try (Sqlite index = Sqlite.openToRead(temp.resolve("data/search.db"), 100)) {
+    try (Sqlite index = Sqlite.openQueryOnly(temp.resolve("data/search.db"), 100)) {
       assertEquals(
           0, index.number("SELECT count(*) FROM message_words WHERE message_words MATCH 'squid'"));
     }
@@ -174,7 +174,7 @@ final class SearchTest {
     }
     int changes = edited.size();
     awaitIndexed();
-    try (Sqlite index = Sqlite.openToRead(temp.resolve("data/search.db"), 100)) {
+    try (Sqlite index = Sqlite.openQueryOnly(temp.resolve("data/search.db"), 100)) {
       String count = "SELECT count(*) FROM message_words WHERE message_words MATCH '%s'";
       assertEquals(
           sent.size() - 2 * changes, index.number(count.formatted("squid")), "squids in the index");
@@ -191,9 +191,9 @@ final class SearchTest {
       ids.addFirst(send(TALK, "word number " + i));
     }
     awaitIndexed();
-    bench.store.close();
+    fixture.store.close();
     Files.delete(temp.resolve("data/search.db"));
-    bench.reopen();
+    fixture.reopen();
     assertEquals(ids, found(BOB, "number"));
     awaitIndexed();
     assertEquals(ids, found(BOB, "number"));
@@ -203,14 +203,14 @@ final class SearchTest {
   void anIndexOfAnotherVersionIsRebuilt() {
     long street = send(TALK, "in der Straße");
     awaitIndexed();
-    bench.store.close();
+    fixture.store.close();
     try (Sqlite index = Sqlite.open(temp.resolve("data/search.db"), 100)) {
       index.run(
           "INSERT OR REPLACE INTO message_words(rowid, words) VALUES (%d, 'in der straße _a1 _a2')"
               .formatted(street));
       index.run("PRAGMA user_version=4");
     }
-    bench.reopen();
+    fixture.reopen();
     assertEquals(List.of(street), found(BOB, "STRASSE"));
     awaitIndexed();
     assertEquals(List.of(street), found(BOB, "STRASSE"));
@@ -220,14 +220,14 @@ final class SearchTest {
   void anIndexAheadOfTheMessagesIsCorrected() {
     long first = send(TALK, "an octopus");
     awaitIndexed();
-    bench.store.close();
+    fixture.store.close();
     try (Sqlite index = Sqlite.open(temp.resolve("data/search.db"), 100)) {
       index.run("UPDATE searched SET id = 1000");
       index.run(
           "INSERT INTO message_words(rowid, words) VALUES (%d, 'squid _a1 _a2')"
               .formatted(first + 1));
     }
-    bench.reopen();
+    fixture.reopen();
     long second = send(TALK, "octopus again");
     assertEquals(first + 1, second);
     assertEquals(List.of(second, first), found(BOB, "octopus"));
@@ -270,13 +270,13 @@ final class SearchTest {
 
   /// Creates a room with alice in it, bypassing the lower limits of these tests.
   private long room(String name) {
-    bench.store.begin();
-    bench.appendCommands(List.of(new Command.Noop()));
-    long id = bench.appended();
-    bench.applyUpTo(id);
-    bench.store.chat().addRoom(new Room(id, name, "", false, false));
-    bench.store.chat().addMember(new RoomMember(id, ALICE, RoomRole.OWNER, id));
-    bench.store.commit();
+    fixture.store.begin();
+    fixture.appendCommands(List.of(new Command.Noop()));
+    long id = fixture.appended();
+    fixture.applyUpTo(id);
+    fixture.store.chat().addRoom(new Room(id, name, "", false, false));
+    fixture.store.chat().addMember(new RoomMember(id, ALICE, RoomRole.OWNER, id));
+    fixture.store.commit();
     return id;
   }
 

@@ -56,7 +56,7 @@ final class SqliteTest {
   void theWriteAheadLogShrinksAfterALongRead() throws IOException {
     Path file = folder.resolve("a.db");
     try (Sqlite writer = Sqlite.open(file, 100, "journal_mode=WAL", "synchronous=OFF");
-        Sqlite reader = Sqlite.openToRead(file, 100)) {
+        Sqlite reader = Sqlite.openQueryOnly(file, 100)) {
       writer.run("CREATE TABLE t(a)");
       reader.run("BEGIN");
       assertEquals(0, reader.number(ROWS));

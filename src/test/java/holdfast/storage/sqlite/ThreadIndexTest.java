@@ -11,7 +11,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.RequestKey;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.chat.ThreadReads;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexCheck;
@@ -40,22 +40,23 @@ final class ThreadIndexTest {
   private static final long BEFORE_FIRST = 4;
 
   @TempDir Path temp;
-  private StoreBench bench;
+  private StoreFixture fixture;
   private int requests;
 
   @BeforeEach
   void open() {
-    bench = new StoreBench(temp.resolve("data"));
+    fixture = new StoreFixture(temp.resolve("data"));
     for (String name : List.of("alice", "bob")) {
-      bench.write(TestCommands.register(1, new RequestKey(0, Optional.of(name), "r", DIGEST), "h"));
+      fixture.write(
+          TestCommands.register(1, new RequestKey(0, Optional.of(name), "r", DIGEST), "h"));
     }
-    bench.write(new Command.CreateRoom(1, request(ALICE), "#room", "", false));
-    bench.write(new Command.JoinRoom(1, request(BOB), ROOM.roomId()));
+    fixture.write(new Command.CreateRoom(1, request(ALICE), "#room", "", false));
+    fixture.write(new Command.JoinRoom(1, request(BOB), ROOM.roomId()));
   }
 
   @AfterEach
   void close() {
-    bench.close();
+    fixture.close();
   }
 
   private RequestKey request(long account) {
@@ -75,7 +76,7 @@ final class ThreadIndexTest {
       commands.add(
           send(1 + random.nextInt(2), random.nextInt(4) == 0 ? 0 : random.nextInt(before + 1)));
     }
-    bench.write(commands);
+    fixture.write(commands);
   }
 
   private static List<String> rows(Sqlite database) {
@@ -85,7 +86,7 @@ final class ThreadIndexTest {
   }
 
   private List<Long> thread(long seq) {
-    return bench
+    return fixture
         .reads()
         .thread(ALICE, ROOM, seq, OptionalLong.empty(), OptionalLong.empty(), 50)
         .orElseThrow()
@@ -105,9 +106,9 @@ final class ThreadIndexTest {
       commands.add(send(ALICE, commands.size() % 2 * 3L));
     }
     commands.add(send(ALICE, 2));
-    bench.write(commands);
-    bench.reopen();
-    Sqlite main = bench.store.main;
+    fixture.write(commands);
+    fixture.reopen();
+    Sqlite main = fixture.store.main;
     ThreadReads threads = new ThreadReads(main, ConversationIndex.open(main, 1_000).rows());
     AtomicInteger asked = new AtomicInteger();
     main.interruptIf(() -> asked.incrementAndGet() < 0);
@@ -119,13 +120,13 @@ final class ThreadIndexTest {
 
     assertEquals(1, main.number("SELECT count(*) FROM reply NOT INDEXED WHERE sender = 2"));
     assertTrue(asked.get() > 0, "a scan is noticed");
-    main.neverInterrupt();
+    main.clearInterruptCondition();
   }
 
   @Test
   void theSchemaUpgradeBuildsTheSameIndexAsWritingDoes() throws Exception {
     writeRandomThreads(300);
-    List<String> written = rows(bench.store.main);
+    List<String> written = rows(fixture.store.main);
     Path copy = copyAsVersion1();
     try (Sqlite old = Sqlite.open(copy, 1_024)) {
       Schema.MAIN.upgrade(old, copy);
@@ -144,7 +145,7 @@ final class ThreadIndexTest {
 
   private Path copyAsVersion1() {
     Path copy = temp.resolve("old.db");
-    bench.store.main.prepare("VACUUM INTO ?").set(1, copy.toString()).update();
+    fixture.store.main.prepare("VACUUM INTO ?").set(1, copy.toString()).update();
     try (Sqlite old = Sqlite.open(copy, 1_024)) {
       old.run("DROP TABLE reply");
       old.run("DROP TABLE message_flag");
@@ -160,11 +161,11 @@ final class ThreadIndexTest {
 
   @Test
   void aCorruptRowPutsNoMessageIntoAThreadAndIsRebuilt() {
-    bench.write(List.of(send(ALICE, 0), send(ALICE, 0), send(BOB, 1), send(BOB, 2)));
-    Sqlite main = bench.store.main;
+    fixture.write(List.of(send(ALICE, 0), send(ALICE, 0), send(BOB, 1), send(BOB, 2)));
+    Sqlite main = fixture.store.main;
     main.run("UPDATE reply SET root_seq = 1 WHERE seq = 4");
     assertEquals(List.of(3L), thread(1));
-    assertTrue(bench.store.indexDamage().fault().isPresent());
+    assertTrue(fixture.store.indexCorruption().fault().isPresent());
     assertFalse(IndexCheck.faults(main).isEmpty());
 
     ConversationIndex.build(main, () -> {});
@@ -182,9 +183,9 @@ final class ThreadIndexTest {
           new Command.Send(
               1, request(ALICE), ROOM, "@bob", Optional.empty(), false, List.of(), toBob));
     }
-    bench.write(commands);
-    assertEquals(max, bench.store.main.number("SELECT count(*) FROM message_flag"));
+    fixture.write(commands);
+    assertEquals(max, fixture.store.main.number("SELECT count(*) FROM message_flag"));
     assertEquals(
-        BEFORE_FIRST + 3, bench.store.main.number("SELECT min(message) FROM message_flag"));
+        BEFORE_FIRST + 3, fixture.store.main.number("SELECT min(message) FROM message_flag"));
   }
 }

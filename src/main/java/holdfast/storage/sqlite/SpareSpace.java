@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 /// The free disk space that a data directory can spare for background jobs: database copies,
 /// incoming snapshots and their indexes. A reserve is kept for the server's log, so that a
 /// background job never makes a client's write fail. Thread-safe.
-public final class SpareRoom {
+public final class SpareSpace {
   /// The free space that background jobs must leave. It covers the write-ahead logs of both
   /// databases, which grow to 32 MiB and more, and the growth of the log between two checks.
   public static final long RESERVE_BYTES = 128L << 20;
@@ -20,7 +20,7 @@ public final class SpareRoom {
   /// Replaced by tests.
   private volatile LongSupplier freeBytes;
 
-  public SpareRoom(Path directory) {
+  public SpareSpace(Path directory) {
     this.directory = directory;
     this.freeBytes = () -> freeBytes(directory);
   }
@@ -28,13 +28,13 @@ public final class SpareRoom {
   /// Returns the free space, or `Long.MAX_VALUE` if it cannot be measured. Avoids
   /// `Files.getFileStore`, which reads the whole mount table on each call.
   private static long freeBytes(Path directory) {
-    File folder = directory.toFile();
-    long usable = folder.getUsableSpace();
-    return usable == 0 && !folder.exists() ? Long.MAX_VALUE : usable;
+    File file = directory.toFile();
+    long usable = file.getUsableSpace();
+    return usable == 0 && !file.exists() ? Long.MAX_VALUE : usable;
   }
 
   /// Replaces the function that measures the free space. For tests.
-  public void measuredBy(LongSupplier bytes) {
+  public void measureWith(LongSupplier bytes) {
     freeBytes = bytes;
   }
 

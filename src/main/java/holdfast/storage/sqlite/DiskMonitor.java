@@ -13,23 +13,23 @@ import java.util.Arrays;
 
 /// Monitors the disk of a data directory: fsync latency and free space. Used only by the replica
 /// thread, unless stated otherwise.
-public final class DiskCondition {
+public final class DiskMonitor {
   /// If a write fails with less free space than this, the disk counts as full.
-  static final long ROOM_MIN_BYTES = 1 << 20;
+  static final long FREE_BYTES_MIN = 1 << 20;
 
   private static final int PROBE_STEP_BYTES = 64 << 10;
 
   /// The number of recent fsync durations that are kept.
-  private static final int REMEMBERED = 5;
+  private static final int SAMPLES = 5;
 
   private final Path directory;
-  private final long[] syncNanos = new long[REMEMBERED];
+  private final long[] syncNanos = new long[SAMPLES];
   private int next;
   private final Histogram syncTimes =
       Latencies.histogram(
           "holdfast_log_sync_seconds", "Time to write log entries to this server's disk");
 
-  public DiskCondition(Path directory) {
+  public DiskMonitor(Path directory) {
     this.directory = directory;
   }
 
@@ -39,7 +39,7 @@ public final class DiskCondition {
     sync.run();
     syncNanos[next] = System.nanoTime() - since;
     syncTimes.observe(Unit.nanosToSeconds(syncNanos[next]));
-    next = (next + 1) % REMEMBERED;
+    next = (next + 1) % SAMPLES;
   }
 
   /// Returns the histogram of the log's fsync durations. Any thread may read it.
@@ -54,14 +54,14 @@ public final class DiskCondition {
   }
 
   /// Returns whether there is enough space to write again after a DiskFullException.
-  public boolean hasRoom() {
-    return hasRoom(directory) && takesMore(directory.resolve("any"));
+  public boolean hasFreeSpace() {
+    return hasFreeSpace(directory) && probeWrite(directory.resolve("any"));
   }
 
   /// Returns whether a trial write next to `file` finds enough space. This detects an exhausted
   /// quota, which the free space does not reflect. Synchronized, because concurrent probes would
   /// take space from each other.
-  static synchronized boolean takesMore(Path file) {
+  static synchronized boolean probeWrite(Path file) {
     Path probe = file.resolveSibling("room-probe");
     try (FileChannel written =
         FileChannel.open(
@@ -70,7 +70,7 @@ public final class DiskCondition {
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE)) {
       ByteBuffer zeros = ByteBuffer.allocate(PROBE_STEP_BYTES);
-      for (long at = 0; at < ROOM_MIN_BYTES; at += zeros.capacity()) {
+      for (long at = 0; at < FREE_BYTES_MIN; at += zeros.capacity()) {
         written.write(zeros.clear(), at);
       }
       return true;
@@ -83,7 +83,7 @@ public final class DiskCondition {
   /// quota can only be recognized by the operating system's error message.
   public static boolean isFull(Path path, IOException failure) {
     String message = String.valueOf(failure.getMessage());
-    return message.contains("No space left") || message.contains("quota") || !hasRoom(path);
+    return message.contains("No space left") || message.contains("quota") || !hasFreeSpace(path);
   }
 
   /// Converts an I/O error on the disk of `path` to a DiskFullException or a DiskFailedException.
@@ -94,9 +94,9 @@ public final class DiskCondition {
         : new DiskFailedException(message, cause);
   }
 
-  private static boolean hasRoom(Path path) {
+  private static boolean hasFreeSpace(Path path) {
     try {
-      return Files.getFileStore(path).getUsableSpace() > ROOM_MIN_BYTES;
+      return Files.getFileStore(path).getUsableSpace() > FREE_BYTES_MIN;
     } catch (IOException e) {
       return true;
     }

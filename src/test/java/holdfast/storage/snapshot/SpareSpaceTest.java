@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.RandomChat;
-import holdfast.storage.SnapshotCourier;
+import holdfast.storage.SnapshotTransfer;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.StoreBench;
+import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFullException;
-import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.wire.CommandCodec;
 import java.io.IOException;
@@ -26,20 +26,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Snapshots never use the disk space that is reserved for the log.
-final class SpareRoomTest {
+final class SpareSpaceTest {
   @TempDir Path temp;
 
-  private StoreBench source() {
-    StoreBench bench = new StoreBench(temp, new StoreSettings(32, 10, 1 << 20));
+  private StoreFixture source() {
+    StoreFixture fixture = new StoreFixture(temp, new StoreSettings(32, 10, 1 << 20));
     RandomChat chat = new RandomChat(new SplittableRandom(11), new ChatModel());
     for (int i = 0; i < 40; i++) {
-      bench.write(Stream.generate(chat::next).limit(100).toList());
+      fixture.write(Stream.generate(chat::next).limit(100).toList());
     }
-    return bench;
+    return fixture;
   }
 
-  private static void leaveRoom(SqliteStore store, long bytes) {
-    store.snapshots().room.measuredBy(() -> SpareRoom.RESERVE_BYTES + bytes);
+  private static void setSpareSpace(SqliteStore store, long bytes) {
+    store.snapshots().space.measureWith(() -> SpareSpace.RESERVE_BYTES + bytes);
   }
 
   private List<String> filesOnTheSide() throws IOException {
@@ -53,10 +53,10 @@ final class SpareRoomTest {
 
   @Test
   void aSnapshotThatWouldTakeTheReserveIsNotReceived() throws Exception {
-    try (StoreBench source = source()) {
+    try (StoreFixture source = source()) {
       Snapshots snapshots = source.store.snapshots();
-      SnapshotPart first = SnapshotCourier.snapshotOf(source.store).getFirst();
-      leaveRoom(source.store, 100_000);
+      SnapshotPart first = SnapshotTransfer.snapshotOf(source.store).getFirst();
+      setSpareSpace(source.store, 100_000);
       DiskFullException full = assertThrows(DiskFullException.class, () -> snapshots.add(first));
       assertTrue(full.getMessage().contains("it needs 1 MiB more"), full::getMessage);
     }
@@ -64,25 +64,25 @@ final class SpareRoomTest {
 
   @Test
   void anIncomingSnapshotIsDeletedWhenSpaceRunsLow() throws Exception {
-    try (StoreBench source = source()) {
+    try (StoreFixture source = source()) {
       Snapshots snapshots = source.store.snapshots();
       snapshots.tableBytes = 1_000;
-      List<SnapshotPart> parts = SnapshotCourier.snapshotOf(source.store);
+      List<SnapshotPart> parts = SnapshotTransfer.snapshotOf(source.store);
       snapshots.add(parts.getFirst());
-      snapshots.yieldRoom();
+      snapshots.releaseSpace();
       assertEquals(parts.getFirst().to(), snapshots.reached());
-      leaveRoom(source.store, -1);
-      assertThrows(DiskFullException.class, snapshots::yieldRoom);
+      setSpareSpace(source.store, -1);
+      assertThrows(DiskFullException.class, snapshots::releaseSpace);
       assertEquals(List.of(), filesOnTheSide());
       assertEquals("", snapshots.reached());
-      snapshots.yieldRoom();
+      snapshots.releaseSpace();
     }
   }
 
   /// A small tail stays in memory.
   @Test
   void aLargeTailIsDeletedWhenSpaceRunsLow() throws Exception {
-    SpareRoom room = new SpareRoom(temp);
+    SpareSpace room = new SpareSpace(temp);
     try (SnapshotTail tail = new SnapshotTail(temp, room)) {
       byte[] chunk = new byte[1 << 20];
       while (!tail.isOnDisk()) {
@@ -96,7 +96,7 @@ final class SpareRoomTest {
       }
       assertEquals(77, tail.chunk(tail.size() - 1)[0]);
       assertEquals(List.of(), filesOnTheSide(), "the file is unlinked");
-      room.measuredBy(() -> SpareRoom.RESERVE_BYTES);
+      room.measureWith(() -> SpareSpace.RESERVE_BYTES);
       assertThrows(DiskFullException.class, () -> tail.add(chunk));
     }
   }
@@ -105,7 +105,7 @@ final class SpareRoomTest {
   @Test
   void startupDeletesLeftoverCopiesFirst() throws Exception {
     source().close();
-    DataDirectory.deleteFolder(temp.resolve(DataDirectory.LOG));
+    DataDirectory.deleteRecursively(temp.resolve(DataDirectory.LOG));
     Files.writeString(temp.resolve("snapshot-tail-7"), "left over");
     CommandCodec codec = new CommandCodec();
     assertThrows(

@@ -10,10 +10,10 @@ import java.util.OptionalLong;
 /// clock change or a reused process id cannot cause a false match.
 ///
 /// @param pid empty if the process holds the lock but has not written its id yet
-public record DirectoryUser(OptionalLong pid) {
+public record LockHolder(OptionalLong pid) {
   /// Returns the process that has locked `directory`, if any. Does not modify it.
-  public static Optional<DirectoryUser> of(Path directory) throws IOException {
-    return Files.isDirectory(directory) ? DataDirectory.user(directory) : Optional.empty();
+  public static Optional<LockHolder> of(Path directory) throws IOException {
+    return Files.isDirectory(directory) ? DataDirectory.lockHolder(directory) : Optional.empty();
   }
 
   public boolean isProcess(long id) {

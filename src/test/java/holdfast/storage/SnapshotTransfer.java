@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Transfers snapshots between stores, as the servers do.
-public final class SnapshotCourier {
-  private SnapshotCourier() {}
+public final class SnapshotTransfer {
+  private SnapshotTransfer() {}
 
   /// Returns all parts of a snapshot of the current state, without the log.
   public static List<SnapshotPart> snapshotOf(SqliteStore store) {
@@ -50,7 +50,7 @@ public final class SnapshotCourier {
     start.accept(done);
     if (Files.exists(done.resolve("rescued.db"))) {
       // The record of the move is deleted only by a startup that gets further.
-      try (Sqlite main = Sqlite.openUntouched(done.resolve("holdfast.db"), 100);
+      try (Sqlite main = Sqlite.openReadOnly(done.resolve("holdfast.db"), 100);
           Sqlite rescued = Sqlite.open(done.resolve("rescued.db"), 100)) {
         rescued.run(
             "INSERT INTO move VALUES (%d)".formatted(main.number("SELECT applied_id FROM state")));
@@ -59,7 +59,7 @@ public final class SnapshotCourier {
     for (String name :
         List.of("rescued.db", "log", "snapshot.installed", "holdfast.db").subList(0, steps)) {
       if (Files.exists(done.resolve(name))) {
-        DataDirectory.deleteFolder(directory.resolve(name));
+        DataDirectory.deleteRecursively(directory.resolve(name));
         Files.move(done.resolve(name), directory.resolve(name));
       }
     }

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 /// Reads as much as SQLite can from the tables of a corrupt database. It works on a scratch copy,
 /// in which it rewrites the header and the schema, and removes the SQL indexes. All of these can be
 /// derived.
-final class DamagedFile implements AutoCloseable {
+final class CorruptDatabase implements AutoCloseable {
   // The database header: sqlite.org/fileformat.html, §1.3.
   private static final byte[] FORMAT =
       "SQLite format 3\0\020\0\2\2\0@  ".getBytes(StandardCharsets.US_ASCII);
@@ -35,7 +35,7 @@ final class DamagedFile implements AutoCloseable {
   /// A range of keys in which rows could not be read.
   record Gap(long from, long to) {}
 
-  private DamagedFile(Sqlite sqlite, Sqlite model) {
+  private CorruptDatabase(Sqlite sqlite, Sqlite model) {
     this.sqlite = sqlite;
     this.model = model;
   }
@@ -44,20 +44,20 @@ final class DamagedFile implements AutoCloseable {
   ///
   /// @param model a database with the tables that `source` should have
   /// @throws DiskFailedException if SQLite cannot open even the repaired copy
-  static DamagedFile open(Path source, Path scratch, Sqlite model) throws IOException {
+  static CorruptDatabase open(Path source, Path scratch, Sqlite model) throws IOException {
     try {
       DataDirectory.delete(scratch);
       SnapshotFiles.copyDatabase(source, scratch);
       repairHeader(scratch);
-      try (Sqlite copy = Sqlite.openDamaged(scratch)) {
+      try (Sqlite copy = Sqlite.openCorrupt(scratch)) {
         repairSchema(copy, Schema.definitions(model));
       } catch (DiskFailedException e) {
-        if (e.damagedFile().isEmpty()) {
+        if (e.corruptFile().isEmpty()) {
           throw e;
         }
         replaceSchema(scratch, model);
       }
-      return new DamagedFile(Sqlite.openDamaged(scratch), model);
+      return new CorruptDatabase(Sqlite.openCorrupt(scratch), model);
     } catch (IOException | RuntimeException e) {
       DataDirectory.delete(scratch);
       throw e;
@@ -86,7 +86,7 @@ final class DamagedFile implements AutoCloseable {
       firstPage.seek(HEADER_BYTES);
       firstPage.write(EMPTY_LEAF);
     }
-    try (Sqlite copy = Sqlite.openDamaged(file)) {
+    try (Sqlite copy = Sqlite.openCorrupt(file)) {
       model
           .query(
               "SELECT name, rootpage, replace(sql, ' UNIQUE', '') FROM sqlite_master WHERE type = 'table'")
@@ -123,7 +123,7 @@ final class DamagedFile implements AutoCloseable {
 
   /// Returns whether SQLite finds the pages of a table well-formed. If not, a scan may silently
   /// skip rows.
-  boolean isSound(String table) {
+  boolean isWellFormed(String table) {
     try {
       return sqlite
           .query("SELECT * FROM pragma_quick_check(?)")
@@ -220,7 +220,7 @@ final class DamagedFile implements AutoCloseable {
         return true;
       } catch (DiskFailedException e) {
         // SQLite does not report a table that is missing from the schema as corruption.
-        if (e.damagedFile().isEmpty() && !e.getMessage().contains("no such table")) {
+        if (e.corruptFile().isEmpty() && !e.getMessage().contains("no such table")) {
           throw e;
         }
         return false;

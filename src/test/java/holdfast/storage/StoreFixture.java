@@ -26,7 +26,7 @@ import java.util.Optional;
 /// A test fixture: a store in its own directory with a chat machine, driven as the replica loop
 /// would drive it. Log entries contain only placeholder text; this class keeps the real commands in
 /// memory to apply them.
-public final class StoreBench implements AutoCloseable {
+public final class StoreFixture implements AutoCloseable {
   public static final ChatLimits LIMITS = new ChatLimits(50_000, 300, 6, 4, 2, 2, 2, 3);
   public static final long TERM = 3;
 
@@ -62,14 +62,14 @@ public final class StoreBench implements AutoCloseable {
   /// The term of subsequent commands.
   public long term = TERM;
 
-  public StoreBench(Path directory, StoreSettings settings) {
+  public StoreFixture(Path directory, StoreSettings settings) {
     this.directory = directory;
     this.settings = settings;
     store = open(directory, settings);
     machine = new ChatMachine(store.chat(), LIMITS);
   }
 
-  public StoreBench(Path directory) {
+  public StoreFixture(Path directory) {
     this(directory, StoreSettings.defaults());
   }
 

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /// Records that an index of a database is unreadable, or disagrees with the rows. Either side may
 /// be the corrupt one, so the indexes are rebuilt only after other servers have confirmed the rows.
 /// Two empty marker files next to the database tell the next startup what to do. Thread-safe.
-public final class IndexDamage {
+public final class IndexCorruption {
   /// The suffix of the marker that makes the next startup check the whole database, regardless of
   /// its size.
   private static final String SUSPECTED = "-suspected";
@@ -20,20 +20,20 @@ public final class IndexDamage {
   /// The suffix of the marker that makes the next startup rebuild all indexes.
   private static final String REINDEX = "-reindex";
 
-  private static final Logger log = LoggerFactory.getLogger(IndexDamage.class);
+  private static final Logger log = LoggerFactory.getLogger(IndexCorruption.class);
 
   private final Path database;
-  private final AtomicReference<String> first = new AtomicReference<>();
+  private final AtomicReference<String> firstFault = new AtomicReference<>();
 
-  public IndexDamage(Path database) {
+  public IndexCorruption(Path database) {
     this.database = database;
   }
 
   /// Records a fault. Only the first one is logged and kept.
   public void report(String fault) {
-    if (first.compareAndSet(null, fault)) {
+    if (firstFault.compareAndSet(null, fault)) {
       log.warn("{} is corrupt: {}", database, fault);
-      mark(SUSPECTED);
+      writeMarker(SUSPECTED);
     }
   }
 
@@ -49,34 +49,34 @@ public final class IndexDamage {
 
   /// Returns the first fault that was reported since startup.
   public Optional<String> fault() {
-    return Optional.ofNullable(first.get());
+    return Optional.ofNullable(firstFault.get());
   }
 
   /// Returns whether a fault was reported, possibly before the last restart.
   public boolean isSuspected() {
-    return Files.exists(DataDirectory.besides(database, SUSPECTED));
+    return Files.exists(DataDirectory.withSuffix(database, SUSPECTED));
   }
 
   /// Schedules a rebuild of all indexes for the next startup. Returns false if the marker cannot be
   /// written.
   public boolean reindexAtNextStart() {
-    return mark(REINDEX);
+    return writeMarker(REINDEX);
   }
 
   /// Returns whether other servers have confirmed the rows, and the indexes have yet to be rebuilt.
   public boolean isReindexDue() {
-    return Files.exists(DataDirectory.besides(database, REINDEX));
+    return Files.exists(DataDirectory.withSuffix(database, REINDEX));
   }
 
   /// Deletes the marker files, after startup has acted on them.
-  public void clearMarks() throws IOException {
-    Files.deleteIfExists(DataDirectory.besides(database, REINDEX));
-    Files.deleteIfExists(DataDirectory.besides(database, SUSPECTED));
+  public void deleteMarkers() throws IOException {
+    Files.deleteIfExists(DataDirectory.withSuffix(database, REINDEX));
+    Files.deleteIfExists(DataDirectory.withSuffix(database, SUSPECTED));
   }
 
-  private boolean mark(String suffix) {
+  private boolean writeMarker(String suffix) {
     try {
-      DataDirectory.create(DataDirectory.besides(database, suffix));
+      DataDirectory.create(DataDirectory.withSuffix(database, suffix));
       return true;
     } catch (IOException e) {
       log.warn("cannot write {}{}: {}", database, suffix, e.getMessage());
