@@ -347,7 +347,7 @@ final class SetupScriptTest {
     Result result = run("status");
     assertEquals(1, result.status());
     assertTrue(result.out().contains("broken"), result.out());
-    assertTrue(result.out().endsWith("the build failed (the build failed)\n"), result.out());
+    assertTrue(result.out().endsWith("the build failed (see the output above)\n"), result.out());
   }
 
   /// Returns a PATH with the tools that the scripts need, and no Maven.
