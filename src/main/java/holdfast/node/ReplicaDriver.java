@@ -250,7 +250,7 @@ public final class ReplicaDriver {
     founding.order(result);
   }
 
-  /// Ends the doubt after a damaged log record; see `Replica.isInDoubt`.
+  /// Ends the doubt after a damaged log record; see `Replica.mayHaveLostEntries`.
   public void acceptLoss() {
     events.add(new Event.LossAccepted());
   }

@@ -12,7 +12,7 @@ final class ElectionTimer {
   private long now;
   private long deadline;
   private int attempts;
-  private IntSupplier headStart = () -> 0;
+  private IntSupplier preferenceDelay = () -> 0;
 
   ElectionTimer(ReplicaSettings settings, ElectionTimeout timeout, RandomGenerator random) {
     this.settings = settings;
@@ -24,7 +24,7 @@ final class ElectionTimer {
   /// Sets an extra delay for all future deadlines, which lets preferred servers start their
   /// elections first.
   void setPreferenceDelay(IntSupplier ticks) {
-    headStart = ticks;
+    preferenceDelay = ticks;
   }
 
   ElectionTimeout timeout() {
@@ -51,19 +51,19 @@ final class ElectionTimer {
   /// Restarts the timer with a full election timeout.
   void restart() {
     int spread = timeout.max() - timeout.min() + 1;
-    deadline = now + timeout.min() + random.nextInt(spread) + headStart();
+    deadline = now + timeout.min() + random.nextInt(spread) + extraDelay();
   }
 
   /// Restarts the timer with `ticks` plus a short random delay. Used when the primary is known to
   /// be gone. The range of the delay doubles with every failed election, up to the election
   /// timeout.
   void restartSoonAfter(int ticks) {
-    deadline = now + ticks + shortDelay() + headStart();
+    deadline = now + ticks + shortDelay() + extraDelay();
   }
 
   /// Moves the deadline forward to a short random delay from now, as in [#restartSoonAfter].
   void shorten() {
-    deadline = Math.min(deadline, now + shortDelay() + headStart());
+    deadline = Math.min(deadline, now + shortDelay() + extraDelay());
   }
 
   /// Postpones the deadline after granting a pre-vote, so that the candidate can finish its
@@ -73,8 +73,8 @@ final class ElectionTimer {
     deadline = Math.max(deadline, now + trip + trip / 2);
   }
 
-  private int headStart() {
-    return headStart.getAsInt() + timeout.rankDelayTicks();
+  private int extraDelay() {
+    return preferenceDelay.getAsInt() + timeout.rankDelayTicks();
   }
 
   private int shortDelay() {

@@ -398,7 +398,7 @@ final class Primary implements RoleState {
     if (!alone) {
       beginRound();
     }
-    reads.assigned(members.latestRound(), log.commitIndex());
+    reads.assign(members.latestRound(), log.commitIndex());
     if (alone) {
       confirmReads();
     }

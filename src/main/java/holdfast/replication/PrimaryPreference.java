@@ -12,7 +12,7 @@ import java.util.Set;
 public record PrimaryPreference(boolean lowest, List<ServerId> order) {
   /// The maximum number of preferred servers a candidate waits for. Electing a primary quickly
   /// matters more than electing the preferred one.
-  private static final int HEAD_STARTS_MAX = 3;
+  private static final int PREFERRED_MAX = 3;
 
   /// No preference.
   public static final PrimaryPreference NONE = new PrimaryPreference(false, List.of());
@@ -22,11 +22,11 @@ public record PrimaryPreference(boolean lowest, List<ServerId> order) {
   }
 
   /// Returns how many of `voters` are preferred to `self` and not known to have died, at most
-  /// `HEAD_STARTS_MAX`.
+  /// `PREFERRED_MAX`.
   int preferredTo(ServerId self, List<ServerId> voters, Set<ServerId> dead) {
     long preferred =
         voters.stream().filter(voter -> prefers(voter, self) && !dead.contains(voter)).count();
-    return (int) Math.min(preferred, HEAD_STARTS_MAX);
+    return (int) Math.min(preferred, PREFERRED_MAX);
   }
 
   public boolean prefers(ServerId one, ServerId other) {

@@ -194,7 +194,7 @@ final class ProgressTracker {
 
   // ---- snapshots
 
-  /// See `Replica.lacking`.
+  /// See `Replica.membersNeedingSnapshot`.
   List<ServerId> membersNeedingSnapshot() {
     List<ServerId> members = new ArrayList<>();
     others.forEach((peer, progress) -> {
@@ -206,7 +206,7 @@ final class ProgressTracker {
     return members;
   }
 
-  /// See `Replica.strayed`.
+  /// See `Replica.isOnLowerTimeline`.
   boolean isOnLowerTimeline(ServerId peer) {
     return hasAppliedTimelineStart()
         && progress(peer).map(Progress::isOnLowerTimeline).orElse(false);

@@ -38,7 +38,7 @@ final class ReadIndexes {
 
   /// Assigns the new reads to `round`, which begins now. `index` is the commit index that they must
   /// see.
-  void assigned(long round, long index) {
+  void assign(long round, long index) {
     assigned.addLast(new Group(round, index, List.copyOf(unassigned)));
     unassigned.clear();
   }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class ProcessEnd implements Runnable {
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(1);
   private static final int FAILED = 1;
-  private static final int RESTART_USELESS = 4;
+  private static final int FAILED_PERMANENTLY = 4;
 
   private final Thread thread;
   private final Throwable failure;
@@ -72,7 +72,7 @@ public final class ProcessEnd implements Runnable {
     } catch (InterruptedException e) {
       thread.interrupt();
     } finally {
-      Runtime.getRuntime().halt(remedy(failure).isPresent() ? RESTART_USELESS : FAILED);
+      Runtime.getRuntime().halt(remedy(failure).isPresent() ? FAILED_PERMANENTLY : FAILED);
     }
   }
 

@@ -104,7 +104,7 @@ public sealed interface Condition {
     }
   }
 
-  /// See `Replica.isInDoubt`.
+  /// See `Replica.mayHaveLostEntries`.
   record LogInDoubt(ServerId server) implements Condition {
     @Override
     public String text() {
