@@ -45,7 +45,7 @@ final class ClientLoop {
 
   /// If the thread oversleeps by more than this many nanoseconds, the process must have been
   /// suspended.
-  private static final long PAUSE_MIN = Duration.ofMillis(250).toNanos();
+  private static final long SUSPENSION_MIN = Duration.ofMillis(250).toNanos();
 
   /// Maximum sleep in nanoseconds.
   private static final long SLEEP_MAX = Duration.ofSeconds(60).toNanos();
@@ -165,7 +165,7 @@ final class ClientLoop {
     long sleepNanos = untilDue(before, SLEEP_MAX);
     Event event = inbox.poll(sleepNanos, TimeUnit.NANOSECONDS);
     long now = System.nanoTime();
-    if (event == null && now - before - sleepNanos > PAUSE_MIN) {
+    if (event == null && now - before - sleepNanos > SUSPENSION_MIN) {
       resetTimeouts(now);
     }
     for (int handled = 0; event != null; handled++) {

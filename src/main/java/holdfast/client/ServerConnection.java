@@ -41,7 +41,7 @@ final class ServerConnection {
   /// State of a connection, judged by the time since its last frame.
   enum Verdict {
     FINE,
-    /// No frame for some time: send PING.
+    /// No frame has arrived for a while, so PING is due.
     PING,
     /// The server has not responded to PING.
     SILENT,
@@ -73,7 +73,7 @@ final class ServerConnection {
   /// samples are caused by load.
   private long roundTrip;
 
-  /// Time of the last line read. The loop may not have handled it yet.
+  /// When the last line was read. The loop may not have handled it yet.
   private volatile long readAt;
 
   /// Whether the reader is waiting for the listener. If so, silence says nothing about the server.

@@ -46,7 +46,7 @@ final class Handshake {
   /// The response to JOIN lists all members, so it needs a larger limit.
   private static final int JOIN_REPLY_BYTES_MAX = 65_536;
 
-  /// Prefixes of the HMAC input, one for each direction.
+  /// Prefixes of the HMAC input, one for each direction. Their spelling is part of the protocol.
   private static final String DIALER_PREFIX = "dialler";
 
   private static final String ACCEPTOR_PREFIX = "dialled";
@@ -228,16 +228,16 @@ final class Handshake {
     if (!(receive().frame() instanceof HandshakeFrame.Proof proof)) {
       throw unexpected();
     }
-    Optional<byte[]> proven =
+    Optional<byte[]> provenKey =
         settings.keys().proofs().apply(salt).stream()
             .filter(key -> isValidProof(proof, key, DIALER_PREFIX + transcript))
             .findFirst();
-    if (proven.isEmpty()) {
+    if (provenKey.isEmpty()) {
       throw reject(NOT_PROVEN, NOT_PROVEN_REASON);
     }
     send(
         new HandshakeFrame.Proof(
-            proof(proven.get(), ACCEPTOR_PREFIX + transcript), Optional.empty()));
+            proof(provenKey.get(), ACCEPTOR_PREFIX + transcript), Optional.empty()));
     isAuthenticated = true;
     HandshakeCodec.Received last = receive();
     if (last.from() != peer) {

@@ -122,7 +122,7 @@ final class InboundLink {
     }
   }
 
-  /// Makes `read` return soon.
+  /// Closes the socket, which makes `read` return.
   void close() {
     socket.close();
   }

@@ -26,11 +26,11 @@ abstract class ClientFixture {
   final RecordingListener recorded = new RecordingListener();
   private final List<ChatClient> clients = new ArrayList<>();
 
-  static ClientTimeouts timing(Duration replyPatience, Duration pingPatience, Duration repeatFor) {
+  static ClientTimeouts timing(Duration pingAfter, Duration pingTimeout, Duration requestTimeout) {
     return new ClientTimeouts(
-        replyPatience,
-        pingPatience,
-        pingPatience,
+        pingAfter,
+        pingTimeout,
+        pingTimeout,
         Duration.ofSeconds(60),
         Duration.ofSeconds(60),
         Duration.ofSeconds(5),
@@ -40,7 +40,7 @@ abstract class ClientFixture {
         Duration.ofMillis(200),
         Duration.ofSeconds(5),
         Duration.ofSeconds(1),
-        repeatFor);
+        requestTimeout);
   }
 
   @BeforeEach
@@ -87,8 +87,8 @@ abstract class ClientFixture {
   /// Waits for a failure.
   static ChatException failure(CompletableFuture<?> reply) {
     try {
-      Object answer = reply.get(FakeServer.TIMEOUT_SECONDS, TimeUnit.SECONDS);
-      throw new AssertionError("the request succeeded: " + answer);
+      Object payload = reply.get(FakeServer.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      throw new AssertionError("the request succeeded: " + payload);
     } catch (ExecutionException e) {
       return (ChatException) e.getCause();
     } catch (TimeoutException | InterruptedException e) {

@@ -81,11 +81,11 @@ final class DirectClientTest {
         .write(
             ClientCodec.error(
                 Optional.of("2"), ErrorCode.FORBIDDEN, "never", OptionalLong.empty()));
-    ChatException.Rejected refusal =
+    ChatException.Rejected rejection =
         assertThrows(
             ChatException.Rejected.class,
             () -> client.askWithRetries(HELP, OkPayload.HelpText.class, LONG));
-    assertEquals(ErrorCode.FORBIDDEN, refusal.code());
+    assertEquals(ErrorCode.FORBIDDEN, rejection.code());
   }
 
   @Test

@@ -316,16 +316,16 @@ class SessionTest extends ClientFixture {
   @Test
   void rateLimitedRequestIsRetriedAfterTheDelay() {
     ChatClient client = alice(LONG_TIMEOUTS);
-    AtomicInteger refusals = new AtomicInteger();
+    AtomicInteger rejections = new AtomicInteger();
     first.script((peer, request) -> {
-      if (request instanceof ClientRequest.History && refusals.getAndIncrement() == 0) {
+      if (request instanceof ClientRequest.History && rejections.getAndIncrement() == 0) {
         peer.fail(request, ErrorCode.RATE_LIMITED, OptionalLong.of(30));
         return true;
       }
       return false;
     });
     get(client.history("#team", 5));
-    assertEquals(2, refusals.get());
+    assertEquals(2, rejections.get());
   }
 
   @Test
@@ -352,13 +352,13 @@ class SessionTest extends ClientFixture {
   @Test
   void callerBlocksAtLimitOfPendingWrites() {
     ChatClient client = alice(LONG_TIMEOUTS);
-    List<Runnable> answers = new ArrayList<>();
+    List<Runnable> responses = new ArrayList<>();
     first.script((peer, request) -> {
       if (request instanceof ClientRequest.Send) {
-        answers.add(() -> peer.respond(request));
-        if (answers.size() == 1_000) {
+        responses.add(() -> peer.respond(request));
+        if (responses.size() == 1_000) {
           first.script((_, _) -> false);
-          answers.forEach(Runnable::run);
+          responses.forEach(Runnable::run);
         }
         return true;
       }

@@ -49,23 +49,23 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
     try (ServerSocket port = Sockets.server();
         Socket channel = Sockets.connect(port.getLocalPort());
         Socket accepted = port.accept()) {
-      CompletableFuture<List<LineReader.Result>> heard = new CompletableFuture<>();
+      CompletableFuture<List<LineReader.Result>> received = new CompletableFuture<>();
       Thread.ofVirtual()
           .start(() -> {
             try {
-              PeerSocket dialler =
+              PeerSocket dialer =
                   PeerSocket.accepted(accepted, encryption("a secret of his own"), within);
-              LineReader lines = new LineReader(dialler.secured().in(), Handshake.FRAME_BYTES_MAX);
+              LineReader lines = new LineReader(dialer.secured().in(), Handshake.FRAME_BYTES_MAX);
               LineReader.Result hello = lines.read();
-              dialler
+              dialer
                   .secured()
                   .out()
                   .write(
                       HandshakeCodec.encode(
                           2, new HandshakeFrame.Welcome("ab".repeat(32), "cd".repeat(16))));
-              heard.complete(List.of(hello, lines.read()));
+              received.complete(List.of(hello, lines.read()));
             } catch (IOException | HandshakeException e) {
-              heard.completeExceptionally(e);
+              received.completeExceptionally(e);
             }
           });
       PeerIdentity identity = TestIdentities.of(Optional.empty(), "key", "boot");
@@ -78,7 +78,7 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
           assertThrows(HandshakeException.class, () -> handshake.dial(2));
       assertTrue(rejection.getMessage().startsWith("its secret differs"), rejection::getMessage);
       channel.shutdownOutput();
-      assertEquals(new LineReader.End(), heard.get().getLast());
+      assertEquals(new LineReader.End(), received.get().getLast());
     }
   }
 

@@ -363,8 +363,8 @@ class HandshakeTest {
   void aServerDoesNotLinkWithItsOwnId() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "s", "home"));
-      String unanswered = dialFailure(sockets, settings(2, "s", "home"), 2);
-      assertMentions(unanswered, "closed");
+      String dialerFailure = dialFailure(sockets, settings(2, "s", "home"), 2);
+      assertMentions(dialerFailure, "closed");
       assertMentions(failure(accepted), " id", "2");
     }
   }

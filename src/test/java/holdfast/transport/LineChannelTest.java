@@ -127,11 +127,11 @@ final class LineChannelTest {
   @Test
   void blockedHandlerDelaysNoOtherConnection() throws Exception {
     open();
-    say("stop\n");
+    send("stop\n");
     assertEquals("stop", recorder.next());
     dial();
     open();
-    say("my turn\n");
+    send("my turn\n");
     assertEquals("my turn", recorder.next());
   }
 
@@ -139,7 +139,7 @@ final class LineChannelTest {
     return (number + "x".repeat(bytes) + "\n").getBytes(UTF_8);
   }
 
-  private static void sayOn(Socket socket, String text) {
+  private static void sendOn(Socket socket, String text) {
     try {
       socket.getOutputStream().write(text.getBytes(UTF_8));
     } catch (IOException e) {
@@ -147,7 +147,7 @@ final class LineChannelTest {
     }
   }
 
-  private void say(String text) throws IOException {
+  private void send(String text) throws IOException {
     far.getOutputStream().write(text.getBytes(UTF_8));
   }
 
@@ -178,7 +178,7 @@ final class LineChannelTest {
   void linesOfManySizesArriveInOrder() throws Exception {
     open();
     for (int bytes = 1; bytes < LINE_MAX; bytes *= 3) {
-      say("a".repeat(bytes) + "\n");
+      send("a".repeat(bytes) + "\n");
       assertEquals("a".repeat(bytes), recorder.next());
     }
   }
@@ -186,7 +186,7 @@ final class LineChannelTest {
   @Test
   void noLineIsDeliveredWhileTheHandlerBlocks() throws Exception {
     open();
-    say("one\nstop\ntwo\n");
+    send("one\nstop\ntwo\n");
     assertEquals("one", recorder.next());
     assertEquals("stop", recorder.next());
     assertTrue(recorder.events.isEmpty());
@@ -197,7 +197,7 @@ final class LineChannelTest {
   @Test
   void oversizedLineIsReported() throws Exception {
     ClientChannel channel = open();
-    say("x".repeat(LINE_MAX + 2) + "\n");
+    send("x".repeat(LINE_MAX + 2) + "\n");
     assertEquals("TOO LARGE", recorder.next());
     channel.closeAfterFlush("ERROR\n".getBytes(UTF_8), LONG);
     assertArrayEquals("ERROR\n".getBytes(UTF_8), readAll(far));
@@ -206,7 +206,7 @@ final class LineChannelTest {
   @Test
   void endOfInputIsReportedAndResponsesAreStillSent() throws Exception {
     ClientChannel channel = open();
-    say("one\nunfinished");
+    send("one\nunfinished");
     far.shutdownOutput();
     assertEquals("one", recorder.next());
     assertEquals("END", recorder.next());
@@ -229,13 +229,13 @@ final class LineChannelTest {
   @Test
   void handlerBugClosesOnlyItsConnection() throws Exception {
     open();
-    say("bug\n");
+    send("bug\n");
     assertEquals("bug", recorder.next());
     assertEquals("CLOSED", recorder.next());
     assertArrayEquals(new byte[0], readAll(far));
     dial();
     open();
-    say("fine\n");
+    send("fine\n");
     assertEquals("fine", recorder.next());
   }
 
@@ -330,7 +330,7 @@ final class LineChannelTest {
   void unreadInputDoesNotCountAsSilence() throws Exception {
     ClientChannel channel = open();
     channel.setIdleTimeout(Duration.ofSeconds(40));
-    sayOn(far, "stop\n");
+    sendOn(far, "stop\n");
     assertEquals("stop", recorder.next());
     sweepAfter(Duration.ofSeconds(41));
     assertFalse(channel.isClosed());
@@ -345,7 +345,7 @@ final class LineChannelTest {
     open();
     CompletableFuture<Void> said =
         CompletableFuture.runAsync(
-            () -> sayOn(far, "x".repeat(900_000) + "\n"), Thread::startVirtualThread);
+            () -> sendOn(far, "x".repeat(900_000) + "\n"), Thread::startVirtualThread);
     await().until(() -> budget.used() >= 2_016_000);
     assertTrue(budget.used() < 2_100_000, "used " + budget.used());
     assertTrue(recorder.events.isEmpty());
@@ -405,12 +405,12 @@ final class LineChannelTest {
   @Test
   void lastErrorArrivesDespiteUnreadInput() throws Exception {
     ClientChannel channel = open();
-    say("stop\n" + "more\n".repeat(400));
+    send("stop\n" + "more\n".repeat(400));
     assertEquals("stop", recorder.next());
     // Closing with unread input makes the kernel reset the connection and drop the data in flight.
     channel.closeAfterFlush("ERROR\n".getBytes(UTF_8), LONG);
     assertFalse(channel.send("late\n".getBytes(UTF_8)));
-    say("more\n".repeat(400));
+    send("more\n".repeat(400));
     assertArrayEquals("ERROR\n".getBytes(UTF_8), readAll(far));
     far.shutdownOutput();
     assertEquals("CLOSED", recorder.next());

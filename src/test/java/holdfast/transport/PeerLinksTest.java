@@ -129,7 +129,7 @@ class PeerLinksTest {
   void eachSideSendsOnTheLinkItDialed() throws Exception {
     Server one = server(1);
     Server two = server(2);
-    assertFalse(one.send(2, line("nobody hears this")));
+    assertFalse(one.send(2, line("never delivered")));
     join(one, two);
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
     assertEquals("up 1/key-1 cluster cluster-id boot boot-1", two.handler().next());
@@ -140,7 +140,7 @@ class PeerLinksTest {
     assertEquals("frame from 1/key-1: b", two.handler().next());
     assertEquals("frame from 2/key-2: c", one.handler().next());
     assertFalse(one.send(1, line("to itself")));
-    assertFalse(one.send(3, line("to a stranger")));
+    assertFalse(one.send(3, line("to a non-member")));
   }
 
   @Test
@@ -152,7 +152,7 @@ class PeerLinksTest {
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
     two.links().close();
     assertEquals("died 2", one.handler().next());
-    assertFalse(one.send(2, line("nobody hears this")));
+    assertFalse(one.send(2, line("never delivered")));
 
     server(settings(2, "secret", "home"), "boot-2b", port);
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2b", one.handler().next());
@@ -213,17 +213,17 @@ class PeerLinksTest {
                 usual.retryMax()),
             "boot-1",
             0);
-    List<Socket> strangers = new ArrayList<>();
+    List<Socket> unauthenticated = new ArrayList<>();
     try {
       for (int i = 0; i < 600; i++) {
-        strangers.add(Sockets.connect(one.links().port()));
+        unauthenticated.add(Sockets.connect(one.links().port()));
       }
       Server two = server(2);
       two.links().peers(List.of(one.address()));
       assertEquals("up 1/key-1 cluster cluster-id boot boot-1", two.handler().next());
     } finally {
-      for (Socket stranger : strangers) {
-        stranger.close();
+      for (Socket socket : unauthenticated) {
+        socket.close();
       }
     }
   }
@@ -363,8 +363,8 @@ class PeerLinksTest {
             Optional.empty(),
             DirectoryContent.EMPTY);
     try (ServerSocket port = Sockets.server();
-        Socket dialled = Sockets.connect(one.links().port())) {
-      PeerSocket back = PeerSocket.dialed(dialled, settings.encryption(), within);
+        Socket dialed = Sockets.connect(one.links().port())) {
+      PeerSocket back = PeerSocket.dialed(dialed, settings.encryption(), within);
       new Handshake(back, settings, () -> older).dial(1);
       back.deadline().cancel();
       one.links().peers(List.of(new PeerLinks.PeerAddress(2, Sockets.HOST, port.getLocalPort())));
@@ -427,7 +427,7 @@ class PeerLinksTest {
         Optional.of(new PeerLinks.Rejection("OTHER_KEY", "server 1 has lost its disk"));
     one.links().peers(List.of(two.address()));
     assertEquals("rejected by 2: OTHER_KEY: server 1 has lost its disk", one.handler().next());
-    assertFalse(one.send(2, line("nobody hears this")));
+    assertFalse(one.send(2, line("never delivered")));
     two.handler().rejection = Optional.empty();
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().nextOther("rejected"));
   }
@@ -440,7 +440,7 @@ class PeerLinksTest {
     one.links().peers(List.of(two.address()));
     two.links().peers(List.of(one.address()));
     assertEquals("rejected by 1: OTHER_CLUSTER: not ours", two.handler().next());
-    assertFalse(one.send(2, line("nobody hears this")));
+    assertFalse(one.send(2, line("never delivered")));
     one.handler().rejection = Optional.empty();
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
   }
@@ -448,14 +448,14 @@ class PeerLinksTest {
   @Test
   void serversWithDifferentSecretsNeverLink() throws Exception {
     Server one = server(1);
-    Server stranger = server(settings(2, "guess", "home"), "boot-2", 0);
+    Server outsider = server(settings(2, "guess", "home"), "boot-2", 0);
     Server three = server(3);
-    join(one, stranger, three);
+    join(one, outsider, three);
     assertEquals("up 3/key-3 cluster cluster-id boot boot-3", one.handler().next());
     assertEquals("up 1/key-1 cluster cluster-id boot boot-1", three.handler().next());
-    assertNull(stranger.handler().reports.poll());
+    assertNull(outsider.handler().reports.poll());
     assertFalse(one.send(2, line("x")));
-    assertFalse(stranger.send(1, line("x")));
+    assertFalse(outsider.send(1, line("x")));
   }
 
   @Test

@@ -20,8 +20,8 @@ final class PeerSocketTest {
   @Test
   void slowlySentBytesDoNotExtendTheHandshakeDeadline() throws Exception {
     try (ServerSocket listener = Sockets.server();
-        Socket stranger = new Socket()) {
-      stranger.connect(listener.getLocalSocketAddress());
+        Socket attacker = new Socket()) {
+      attacker.connect(listener.getLocalSocketAddress());
       try (Socket accepted = listener.accept()) {
         PeerEncryption encryption =
             new PeerEncryption(
@@ -32,7 +32,7 @@ final class PeerSocketTest {
                         List.of("localhost"),
                         Optional.empty(),
                         Instant.now())));
-        OutputStream out = stranger.getOutputStream();
+        OutputStream out = attacker.getOutputStream();
         // Announce a TLS record of 16,000 bytes.
         out.write(
             new byte[] {PeerEncryption.FIRST_BYTE, 3, 1, 0x3e, (byte) 0x80, 1, 0, 0x3e, 0x7c});

@@ -332,7 +332,7 @@ final class IrcClient {
       try {
         return result.get(CHECK_MS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException | ExecutionException _) {
-        // Checked by the loop.
+        // The loop condition handles both.
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         break;

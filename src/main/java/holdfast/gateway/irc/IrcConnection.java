@@ -38,7 +38,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   /// The delay before closing the connection after a notice, so that the notice is sent first.
   private static final long CLOSE_DELAY_MS = 100;
 
-  /// Commands that are allowed before the welcome, and may send requests.
+  /// Commands that are allowed before IRC registration is complete.
   private static final Set<String> BEFORE_WELCOME =
       Set.of("CAP", "AUTHENTICATE", "REGISTER", "PASS", "NICK", "USER", "PING", "QUIT");
 

@@ -111,7 +111,7 @@ final class Reply {
         awaitEvents(this::finish);
       }
     } catch (CancellationException _) {
-      // The connection is closed, or is closed below.
+      // The connection is closed already, or will be closed below.
     }
     if (hasGivenUp) {
       end("a write did not complete within a minute; reconnect, or try another server");

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /// Encodes responses and events as JSON, one per frame.
 public interface JsonFormat extends SharedEvent.Format {
-  /// One object per line.
+  /// The format with one object per line and no further framing.
   JsonFormat LINES = line -> line;
 
   /// Wraps a line, including its newline, in a frame.

@@ -34,7 +34,7 @@ public final class FileDownloads {
   /// The base timeout of a download. The transfer time at `BYTES_PER_SECOND_MIN` is added to it.
   private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(2);
 
-  /// 100 kbit/s.
+  /// The slowest supported download rate: 100 kbit/s.
   private static final long BYTES_PER_SECOND_MIN = 12_500;
 
   /// A client that accepts no chunk for this long is disconnected.

@@ -63,7 +63,7 @@ final class WebFiles implements AutoCloseable {
 
   private static final String JSON_MODULE = ".json.js";
 
-  /// Sources import libraries by this absolute path, which lacks the version.
+  /// The absolute path by which sources import libraries. It is rewritten to a versioned path.
   private static final String LIBRARY_IMPORT = "'/lib/";
 
   /// The placeholder for the version in the service worker's source.

@@ -36,7 +36,7 @@ public final class LinePacer {
   public final class Pace {
     private int lines;
 
-    /// The time spent on lines since the last pause.
+    /// The time spent on lines since the last sleep.
     private long workNanos;
 
     private Pace() {}
@@ -45,9 +45,9 @@ public final class LinePacer {
     ///
     /// @param isAuthenticated whether the client is authenticated
     public void onLine(int bytes, boolean isAuthenticated) {
-      long pauseNanos = pauseAfter(bytes, isAuthenticated, System.nanoTime());
-      if (pauseNanos > 0) {
-        LockSupport.parkNanos(pauseNanos);
+      long sleepNanos = sleepAfter(bytes, isAuthenticated, System.nanoTime());
+      if (sleepNanos > 0) {
+        LockSupport.parkNanos(sleepNanos);
       }
     }
 
@@ -68,7 +68,7 @@ public final class LinePacer {
       return true;
     }
 
-    long pauseAfter(int bytes, boolean isAuthenticated, long nowNanos) {
+    long sleepAfter(int bytes, boolean isAuthenticated, long nowNanos) {
       lines += 1 + bytes / LINE_BYTES;
       if (lines < (isAuthenticated ? TURN_LINES : UNAUTHENTICATED_TURN_LINES)) {
         return 0;

@@ -299,7 +299,7 @@ public final class ServerTrust {
         Instant until = chain[0].getNotAfter().toInstant();
         Instant now = Instant.now();
         if (now.isBefore(since) || now.isAfter(until)) {
-          // Clients report each message once, so it must not change with every attempt.
+          // Clients report each distinct message, so include only the date, not the time.
           throw new UntrustedException(
               "%s shows a certificate valid from %s to %s, but today is %s: check this machine's clock and the server's clock"
                   .formatted(address, since, until, LocalDate.ofInstant(now, ZoneOffset.UTC)));

@@ -150,7 +150,7 @@ public final class TlsPort {
   private final class RecordInput extends FilterInputStream {
     private final ConnectionBudget.Reservation reservation;
 
-    /// Counts each read as a line. Key updates, empty records and records of one byte keep the
+    /// Paces each read like a line. Key updates, empty records and records of one byte keep the
     /// thread busy without ever completing a line.
     private final LinePacer.Pace pace = pacer.newPace();
 

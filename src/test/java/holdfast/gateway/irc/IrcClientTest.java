@@ -19,18 +19,18 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the task thread of an IRC client whose session never responds.
 class IrcClientTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final AtomicLong memory = new AtomicLong();
   private final AtomicBoolean isClosed = new AtomicBoolean();
-  private final CompletableFuture<Thread> asker = new CompletableFuture<>();
+  private final CompletableFuture<Thread> requester = new CompletableFuture<>();
 
   private final ClientChannel.Memory account =
       fake(ClientChannel.Memory.class, (_, arguments) -> memory.addAndGet((Long) arguments[0]));
 
   private final IrcClient client =
       new IrcClient(
-          fake(ChatSession.class, (_, _) -> asker.complete(Thread.currentThread())),
+          fake(ChatSession.class, (_, _) -> requester.complete(Thread.currentThread())),
           fake(
               ClientChannel.class,
               (method, _) ->
@@ -40,7 +40,7 @@ class IrcClientTest {
                     case "isClosed", "flush" -> isClosed.get();
                     default -> throw new AssertionError(method);
                   }),
-          IrcConnection.Shared.of("holdfast", "1", PATIENCE));
+          IrcConnection.Shared.of("holdfast", "1", TIMEOUT));
 
   private static <T> T fake(Class<T> type, BiFunction<String, Object[], Object> calls) {
     return type.cast(
@@ -58,7 +58,7 @@ class IrcClientTest {
   @Test
   void tooManyWaitingTasksCloseTheConnectionWhichEndsItsThreadAndFreesItsMemory() throws Exception {
     ask();
-    Thread thread = asker.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    Thread thread = requester.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     for (int i = 0; i < 10_000 && !isClosed.get(); i++) {
       ask();
     }
@@ -67,7 +67,7 @@ class IrcClientTest {
 
     client.onClosed();
 
-    assertTrue(thread.join(PATIENCE));
+    assertTrue(thread.join(TIMEOUT));
     assertEquals(0, memory.get());
   }
 }

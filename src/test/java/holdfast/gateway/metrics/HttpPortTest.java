@@ -50,7 +50,7 @@ final class HttpPortTest {
     "HEAD /metrics, 200, ''",
     "GET /healthz, 200, 'alive\n'",
     "GET /, 404, 'there is no such page\n'",
-    "POST /metrics, 405, 'only GET and HEAD\n'",
+    "POST /metrics, 405, 'only GET and HEAD are allowed\n'",
   })
   void eachPageIsOnlyRead(String what, int status, String body) throws Exception {
     try (HttpPort port = open()) {

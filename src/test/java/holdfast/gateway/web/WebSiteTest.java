@@ -72,15 +72,15 @@ final class WebSiteTest {
 
   @Test
   void phoneIsRedirectedToHttpsOnTheRequestedHost() throws Exception {
-    String answer = plain("GET /cluster HTTP/1.1\nHost: 192.168.1.5:8190");
-    assertTrue(answer.startsWith("HTTP/1.1 307 "), answer);
-    assertTrue(answer.contains("\r\nLocation: https://192.168.1.5:8190/cluster\r\n"), answer);
+    String response = plain("GET /cluster HTTP/1.1\nHost: 192.168.1.5:8190");
+    assertTrue(response.startsWith("HTTP/1.1 307 "), response);
+    assertTrue(response.contains("\r\nLocation: https://192.168.1.5:8190/cluster\r\n"), response);
   }
 
   @Test
   void longPathIsNotEchoedInARedirect() throws Exception {
-    String answer = plain("GET /%s HTTP/1.1\nHost: h".formatted("x".repeat(5_000)));
-    assertTrue(answer.contains("\r\nLocation: https://h/\r\n"), answer);
+    String response = plain("GET /%s HTTP/1.1\nHost: h".formatted("x".repeat(5_000)));
+    assertTrue(response.contains("\r\nLocation: https://h/\r\n"), response);
   }
 
   /// Over TLS any valid host name is served, and the policy contains it six times per server on
@@ -99,8 +99,8 @@ final class WebSiteTest {
   })
   void originsOfLocalServersAreAllowedUnderTheRequestedHost(String origin, boolean isKnown)
       throws Exception {
-    String answer = encrypted("GET /readyz HTTP/1.1\nHost: 192.168.1.5:8191\nOrigin: " + origin);
-    assertEquals(isKnown, answer.contains("Access-Control-Allow-Origin: " + origin), answer);
+    String response = encrypted("GET /readyz HTTP/1.1\nHost: 192.168.1.5:8191\nOrigin: " + origin);
+    assertEquals(isKnown, response.contains("Access-Control-Allow-Origin: " + origin), response);
   }
 
   /// The web client sends a POST to learn why its WebSocket was rejected.
@@ -112,10 +112,10 @@ final class WebSiteTest {
   })
   void reasonForARejectedWebSocketIsReported(
       String method, String origin, int status, String reason) throws Exception {
-    String answer =
+    String response =
         encrypted("%s /ws HTTP/1.1\nHost: 192.168.1.5:8191\nOrigin: %s".formatted(method, origin));
-    assertTrue(answer.startsWith("HTTP/1.1 " + status + " "), answer);
-    assertTrue(answer.contains("\r\n\r\n" + reason), answer);
+    assertTrue(response.startsWith("HTTP/1.1 " + status + " "), response);
+    assertTrue(response.contains("\r\n\r\n" + reason), response);
   }
 
   @Test

@@ -35,9 +35,9 @@ final class ConnectionBudgetTest {
   void unauthenticatedClientsAreEvictedBeforeSignedInUsers() {
     member("a", "member").add(3 * MB);
     for (int i = 0; i < 10; i++) {
-      open("a", "stranger").add(MB);
+      open("a", "unauthenticated").add(MB);
     }
-    assertTrue(closed.contains("stranger"));
+    assertTrue(closed.contains("unauthenticated"));
     assertFalse(closed.contains("member"));
     assertTrue(budget.used() <= 7 * MB + 100_000, "used " + budget.used());
   }

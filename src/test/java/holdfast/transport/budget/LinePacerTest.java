@@ -13,24 +13,24 @@ final class LinePacerTest {
 
   /// Returns the total sleep time in nanoseconds of a new connection that sends `lines` short
   /// lines.
-  private long pausesOf(int lines, boolean isAuthenticated) {
+  private long sleepOf(int lines, boolean isAuthenticated) {
     LinePacer.Pace pace = pacer.newPace();
-    return IntStream.range(0, lines).mapToLong(_ -> pace.pauseAfter(1, isAuthenticated, now)).sum();
+    return IntStream.range(0, lines).mapToLong(_ -> pace.sleepAfter(1, isAuthenticated, now)).sum();
   }
 
   @Test
   void unauthenticatedClientsShareOneRateLimit() {
-    long first = pausesOf(LinePacer.UNAUTHENTICATED_TURN_LINES, false);
+    long first = sleepOf(LinePacer.UNAUTHENTICATED_TURN_LINES, false);
     assertTrue(first > 0);
-    assertEquals(2 * first, pausesOf(LinePacer.UNAUTHENTICATED_TURN_LINES, false));
+    assertEquals(2 * first, sleepOf(LinePacer.UNAUTHENTICATED_TURN_LINES, false));
   }
 
   @Test
   void unauthenticatedFloodDelaysNeitherNewNorSignedInClients() {
-    IntStream.range(0, 10_000).forEach(_ -> pausesOf(LinePacer.UNAUTHENTICATED_TURN_LINES, false));
-    assertEquals(0, pausesOf(LinePacer.UNAUTHENTICATED_TURN_LINES - 1, false));
-    assertEquals(0, pausesOf(LinePacer.TURN_LINES - 1, true));
-    assertEquals(1, pausesOf(LinePacer.TURN_LINES, true), "only yields to other threads");
+    IntStream.range(0, 10_000).forEach(_ -> sleepOf(LinePacer.UNAUTHENTICATED_TURN_LINES, false));
+    assertEquals(0, sleepOf(LinePacer.UNAUTHENTICATED_TURN_LINES - 1, false));
+    assertEquals(0, sleepOf(LinePacer.TURN_LINES - 1, true));
+    assertEquals(1, sleepOf(LinePacer.TURN_LINES, true), "only yields to other threads");
   }
 
   @Test
@@ -43,6 +43,6 @@ final class LinePacerTest {
 
   @Test
   void aLongLineEndsATurn() {
-    assertTrue(pacer.newPace().pauseAfter(100_000, false, now) > 0);
+    assertTrue(pacer.newPace().sleepAfter(100_000, false, now) > 0);
   }
 }

@@ -29,14 +29,14 @@ final class PublicCertificateTest {
       ClusterAuthority.of("public", KeySalt.ofCluster("1"), "an authority".getBytes(UTF_8));
   private static final Instant NOW = Instant.parse("2026-12-21T12:00:00Z");
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path certificate;
   private Path key;
 
   @BeforeEach
   void write() throws Exception {
-    certificate = folder.resolve("fullchain.pem");
-    key = folder.resolve("privkey.pem");
+    certificate = directory.resolve("fullchain.pem");
+    key = directory.resolve("privkey.pem");
     renew(NOW);
   }
 

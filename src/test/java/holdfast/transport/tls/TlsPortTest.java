@@ -44,10 +44,10 @@ final class TlsPortTest {
   private static final KeySalt SALT = KeySalt.ofCluster("0123456789abcdef0123456789abcdef");
   private static final ClusterAuthority AUTHORITY = authority("a secret of this test", SALT);
 
-  private static final byte[] REFUSAL =
+  private static final byte[] REJECTION =
       ClientCodec.error(Optional.empty(), ErrorCode.TLS_REQUIRED, "encrypt!", OptionalLong.empty());
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final ConnectionBudget budget = new ConnectionBudget(30_000_000, 30_000_000);
   private final List<LineServer> servers = new CopyOnWriteArrayList<>();
   private ServerSocket listener;
@@ -100,8 +100,8 @@ final class TlsPortTest {
   @Test
   void theBuffersForAnAnnouncedRecordAreCounted() throws IOException {
     try (SecuredSocket socket = encrypted(ServerTrust.of(AUTHORITY.fingerprint()))) {
-      say(socket.out(), "hello\n");
-      assertEquals("hello\n", hear(socket.in(), 6));
+      send(socket.out(), "hello\n");
+      assertEquals("hello\n", receive(socket.in(), 6));
       long before = budget.used();
       socket.socket().getOutputStream().write(HexFormat.of().parseHex("1703034000"));
       await().until(() -> budget.used() >= before + 28_000);
@@ -113,8 +113,8 @@ final class TlsPortTest {
   @Test
   void aFloodOfKeyUpdatesIsPaced() throws IOException {
     try (SecuredSocket socket = encrypted(ServerTrust.of(AUTHORITY.fingerprint()))) {
-      say(socket.out(), "hello\n");
-      assertEquals("hello\n", hear(socket.in(), 6));
+      send(socket.out(), "hello\n");
+      assertEquals("hello\n", receive(socket.in(), 6));
       await()
           .until(() -> {
             for (int i = 0; i < 100; i++) {
@@ -123,8 +123,8 @@ final class TlsPortTest {
             }
             return serving.getState() == Thread.State.TIMED_WAITING;
           });
-      say(socket.out(), "again\n");
-      assertEquals("again\n", hear(socket.in(), 6));
+      send(socket.out(), "again\n");
+      assertEquals("again\n", receive(socket.in(), 6));
     }
   }
 
@@ -143,7 +143,7 @@ final class TlsPortTest {
 
     @Override
     public void onPlainRejected() {
-      line.closeAfterFlush(REFUSAL, LONG);
+      line.closeAfterFlush(REJECTION, LONG);
     }
 
     @Override
@@ -183,11 +183,11 @@ final class TlsPortTest {
     return server;
   }
 
-  private static void say(OutputStream out, String text) throws IOException {
+  private static void send(OutputStream out, String text) throws IOException {
     out.write(text.getBytes(UTF_8));
   }
 
-  private static String hear(InputStream in, int bytes) throws IOException {
+  private static String receive(InputStream in, int bytes) throws IOException {
     return new String(in.readNBytes(bytes), UTF_8);
   }
 
@@ -198,8 +198,8 @@ final class TlsPortTest {
   @Test
   void localPlainTextIsAccepted() throws Exception {
     try (Socket socket = connect(true)) {
-      say(socket.getOutputStream(), "hello\n");
-      assertEquals("hello\n", hear(socket.getInputStream(), 6));
+      send(socket.getOutputStream(), "hello\n");
+      assertEquals("hello\n", receive(socket.getInputStream(), 6));
       socket.shutdownOutput();
       assertEquals("bye\n", new String(socket.getInputStream().readAllBytes(), UTF_8));
     }
@@ -208,8 +208,8 @@ final class TlsPortTest {
   @Test
   void remotePlainTextIsRejectedWithAMessage() throws Exception {
     try (Socket socket = connect(false)) {
-      say(socket.getOutputStream(), "{\"type\":\"LOGIN\",\"password\":\"x\"}\nmore\n");
-      assertArrayEquals(REFUSAL, socket.getInputStream().readAllBytes());
+      send(socket.getOutputStream(), "{\"type\":\"LOGIN\",\"password\":\"x\"}\nmore\n");
+      assertArrayEquals(REJECTION, socket.getInputStream().readAllBytes());
     }
   }
 
@@ -252,7 +252,7 @@ final class TlsPortTest {
   @Test
   void serverBehindAForwardedLocalPortIsReachedWithTls() throws Exception {
     serveInBackground(2);
-    KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
+    KnownClusters file = new KnownClusters(directory.resolve("known_clusters"));
     int address = listener.getLocalPort();
     ServerTrust trust = ServerTrust.pinned(file, List.of("127.0.0.1:" + address));
     try (DirectClient client = DirectClient.open("127.0.0.1", address, trust, LONG)) {
@@ -268,7 +268,7 @@ final class TlsPortTest {
   void nothingIsSentInPlainTextWhereTheKeyIsKnown() throws Exception {
     int address = listener.getLocalPort();
     String name = "127.0.0.1:" + address;
-    KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
+    KnownClusters file = new KnownClusters(directory.resolve("known_clusters"));
     file.pin(name, List.of(AUTHORITY.fingerprint()));
     for (ServerTrust trust :
         List.of(ServerTrust.of(AUTHORITY.fingerprint()), ServerTrust.pinned(file, List.of(name)))) {
@@ -293,7 +293,8 @@ final class TlsPortTest {
 
   @Test
   void unreadableKnownKeysFileTrustsNoServer() throws Exception {
-    KnownClusters file = new KnownClusters(Files.createDirectory(folder.resolve("known_clusters")));
+    KnownClusters file =
+        new KnownClusters(Files.createDirectory(directory.resolve("known_clusters")));
     IOException rejection =
         assertThrows(
             ServerTrust.UntrustedException.class,
@@ -303,7 +304,7 @@ final class TlsPortTest {
 
   @Test
   void lineIsAppendedToTheKnownKeysEvenWithoutAFinalNewline() throws Exception {
-    KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
+    KnownClusters file = new KnownClusters(directory.resolve("known_clusters"));
     Files.writeString(file.file(), "a:1 x\nb:2 y");
     file.pin("c:3", List.of("z"));
     file.pin("d:4", List.of("z", "y"));
@@ -319,12 +320,12 @@ final class TlsPortTest {
         Thread.ofVirtual()
             .start(() -> {
               try {
-                say(socket.out(), line);
+                send(socket.out(), line);
               } catch (IOException e) {
                 throw new java.io.UncheckedIOException(e);
               }
             });
-        assertEquals(line, hear(socket.in(), line.length()));
+        assertEquals(line, receive(socket.in(), line.length()));
       }
       socket.socket().shutdownOutput();
       assertEquals("bye\n", new String(socket.in().readAllBytes(), UTF_8));
@@ -333,7 +334,7 @@ final class TlsPortTest {
 
   @Test
   void keyIsPinnedOnFirstUseAndAnotherKeyIsRejected() throws Exception {
-    KnownClusters file = new KnownClusters(folder.resolve("a/known_clusters"));
+    KnownClusters file = new KnownClusters(directory.resolve("a/known_clusters"));
     List<String> addresses = List.of("other.example:1", "chat.example:8091");
     encrypted(ServerTrust.pinned(file, addresses)).close();
     assertEquals(
@@ -350,7 +351,7 @@ final class TlsPortTest {
   /// Some servers already have the new secret, and cross-sign its key with the old one.
   @Test
   void clientsFollowTheClusterToItsNewSecretAndForgetTheOldOne() throws Exception {
-    KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
+    KnownClusters file = new KnownClusters(directory.resolve("known_clusters"));
     List<String> addresses = List.of("chat.example:8091");
     ClusterAuthority next = authority("the next secret", SALT);
     ServerTrust open = ServerTrust.pinned(file, addresses);
@@ -387,7 +388,7 @@ final class TlsPortTest {
 
   @Test
   void serverWithoutAClusterIsTrustedOnlyByClientsWithTheSecret() throws Exception {
-    KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
+    KnownClusters file = new KnownClusters(directory.resolve("known_clusters"));
     show(authority("a secret of this test", KeySalt.ofServer()));
     for (ServerTrust user :
         List.of(ServerTrust.of(AUTHORITY.fingerprint()), ServerTrust.pinned(file, List.of()))) {
@@ -415,8 +416,8 @@ final class TlsPortTest {
     ServerTrust trust = ServerTrust.of(AUTHORITY.fingerprint());
     try (SecuredSocket before = encrypted(trust)) {
       certificates.refresh(Instant.now().plus(Duration.ofDays(70)));
-      say(before.out(), "still here\n");
-      assertEquals("still here\n", hear(before.in(), 11));
+      send(before.out(), "still here\n");
+      assertEquals("still here\n", receive(before.in(), 11));
     }
     IOException early = assertThrows(IOException.class, () -> encrypted(trust));
     assertTrue(early.getMessage().contains("clock"), early.getMessage());
