@@ -3,7 +3,7 @@ package holdfast;
 import holdfast.command.HoldfastCommand;
 import java.util.Locale;
 
-/// The program: picks a subcommand and does nothing else.
+/// The entry point. Sets the locale and runs the command line.
 public final class Holdfast {
   private Holdfast() {}
 

@@ -16,26 +16,27 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/// The `check accept-loss` command: lets a server vote again whose last log record was damaged.
+/// The `check accept-loss` command: lets a server whose last log record was corrupt vote again.
 @Command(
     name = "accept-loss",
-    description = "Let server N vote again although the end of its log was damaged.",
+    description = "Let server N vote again after the end of its log was corrupted.",
     footer = {
       "",
-      "Such a server may have lost writes that it acknowledged. It does not vote until it has caught up "
-          + "with a primary that the others elect. Use this command only if `status` suggests it and "
-          + "the others cannot elect one: their disks are gone, or there are no others.",
-      "Exit status: 0 success, 1 cancelled or no answer, 4 refused.",
+      "Such a server may have lost writes that it acknowledged, so it does not vote until it has "
+          + "caught up with a primary elected by the others. Use this command only if `status` "
+          + "suggests it and the other servers cannot elect a primary, because their disks are lost "
+          + "or there are no other servers.",
+      "Exit status: 0 success, 1 cancelled or no response, 4 rejected.",
       "Example: check accept-loss 2"
     },
     mixinStandardHelpOptions = true)
 final class AcceptLossCommand implements Callable<Integer> {
-  /// Longer than the server takes to refuse.
+  /// Longer than the server needs to reject the request.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
 
   @ParentCommand private CheckCommand check;
 
-  @Parameters(paramLabel = "N", description = "The server whose log was damaged.")
+  @Parameters(paramLabel = "N", description = "The server whose log was corrupted.")
   private ServerId server;
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -47,25 +48,25 @@ final class AcceptLossCommand implements Callable<Integer> {
     Member member = config.server(server);
     if (!yes) {
       printRisk(config);
-      if (!check.isConfirmed("give up the damaged record of server " + server)) {
+      if (!check.isConfirmed("discard the corrupt log record of server " + server)) {
         return ExitStatus.FAILED;
       }
     }
     try (DirectClient link = OperatorClient.connect(config, member)) {
       link.ask(new ServerAdmin.AcceptLoss(RequestHeader.PLAIN), OkPayload.Empty.class, ANSWER_MAX);
-      check.say("server %s votes again; check its disk".formatted(server));
+      check.say("server %s can vote again; check its disk".formatted(server));
       return 0;
     }
   }
 
   private void printRisk(ServerConfig config) throws InterruptedException {
     check.say(
-        "The last writes before the damage are lost, unless a server that runs now has them.");
+        "The last writes before the corruption are lost unless another running server has them.");
     ClusterStatus status = ClusterStatus.askCluster(config);
     for (Member member : config.servers()) {
       if (status.of(member).isEmpty()) {
         check.say(
-            "Server %s does not answer. Start it instead if you can: if it has those writes and returns later, it must be replaced."
+            "Server %s does not answer. If you can, start it instead: if it has those writes and returns later, it must be replaced."
                 .formatted(member.id()));
       }
     }

@@ -50,15 +50,15 @@ import picocli.CommandLine.Parameters;
     description = "Download a consistent copy of a running server's database to FILE.",
     footer = {
       "",
-      "The copy pauses while people write, and is verified after the download. It contains "
-          + "password hashes: protect it like the servers. restore creates a new cluster from it.",
-      "With --last nothing is written after the backup: use it to move a cluster. People can still read.",
+      "The copy is throttled while users are writing, and is verified after the download. It contains "
+          + "password hashes: protect it as you do the servers. Use restore to create a new cluster from it.",
+      "With --last, the cluster becomes read-only before the backup, so that no write is missed when you move it.",
       "Exit status: 0 the file is complete and on disk, 1 failed.",
       "Examples: backup monday.backup        backup --server 3 monday.backup"
     },
     mixinStandardHelpOptions = true)
 final class BackupCommand extends ConfiguredCommand {
-  /// How long a server may take for a part, which may have to wait for a check.
+  /// Timeout for one part of the backup, which may be queued behind a table check.
   private static final Duration PART_MAX = Duration.ofMinutes(2);
 
   private static final int PERCENT = 100;
@@ -72,7 +72,9 @@ final class BackupCommand extends ConfiguredCommand {
   @Option(names = "--last", description = "First stop all writes, until --resume.")
   private boolean last;
 
-  @Option(names = "--resume", description = "Make no backup, but allow writes again after --last.")
+  @Option(
+      names = "--resume",
+      description = "Allow writes again after --last, without making a backup.")
   private boolean resume;
 
   @Option(
@@ -83,19 +85,19 @@ final class BackupCommand extends ConfiguredCommand {
 
   @Option(
       names = "--files",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       description =
-          "Where to put the files of messages (default: FILE.files). Only those that it lacks are downloaded.")
+          "Directory for attached files (default: FILE.files). Files that are already there are not downloaded again.")
   private Optional<Path> filesFolder = Optional.empty();
 
   @Override
   public Integer call() throws Exception {
     if (resume ? last || target.isPresent() : target.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "give either FILE or --resume");
+      throw new ParameterException(spec.commandLine(), "specify either FILE or --resume");
     }
     if (resume) {
       ask(new UserAdmin.SetReadOnly(OperatorClient.repeatable(), false), OkPayload.Written.class);
-      say("the cluster takes writes again: a backup made before will lack them");
+      say("the cluster accepts writes again: earlier backups will not contain them");
       return 0;
     }
     Path file = target.get();
@@ -132,18 +134,18 @@ final class BackupCommand extends ConfiguredCommand {
                   copy.clusterId()));
     } catch (EOFException | SocketException e) {
       say(
-          "no backup was written: lost the connection to server %s; repeat the command"
+          "no backup was written: lost the connection to server %s; run the command again"
               .formatted(sources.getFirst().id()));
       return ExitStatus.FAILED;
     }
     if (dailyFolder.isPresent() && isIn(dailyFolder.get(), file)) {
-      // The servers read it, to know which of the folder's files to keep.
+      // The servers read the backup to find out which files in the directory to keep.
       FileOwner.inherit(file);
     }
     return downloadFiles(config, sources, file);
   }
 
-  /// Refuses to add to the files of the daily backups what the servers could not open.
+  /// Prevents adding files that the servers could not open to the directory of the daily backups.
   private void checkFilesFolder(Path dailyFolder) throws IOException {
     if (filesFolder.isPresent()
         && filesFolder.get().endsWith(FileDirectory.NAME)
@@ -151,7 +153,7 @@ final class BackupCommand extends ConfiguredCommand {
       String owner = Files.getOwner(dailyFolder).getName();
       if (!owner.equals(System.getProperty("user.name"))) {
         throw new IOException(
-            "%s has the files of the daily backups, which belong to %s: leave out --files, or run the command with `sudo -u %2$s`"
+            "%s holds the files of the daily backups, which belong to %s: omit --files, or run the command with `sudo -u %2$s`"
                 .formatted(filesFolder.get(), owner));
       }
     }
@@ -162,7 +164,8 @@ final class BackupCommand extends ConfiguredCommand {
     return Files.exists(folder) && Files.exists(parent) && Files.isSameFile(folder, parent);
   }
 
-  /// Asks the server that is copied: it answers when it has applied every write before the stop.
+  /// Makes the cluster read-only through the server that is being copied. That server responds only
+  /// after it has applied every earlier write.
   private void stopWrites(DirectClient link) throws IOException {
     try {
       link.ask(
@@ -170,13 +173,15 @@ final class BackupCommand extends ConfiguredCommand {
           OkPayload.Written.class,
           PART_MAX);
     } catch (ChatException.Rejected | IOException e) {
-      say("no backup: repeat the command. Writes may be stopped: `backup --resume` allows them");
+      say(
+          "no backup was written: run the command again. Writes may be stopped: `backup --resume` allows them");
       throw e;
     }
     say("all writes are stopped, even if this backup fails: `backup --resume` allows them again");
   }
 
-  /// Downloads each file from the first server that has it: only a majority is sure to.
+  /// Downloads each file from the first server that has it. Only a majority of the servers is
+  /// guaranteed to have a file.
   private int downloadFiles(ServerConfig config, List<Member> sources, Path file)
       throws IOException, ConfigException {
     List<StoredFile> named = BackupFiles.referencedBy(file);
@@ -199,12 +204,12 @@ final class BackupCommand extends ConfiguredCommand {
     say("%s: %d of %d files".formatted(folder.root(), named.size() - missing.size(), named.size()));
     if (!missing.isEmpty()) {
       say(
-          "incomplete: the servers asked lack the others, or they were deleted meanwhile; see `status`");
+          "incomplete: the remaining files are missing on the reachable servers, or were deleted in the meantime; see `status`");
     }
     return missing.isEmpty() ? 0 : ExitStatus.FAILED;
   }
 
-  /// Returns false if the server has no intact copy.
+  /// Downloads one file. Returns false if the server has no intact copy.
   private static boolean download(DirectClient link, StoredFile stored, FileDirectory target)
       throws IOException {
     FileDirectory.PartialFile draft = target.createPartial();
@@ -226,8 +231,8 @@ final class BackupCommand extends ConfiguredCommand {
     }
   }
 
-  /// The chosen server, also one that the file does not have. Without a choice all that answer, by
-  /// their lag. The primary comes last, to keep the load off it.
+  /// Returns the server given with `--server`, even if it is not in the config file. By default,
+  /// returns all reachable servers ordered by lag, with the primary last to keep the load off it.
   private List<Member> sources(ServerConfig config) throws InterruptedException, ConfigException {
     List<Member> answering =
         ClusterStatus.askCluster(config).answers().stream()
@@ -267,7 +272,7 @@ final class BackupCommand extends ConfiguredCommand {
         (bytes, total) -> progress.accept(Math.min(PERCENT, PERCENT * bytes / Math.max(1, total))));
   }
 
-  /// Fetches each part while the one before it is stored.
+  /// Prefetches the next part while the current one is being stored.
   private static final class Download implements BackupFile.Parts<InterruptedException> {
     private final DirectClient link;
     private Optional<Future<SnapshotPart>> next = Optional.empty();

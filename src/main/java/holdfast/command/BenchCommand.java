@@ -23,15 +23,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// The `bench` command.
+/// The `bench` command: measures write throughput.
 @Command(
     name = "bench",
     hidden = true,
     description = "Measure how many messages per second the servers acknowledge.",
     footer = {
       "",
-      "Each message is on the disks of a majority. Without --config, three new servers are "
-          + "started on free ports with a temporary folder, and stopped afterwards.",
+      "A message counts once a majority of the servers has it on disk. Without --config, three "
+          + "temporary servers are started on free ports and stopped afterwards.",
       "Examples: bench        bench --outstanding 1        bench --config servers.properties"
     },
     mixinStandardHelpOptions = true)
@@ -45,7 +45,7 @@ final class BenchCommand implements Callable<Integer> {
       names = "--outstanding",
       paramLabel = "N",
       defaultValue = "256",
-      description = "Number of unanswered messages at any time (default: ${DEFAULT-VALUE}).")
+      description = "Number of messages in flight (default: ${DEFAULT-VALUE}).")
   private int outstanding = 256;
 
   @Option(
@@ -58,13 +58,13 @@ final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Measure the running servers of this file.")
+      description = "Measure the running cluster that this config file describes.")
   private Optional<Path> config = Optional.empty();
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Overrides one key of the configuration. May be repeated.")
+      description = "Override a setting. May be repeated.")
   private List<String> sets = new ArrayList<>();
 
   @Option(
@@ -72,7 +72,7 @@ final class BenchCommand implements Callable<Integer> {
       paramLabel = "DIR",
       defaultValue = "${sys:java.io.tmpdir}",
       description =
-          "Folder for new servers; its disk affects the result (default: ${DEFAULT-VALUE}).")
+          "Directory for the temporary servers; its disk affects the result (default: ${DEFAULT-VALUE}).")
   private Path directory = Path.of(".");
 
   @Spec private CommandSpec spec;

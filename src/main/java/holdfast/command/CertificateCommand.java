@@ -11,16 +11,16 @@ import holdfast.server.acme.AcmeOrders;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
-/// The `certificate` command: has the primary order the public certificate now.
+/// The `certificate` command: asks the primary to order the public certificate now.
 @Command(
     name = "certificate",
-    description = "Order the web page's certificate from Let's Encrypt now.",
+    description = "Order the web client's TLS certificate from Let's Encrypt now.",
     footer = {
       "",
       "The cluster orders and renews the certificate automatically, but waits up to a day after a "
           + "failure. Run this command once you have fixed the cause. Let's Encrypt allows five "
-          + "failures per name and hour, and five identical certificates per week.",
-      "Exit status: 0 issued, 4 refused or failed, 1 result unknown or no primary."
+          + "failures per name per hour, and five identical certificates per week.",
+      "Exit status: 0 issued, 4 rejected or failed, 1 result unknown or no primary."
     },
     mixinStandardHelpOptions = true)
 final class CertificateCommand extends ConfiguredCommand {
@@ -39,7 +39,7 @@ final class CertificateCommand extends ConfiguredCommand {
           OkPayload.Empty.class,
           AcmeOrders.ANSWER_MAX.multipliedBy(2));
     }
-    say("the certificate is issued; all servers use it within a few seconds");
+    say("the certificate was issued; all servers will use it within a few seconds");
     return 0;
   }
 }

@@ -18,14 +18,14 @@ import picocli.CommandLine.ParameterException;
 /// The `chat` command: starts the console client.
 @Command(
     name = "chat",
-    description = "Chat with people and rooms.",
+    description = "Start the console chat client.",
     footer = {
       "",
-      "On a pipe, the input is the name, the password, and then the same lines as on a terminal.",
+      "When input is piped, send the name and the password first, then the same lines as on a terminal.",
       "Exit status: 0 success; 1 no server answered; 2 invalid arguments, or the input ended before "
-          + "a login; with --batch or --json also 3 wrong name or password; 4 a line was invalid, "
-          + "refused or timed out.",
-      "Colours are off when NO_COLOR is set. Examples:",
+          + "sign-in. With --batch or --json also: 3 wrong name or password; 4 a line was invalid, "
+          + "was rejected or timed out.",
+      "Set NO_COLOR to turn colours off. Examples:",
       "  chat --user alice",
       "  echo '#plans backup is done' | chat --batch --user robot --password-file secret"
     },
@@ -34,15 +34,15 @@ final class ChatCommand extends ConfiguredCommand {
   @Option(
       names = "--server",
       paramLabel = "HOST:PORT",
-      description = "A server to connect to, instead of those in the file. May be repeated.")
+      description = "Connect to this server instead of those in the config file. May be repeated.")
   private List<String> servers = new ArrayList<>();
 
   @Option(
       names = "--fingerprint",
       paramLabel = "SHA256:…",
       description = {
-        "Fingerprint of the cluster's key, as printed by the operator's `status`. By default the key "
-            + "shown on the first connection is remembered, and any other one is refused later."
+        "Fingerprint of the cluster's key, as printed by `status`. By default, the key seen on the "
+            + "first connection is remembered, and any other key is rejected."
       })
   private Optional<String> fingerprint = Optional.empty();
 
@@ -66,8 +66,8 @@ final class ChatCommand extends ConfiguredCommand {
   @Option(
       names = "--json",
       description = {
-        "Print all events and replies as JSON lines, in the protocol's frames. Continues after "
-            + "the end of the input, unless --batch is given as well."
+        "Print all events and replies as JSON lines, in protocol format. Keeps running after "
+            + "the end of the input, unless --batch is also given."
       })
   private boolean json;
 
@@ -75,8 +75,8 @@ final class ChatCommand extends ConfiguredCommand {
       names = "--password-file",
       paramLabel = "FILE",
       description = {
-        "File with the password in its first line. Without it, --batch and --json read the password "
-            + "from the first line of the input, and a terminal asks for it."
+        "Read the password from the first line of FILE. By default, --batch and --json read it from "
+            + "the first line of the input, and a terminal prompts for it."
       })
   private Optional<Path> passwordFile = Optional.empty();
 
@@ -85,14 +85,12 @@ final class ChatCommand extends ConfiguredCommand {
     return ConsoleStart.run(settings(), options(), System.getenv());
   }
 
-  /// Returns the console's options.
   ConsoleStart.Options options() {
     return new ConsoleStart.Options(user, plain, batch, json, passwordFile);
   }
 
-  /// Returns the client's settings. Servers are authenticated by the given fingerprint, otherwise
-  /// by the cluster's secret if this user may read it, otherwise by the key shown on the first
-  /// connection.
+  /// Returns the client settings. Servers are authenticated by `--fingerprint` if it is given, then
+  /// by the cluster secret if this user can read it, and otherwise by trust on first use.
   private ClientSettings settings() throws ConfigException {
     List<HostPort> addresses = addresses();
     ClientSettings remembering =

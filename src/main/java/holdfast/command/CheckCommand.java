@@ -34,49 +34,50 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/// The `check` command: checks the tables of all servers and compares them, or tries out a backup.
+/// The `check` command: verifies and compares the tables of all servers, or test-restores a backup.
 @Command(
     name = "check",
     subcommands = AcceptLossCommand.class,
-    description = "Check the tables of all servers and compare them; or try out a backup.",
+    description = "Verify and compare the tables of all servers, or test a backup.",
     footer = {
       "",
-      "Servers stay available; they are checked one after the other. One that does not answer is skipped.",
-      "Rows that differ are named. A majority repairs them by itself. If there is none, look at them "
-          + "with --show, and choose a server with --accept.",
-      "With FILE, it starts a server with the backup, on free ports and in a temporary folder beside "
-          + "FILE, checks its tables, and deletes the folder. It needs as much room as FILE takes. "
-          + "It also verifies the file of every message.",
-      "Exit status: 0 all servers are intact and equal, 1 not, or one was skipped, or the backup lacks files, "
-          + "4 the backup cannot be used.",
+      "Servers are checked one at a time and stay available. A server that does not answer is skipped.",
+      "Rows that differ are listed. If a majority of the servers agree, the cluster repairs the others "
+          + "automatically. Otherwise inspect the rows with --show, and choose a server with --accept.",
+      "With FILE, a temporary server is started from the backup, on free ports and in a directory next "
+          + "to FILE. Its tables and all attached files are verified, and the directory is deleted. This "
+          + "needs as much free space as FILE occupies.",
+      "Exit status: 0 all servers are intact and equal; 1 problems were found, a server was skipped, or "
+          + "the backup lacks files; 4 the backup is unusable.",
       "Examples: check        check --show        check --accept 2        check monday.backup"
     },
     mixinStandardHelpOptions = true)
 final class CheckCommand extends ConfiguredCommand {
-  /// How long a server may take for a short request, which may wait behind a part of a backup.
+  /// Timeout for a short request, which may be queued behind one part of a running backup.
   private static final Duration ANSWER_MAX = Duration.ofMinutes(1);
 
-  @Parameters(paramLabel = "FILE", arity = "0..1", description = "A backup.")
+  @Parameters(paramLabel = "FILE", arity = "0..1", description = "The backup to test.")
   private Optional<Path> file = Optional.empty();
 
   @Option(
       names = "--files",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       description =
-          "The backup's files, if they are neither in FILE.files nor in files beside FILE.")
+          "Directory with the backup's attached files (default: FILE.files, or `files` next to FILE).")
   private Optional<Path> filesFolder = Optional.empty();
 
   @Option(
       names = "--show",
-      description = "Print each server's version of the rows that differ. They may be private.")
+      description =
+          "Print each server's version of the rows that differ. The output may contain private data.")
   private boolean show;
 
   @Option(
       names = "--accept",
       paramLabel = "N",
       description =
-          "Keep the database of server N, even if it is damaged. Servers that differ from it get a "
-              + "copy, and keep their own as replaced.db.")
+          "Keep the database of server N, even if it is corrupt. Servers that differ from it receive a "
+              + "copy, and keep their old database as replaced.db.")
   private Optional<ServerId> accepted = Optional.empty();
 
   @Option(names = "--yes", description = "With --accept: do not ask for confirmation.")
@@ -86,7 +87,7 @@ final class CheckCommand extends ConfiguredCommand {
   public Integer call() throws Exception {
     if (Stream.of(file.isPresent(), show, accepted.isPresent()).filter(is -> is).count() > 1) {
       throw new ParameterException(
-          spec.commandLine(), "give only one of FILE, --show and --accept");
+          spec.commandLine(), "specify only one of FILE, --show and --accept");
     }
     if (accepted.isPresent()) {
       return accept(options.load(), accepted.get());
@@ -101,15 +102,16 @@ final class CheckCommand extends ConfiguredCommand {
     faults.forEach(this::say);
     say(
         faults.isEmpty()
-            ? "a server started with it and found its tables intact; nothing of the trial is left"
-            : "a server started with it, but its tables have faults: keep another backup");
+            ? "a test server started from the backup and found its tables intact; its temporary data was deleted"
+            : "a test server started from the backup, but its tables have errors: make another backup");
     if (!faults.isEmpty()) {
       return ExitStatus.REFUSED;
     }
     return hasAllFiles(file) ? 0 : ExitStatus.FAILED;
   }
 
-  /// Verifies the files that a backup names, where `restore` would look for them.
+  /// Verifies the attached files that a backup references, in the places where `restore` looks for
+  /// them.
   private boolean hasAllFiles(Path backup) throws IOException {
     List<FileDirectory> places = new ArrayList<>(BackupFiles.directoriesOf(backup));
     filesFolder.map(FileDirectory::new).ifPresent(places::addFirst);
@@ -117,7 +119,7 @@ final class CheckCommand extends ConfiguredCommand {
     int missing = BackupFiles.missing(named, places).size();
     if (missing > 0) {
       say(
-          "incomplete: %d of %d files are missing or damaged in %s. If they are elsewhere, add --files FOLDER"
+          "incomplete: %d of %d files are missing or corrupt in %s. If they are elsewhere, add --files DIR"
               .formatted(
                   missing,
                   named.size(),
@@ -138,7 +140,7 @@ final class CheckCommand extends ConfiguredCommand {
       say("no server answers");
       return ExitStatus.FAILED;
     }
-    // All that have a database have applied this index. The others fail the check.
+    // Every server that has a database has applied this index. The others fail the check.
     long logIndex =
         status.answers().stream()
             .flatMap(answer -> answer.own().stream())
@@ -182,8 +184,8 @@ final class CheckCommand extends ConfiguredCommand {
     }
   }
 
-  /// Names the rows that differ, in the tables that are not proven to be equal. Returns true if
-  /// there is none.
+  /// Prints the rows that differ in the tables whose digests do not match. Returns true if no row
+  /// differs.
   private boolean compareRows(ServerConfig config, List<Member> members, TableComparison comparison)
       throws ConfigException, IOException {
     List<String> tables = comparison.unprovenTables();
@@ -216,7 +218,7 @@ final class CheckCommand extends ConfiguredCommand {
     }
   }
 
-  /// Does not use `say`, which would complete commands inside the values.
+  /// Prints the differences without `say`, which would rewrite command names inside the row values.
   private List<RowComparison.Difference> print(List<RowComparison.Difference> ofOneTable) {
     PrintWriter out = spec.commandLine().getOut();
     for (RowComparison.Difference row : ofOneTable) {
@@ -232,8 +234,8 @@ final class CheckCommand extends ConfiguredCommand {
     return ofOneTable;
   }
 
-  /// Tells all servers that answer. The chosen one comes first: the others must not give up their
-  /// databases if it refuses.
+  /// Sends the decision to all reachable servers, the chosen one first: if it rejects the request,
+  /// the others must not discard their databases.
   private int accept(ServerConfig config, ServerId chosen) throws Exception {
     List<Member> answering =
         ClusterStatus.askCluster(config).answers().stream()
@@ -254,16 +256,16 @@ final class CheckCommand extends ConfiguredCommand {
             link.ask(request, OkPayload.DatabaseAccepted.class, ANSWER_MAX).damaged();
         say(
             "server %s: %s"
-                .formatted(member.id(), isReplaced ? "gets a copy" : "keeps its database"));
+                .formatted(member.id(), isReplaced ? "will receive a copy" : "keeps its database"));
       } catch (ChatException.Rejected e) {
-        // A server without a database has nothing to give up.
+        // A server without a database has nothing to discard.
         if (member.id().equals(chosen) || e.code() != ErrorCode.SHUTTING_DOWN) {
           throw e;
         }
         say("server %s: %s".formatted(member.id(), e.getMessage()));
       }
     }
-    say("run `check` again when `status` shows no copy under way");
+    say("run `check` again when `status` shows no copy in progress");
     return 0;
   }
 }

@@ -22,10 +22,9 @@ final class CommonOptions {
       names = "--set",
       scope = ScopeType.INHERIT,
       paramLabel = "KEY=VALUE",
-      description = "Override a key of the file and of the environment. May be repeated.")
+      description = "Override a setting from the config file or the environment. May be repeated.")
   private List<String> sets = new ArrayList<>();
 
-  /// The configuration file.
   public Path file() {
     return config;
   }
@@ -34,12 +33,12 @@ final class CommonOptions {
     return List.copyOf(sets);
   }
 
-  /// Other users of the machine see the arguments of every process.
+  /// Rejects a secret on the command line, where other users of the machine can read it.
   private void refuseSecret() throws ConfigException {
     if (sets.stream().anyMatch(set -> set.strip().startsWith("cluster.secret="))) {
       throw new ConfigException(
-          "--set cluster.secret shows the secret to every user of this machine, in the list of"
-              + " processes: write it into the file cluster.secret beside the configuration");
+          "--set cluster.secret would expose the secret to every user of this machine in the process"
+              + " list: put it in the file cluster.secret next to the config file");
     }
   }
 

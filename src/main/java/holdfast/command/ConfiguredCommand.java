@@ -18,26 +18,26 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// A command that reads the configuration, and returns its exit status.
+/// Base class of commands that read the configuration. `call` returns the exit status.
 abstract class ConfiguredCommand implements Callable<Integer> {
   @Mixin protected CommonOptions options = new CommonOptions();
 
   @Spec protected CommandSpec spec;
 
-  /// Returns the error of a command that was called without one of its subcommands.
+  /// Returns the usage error for a command that was called without a valid subcommand.
   ///
-  /// @param arguments what followed the command: an unknown word, or options that launchers add
+  /// @param arguments the unmatched arguments: an unknown word, or options that the launcher added
   protected final ParameterException missingSubcommand(List<String> arguments) {
     String known = String.join(", ", spec.subcommands().keySet());
     boolean isUnknown = !arguments.isEmpty() && !arguments.getFirst().startsWith("-");
     return new ParameterException(
         spec.commandLine(),
         isUnknown
-            ? "unknown operation %s; known are %s".formatted(arguments.getFirst(), known)
+            ? "unknown operation %s; expected one of: %s".formatted(arguments.getFirst(), known)
             : "operation missing: " + known);
   }
 
-  /// Prints a line with commands that can be pasted.
+  /// Prints a line, expanding commands in backquotes so that they can be pasted into a shell.
   protected final void say(String line) {
     PrintWriter out = spec.commandLine().getOut();
     out.println(PrintedCommand.in(spec, line));
@@ -51,7 +51,7 @@ abstract class ConfiguredCommand implements Callable<Integer> {
     err.flush();
   }
 
-  /// Returns a client for several requests. It says on standard error why it repeats one.
+  /// Returns a client for several requests. It reports each retry on standard error.
   protected final OperatorClient client() throws ConfigException {
     return new OperatorClient(options.load(), spec.commandLine().getErr()::println);
   }
@@ -64,7 +64,7 @@ abstract class ConfiguredCommand implements Callable<Integer> {
     }
   }
 
-  /// Returns a command with the configuration of this one.
+  /// Returns `words` followed by the `--config` and `--set` options of this command.
   protected final String[] withOptions(String... words) {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("--config", options.file().toString()));
@@ -72,8 +72,9 @@ abstract class ConfiguredCommand implements Callable<Integer> {
     return all.toArray(String[]::new);
   }
 
-  /// Asks for confirmation and returns true if the answer is `yes`; otherwise says so. `purpose`
-  /// completes "Type yes to".
+  /// Asks for confirmation. Returns true if the user types `yes`, and prints "cancelled" otherwise.
+  ///
+  /// @param purpose completes the prompt "Type yes to"
   protected final boolean isConfirmed(String purpose) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     out.print("Type yes to " + purpose + ": ");

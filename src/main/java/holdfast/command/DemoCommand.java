@@ -21,20 +21,20 @@ import picocli.CommandLine.Option;
     description = "Start five servers, chat, kill two servers, and verify that nothing was lost.",
     footer = {
       "",
-      "Uses free ports and a temporary folder, which is removed afterwards. Your own servers "
+      "Uses free ports and a temporary directory, which is removed afterwards. Your own servers "
           + "and their data are not touched. Takes about a minute.",
       "Exit status: 0 if no message was lost, duplicated or reordered.",
       "Examples: demo --web        demo --step        demo --set election.timeout=1500ms-3000ms"
     },
     mixinStandardHelpOptions = true)
 final class DemoCommand extends ConfiguredCommand {
-  @Option(names = "--step", description = "Wait for Enter before each death, for a class.")
+  @Option(names = "--step", description = "Wait for Enter before each step, for presentations.")
   private boolean step;
 
   @Option(
       names = "--web",
       description = {
-        "Open a page in which you kill, pause and cut off servers, for a class.",
+        "Open a web page on which you can kill, pause and disconnect servers.",
         "Runs until Ctrl+C."
       })
   private boolean web;
@@ -43,14 +43,14 @@ final class DemoCommand extends ConfiguredCommand {
   public Integer call() throws Exception {
     Narrator narrator = Narrator.onTerminal(TerminalWriter.unfiltered(spec.commandLine().getOut()));
     if (web) {
-      narrator.say("Starting five servers, and people who write without end ...");
+      narrator.say("Starting five servers and a continuous chat load ...");
       boolean isSound =
           WebDemo.run(
               options.sets(),
               narrator,
               address -> {
                 narrator.say("Open " + address);
-                narrator.say("Ctrl+C ends everything.");
+                narrator.say("Press Ctrl+C to stop.");
                 browse(address);
               });
       return isSound ? 0 : ExitStatus.FAILED;
@@ -67,8 +67,8 @@ final class DemoCommand extends ConfiguredCommand {
     return Demo.run(options.sets(), narrator, cue) ? 0 : ExitStatus.FAILED;
   }
 
-  /// Opens an address in the user's browser, if this session has a screen. It is printed as well,
-  /// so a failure needs no word.
+  /// Opens `address` in the user's browser if there is a graphical session. Failures are ignored,
+  /// because the address is also printed.
   private static void browse(URI address) {
     Optional<String> opener = opener();
     if (opener.isEmpty()) {
@@ -80,7 +80,7 @@ final class DemoCommand extends ConfiguredCommand {
           .redirectError(ProcessBuilder.Redirect.DISCARD)
           .start();
     } catch (IOException e) {
-      // There is no such program.
+      // The opener program is not installed.
     }
   }
 

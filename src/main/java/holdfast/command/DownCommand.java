@@ -26,9 +26,9 @@ import picocli.CommandLine.Parameters;
     description = "Stop the servers that `up` started.",
     footer = {
       "",
-      "Each gets SIGTERM: it hands over and completes open requests. One that is still running "
-          + "after 20 s is killed, with a warning. Data is kept.",
-      "Exit status: 0 all are stopped, 1 one had to be killed, or was not started by up.",
+      "Each server receives SIGTERM, hands over the primary role and completes pending requests. A "
+          + "server that is still running after 20 s is killed, with a warning. Data is kept.",
+      "Exit status: 0 all stopped; 1 a server had to be killed, or was not started by up.",
       "Examples: down        down 2"
     },
     mixinStandardHelpOptions = true)
@@ -52,14 +52,14 @@ final class DownCommand extends ConfiguredCommand {
     }
   }
 
-  /// Returns the processes to end. Reports servers that cannot be stopped here.
+  /// Returns the processes to stop, and reports the servers that this command cannot stop.
   private Map<ServerId, ProcessHandle> running(ServerConfig config, List<Member> wanted) {
     Map<ServerId, ProcessHandle> running = new TreeMap<>();
     for (Member member : wanted) {
       try {
         running(config, member.id()).ifPresent(process -> running.put(member.id(), process));
       } catch (IOException e) {
-        complain("server " + member.id() + " is not stopped: " + FileOwner.describe(e));
+        complain("server " + member.id() + " was not stopped: " + FileOwner.describe(e));
         worst = ExitStatus.FAILED;
       }
     }
@@ -76,7 +76,7 @@ final class DownCommand extends ConfiguredCommand {
               .formatted(id, other.get(), Systemd.way("stop", other.get())));
       worst = ExitStatus.FAILED;
     } else if (process.isEmpty() && file.exists()) {
-      say("server " + id + " had already ended");
+      say("server " + id + " had already stopped");
       file.delete();
     }
     return process;

@@ -4,16 +4,18 @@ import holdfast.util.ProcessEnd;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jline.utils.Signals;
 
-/// Shuts a command down when the process gets a signal. After SIGTERM and SIGINT the exit status is
-/// 0, so that systemd and `supervise` do not start it again. After SIGHUP it is 129, as in a shell,
-/// and they do: SIGHUP asks for a restart, or the terminal was closed.
+/// Shuts a command down when the process receives a signal.
+///
+/// After SIGTERM and SIGINT the exit status is 0, so that systemd and `supervise` do not restart
+/// the process. After SIGHUP it is 129, as in a shell, so that they do: SIGHUP means that a restart
+/// was requested or that the terminal was closed.
 final class EndOnSignal implements AutoCloseable {
   static final int HUNG_UP = 129;
 
   private final AtomicInteger status = new AtomicInteger();
   private final ProcessEnd.Hook hook;
 
-  /// @param end shuts down and returns when done
+  /// @param shutdown performs the shutdown, and returns when it is complete
   public EndOnSignal(Runnable end) {
     hook =
         ProcessEnd.onShutdown(
@@ -34,7 +36,7 @@ final class EndOnSignal implements AutoCloseable {
     System.exit(HUNG_UP);
   }
 
-  /// Removes the handler after the command has ended by itself.
+  /// Removes the shutdown hook after the command has finished normally.
   @Override
   public void close() {
     hook.close();

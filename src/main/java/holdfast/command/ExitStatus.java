@@ -11,7 +11,8 @@ final class ExitStatus {
   /// A port or a data directory is in use.
   public static final int IN_USE = 3;
 
-  /// Refused: another cluster's data, a newer schema, an unusable disk.
+  /// The operation was rejected: for example, the data belongs to another cluster, the schema is
+  /// newer, or the disk is unusable.
   public static final int REFUSED = 4;
 
   private ExitStatus() {}

@@ -15,19 +15,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The `export` command: writes a backup, or a new one of the cluster, in Mattermost's bulk format.
+/// The `export` command: converts an existing or a fresh backup to Mattermost's bulk format.
 @Command(
     name = "export",
-    description = "Write all conversations and files to FOLDER, in Mattermost's bulk format.",
+    description = "Write all conversations and files to DIR, in Mattermost's bulk format.",
     footer = {
       "",
-      "It includes private rooms and direct messages, but no password hashes or secrets. Only you can read the folder.",
+      "The export includes private rooms and direct messages, but no password hashes or secrets. Only you can read the directory.",
       "Exit status: 0 complete, 1 failed or files are missing.",
       "Examples: export chat        export --backup monday.backup chat"
     },
     mixinStandardHelpOptions = true)
 final class ExportCommand extends ConfiguredCommand {
-  @Parameters(paramLabel = "FOLDER", description = "Folder to create; it must not exist.")
+  @Parameters(paramLabel = "DIR", description = "Directory to create; it must not exist.")
   private Path folder;
 
   @Option(
@@ -70,7 +70,8 @@ final class ExportCommand extends ConfiguredCommand {
     }
   }
 
-  /// Makes a backup, which is one consistent moment of the cluster. Returns whether it exists.
+  /// Makes a backup, so that the export is a consistent snapshot of the cluster. Returns true if
+  /// the backup file was created.
   private boolean download(Path file) throws IOException {
     OwnerOnly.createDirectories(file.getParent());
     String[] arguments = withOptions("backup", file.toString());

@@ -20,13 +20,13 @@ final class FileSelection {
   @Option(
       names = "--before",
       paramLabel = "DATE",
-      description = "Only files sent before this day, as in 2026-01-31 (UTC).")
+      description = "Only files sent before this day, such as 2026-01-31 (UTC).")
   private Optional<LocalDate> before = Optional.empty();
 
   @Option(names = "--file", paramLabel = "ID", description = "Only the file with this ID.")
   private Optional<String> file = Optional.empty();
 
-  /// What is done with the files of one page.
+  /// Processes one page of files.
   interface PageAction {
     void run(List<OkPayload.StoredFileInfo> files) throws Exception;
   }
@@ -35,7 +35,7 @@ final class FileSelection {
     return name.isPresent() || before.isPresent() || file.isPresent();
   }
 
-  /// The request for the first page, or for the one after `next`.
+  /// Returns the request for the page at the cursor `next`, or for the first page if it is empty.
   UserAdmin.StoredFiles request(Optional<String> next) {
     return new UserAdmin.StoredFiles(
         OperatorClient.repeatable(),
@@ -45,7 +45,7 @@ final class FileSelection {
         next);
   }
 
-  /// Runs `action` for `first` and the following pages, which have only older files.
+  /// Runs `action` on `first` and on all following pages, which hold successively older files.
   void forEachPage(OperatorClient client, OkPayload.StoredFiles first, PageAction action)
       throws Exception {
     OkPayload.StoredFiles page = first;
@@ -67,7 +67,7 @@ final class FileSelection {
       out.printf("%-32s  %s%n", account.username(), total(account.count(), account.bytes()));
     }
     out.printf(
-        "%s in all; files.limit is %s%n",
+        "%s in total; files.limit is %s%n",
         total(usage.count(), usage.bytes()), HumanUnits.size(usage.limit()));
     out.flush();
   }

@@ -15,23 +15,26 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// The `found` command: founds a cluster although not all servers answer.
+/// The `bootstrap` command: creates a new cluster without waiting for all configured servers.
 @Command(
-    name = "found",
-    description = "Found a new, empty cluster although not all servers of the file answer.",
+    name = "bootstrap",
+    description = "Create a new, empty cluster without waiting for all configured servers.",
     footer = {
       "",
-      "Servers without data found a cluster by themselves as soon as all servers of the file answer "
-          + "that they have none. Until then `status` names those that are missing. Use this command if "
-          + "they will not come, or if data that was put aside is not needed. It is refused if a server "
-          + "that answers has a cluster, or if fewer than a majority answer.",
-      "Exit status: 0 success, 1 cancelled or failed, 4 refused.",
-      "Example: found"
+      "Servers without data bootstrap a cluster automatically once every server in the config file "
+          + "has confirmed that it has no data. Until then, `status` lists the missing servers. Use this "
+          + "command if they will never start, or if their quarantined data is not needed. It is "
+          + "rejected if a reachable server already belongs to a cluster, or if no majority is reachable.",
+      "Exit status: 0 success, 1 cancelled or failed, 4 rejected.",
+      "Example: bootstrap"
     },
     mixinStandardHelpOptions = true)
-final class FoundCommand extends ConfiguredCommand {
+class FoundCommand extends ConfiguredCommand {
+  /// The former name of this command, kept as a hidden alias.
+  @Command(name = "found", hidden = true)
+  static final class Alias extends FoundCommand {}
 
-  /// Longer than the server takes to refuse.
+  /// Longer than the server needs to reject the request.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -42,25 +45,27 @@ final class FoundCommand extends ConfiguredCommand {
     ServerConfig config = options.load();
     ClusterStatus status = ClusterStatus.askCluster(config);
     if (status.answers().isEmpty()) {
-      say("no server answers: start the servers first (up)");
+      say("no server answers: start the servers first with `up`");
       return ExitStatus.FAILED;
     }
     Optional<ClusterStatus.Answer> full =
         status.answers().stream().filter(answer -> !isEmpty(answer)).findFirst();
     if (full.isPresent()) {
-      say("not done: server %s has a cluster already; see `status`".formatted(id(full.get())));
+      say(
+          "not done: server %s already belongs to a cluster; see `status`"
+              .formatted(id(full.get())));
       return ExitStatus.REFUSED;
     }
     if (!yes) {
       printRisk(config, status);
-      if (!isConfirmed("found a new, empty cluster")) {
+      if (!isConfirmed("bootstrap a new, empty cluster")) {
         return ExitStatus.FAILED;
       }
     }
     try (DirectClient link = OperatorClient.connect(config, status.answers().getFirst().member())) {
       link.ask(
           new ServerAdmin.FoundCluster(RequestHeader.PLAIN), OkPayload.Empty.class, ANSWER_MAX);
-      say("a new cluster is founded; servers of the file that start later join it by themselves");
+      say("bootstrapped a new cluster; configured servers that start later join it automatically");
       return 0;
     }
   }
@@ -79,11 +84,11 @@ final class FoundCommand extends ConfiguredCommand {
     status.answers().getFirst().status().why().ifPresent(this::say);
     say(
         silent.isEmpty()
-            ? "all servers of the file answer"
+            ? "all configured servers are reachable"
             : "no answer from "
                 + silent.stream()
                     .map(member -> "server " + member.id())
                     .collect(Collectors.joining(", "))
-                + ". If one of them has data, its cluster and the new one will refuse each other");
+                + ". If one of them has data, its cluster and the new one will reject each other");
   }
 }

@@ -28,11 +28,11 @@ import picocli.CommandLine.Parameters;
     description = "Check whether server N can serve clients.",
     footer = {
       "",
-      "A server is healthy if it answers, knows a primary and is at most 10 s behind. Restart it only "
-          + "if it does not answer at all (--live): a restart does not help one that waits for a majority.",
-      "Exit status: 0 healthy, 1 not.",
+      "A server is healthy if it responds, knows the primary and is at most 10 s behind. Restart it only "
+          + "if it does not respond at all (--live): a restart does not help a server that is waiting for a majority.",
+      "Exit status: 0 healthy, 1 unhealthy.",
       "Examples: health 2        health 2 --live",
-      "On one machine after the other: systemctl restart holdfast && holdfast health --wait 2m"
+      "Rolling restart, one machine at a time: systemctl restart holdfast && holdfast health --wait 2m"
     },
     mixinStandardHelpOptions = true)
 final class HealthCommand extends ConfiguredCommand {
@@ -44,15 +44,15 @@ final class HealthCommand extends ConfiguredCommand {
       description = "The server's number (default: the one on this machine).")
   private Optional<ServerId> id = Optional.empty();
 
-  @Option(names = "--live", description = "Only check that it answers.")
+  @Option(names = "--live", description = "Only check that the server responds.")
   private boolean live;
 
   @Option(
       names = "--wait",
       paramLabel = "DURATION",
       description = {
-        "Wait up to this long, such as 2m, until it votes and has all that was committed, and a "
-            + "cluster of three or more can lose another server."
+        "Wait up to this long (for example 2m) until the server votes and has caught up, and a "
+            + "cluster of three or more can tolerate another failure."
       })
   private Optional<Duration> patience = Optional.empty();
 
@@ -106,7 +106,7 @@ final class HealthCommand extends ConfiguredCommand {
     if (here.size() != 1) {
       throw new ParameterException(
           spec.commandLine(),
-          here.size() + " servers of the file run on this machine: give the number of one");
+          here.size() + " configured servers run on this machine: specify a server number");
     }
     return here.getFirst();
   }

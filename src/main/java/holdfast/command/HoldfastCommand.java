@@ -71,6 +71,7 @@ public final class HoldfastCommand implements Runnable {
           UserCommand.class,
           UserCommand.RegistrationCommand.class,
           FoundCommand.class,
+          FoundCommand.Alias.class,
           SurvivorCommand.class,
           CertificateCommand.class,
           ServerCommand.class,
@@ -78,7 +79,8 @@ public final class HoldfastCommand implements Runnable {
           RehearseCommand.class,
           CommandLine.HelpCommand.class);
 
-  /// The headings of the help, each with the command that begins it, in the order of `SUBCOMMANDS`.
+  /// Maps the first command of each help section to the section's heading. Sections follow the
+  /// order of `SUBCOMMANDS`.
   static final Map<String, String> HEADINGS =
       Map.of(
           "up",
@@ -90,8 +92,8 @@ public final class HoldfastCommand implements Runnable {
           "backup",
           "Data",
           "user",
-          "People",
-          "found",
+          "Users",
+          "bootstrap",
           "Special cases");
 
   /// Commands that log to standard error. Logging is off for all others, because it would disturb
@@ -99,7 +101,7 @@ public final class HoldfastCommand implements Runnable {
   private static final Set<Class<?>> SERVERS =
       Set.of(ServerCommand.class, SuperviseCommand.class, RehearseCommand.class);
 
-  /// Errors of requests that are understood and not allowed.
+  /// Error codes of requests that the server understood but did not allow.
   private static final Set<ErrorCode> REFUSALS =
       Set.of(ErrorCode.BAD_REQUEST, ErrorCode.NO_SUCH_USER, ErrorCode.UNKNOWN_TYPE);
 
@@ -115,13 +117,14 @@ public final class HoldfastCommand implements Runnable {
       LogFile.limitSize();
     } catch (IOException e) {
       System.err.println(
-          "holdfast: warning: the size of the log is not limited: " + FileOwner.describe(e));
+          "holdfast: warning: cannot limit the size of the log file: " + FileOwner.describe(e));
     }
     System.exit(StandardOutput.exitStatus(commandLine(arguments).execute(arguments)));
   }
 
-  /// Creates the parser. If `arguments` start with a subcommand, it knows only that one: reading
-  /// the options of all subcommands takes a fifth of a server's start.
+  /// Creates the parser. If `arguments` start with a subcommand, only that subcommand is
+  /// registered: scanning the options of all subcommands would take a fifth of a server's startup
+  /// time.
   public static CommandLine commandLine(String... arguments) {
     CommandLine line = new CommandLine(new HoldfastCommand());
     subcommands(arguments).forEach(line::addSubcommand);
@@ -150,7 +153,7 @@ public final class HoldfastCommand implements Runnable {
             command -> command.name().equals(name) || List.of(command.aliases()).contains(name));
   }
 
-  /// Returns the commands of the help by their headings.
+  /// Returns the commands shown in the help, grouped by heading.
   static Map<String, Map<String, CommandLine.Help>> groups(CommandLine.Help help) {
     Map<String, Map<String, CommandLine.Help>> groups = new LinkedHashMap<>();
     String heading = "Commands";
@@ -220,8 +223,8 @@ public final class HoldfastCommand implements Runnable {
     return new CommandLine.RunLast().execute(parsed);
   }
 
-  /// From now on text from servers and other users cannot control the terminal. Help texts may:
-  /// they have bold words.
+  /// Escapes control characters in all further output, so that text from servers and other users
+  /// cannot control the terminal. Help texts are exempt, because they use bold type.
   private static void filterOutput(ParseResult parsed) {
     CommandLine root = parsed.commandSpec().commandLine();
     boolean isHelp =
@@ -275,12 +278,13 @@ public final class HoldfastCommand implements Runnable {
         };
       }
       case InvalidRequestException e -> {
-        // It has names of fields in backquotes, not commands.
+        // The backquotes in this message mark field names, so they must not be expanded as
+        // commands.
         command.getErr().println("holdfast: " + e.getMessage());
         yield ExitStatus.USAGE_ERROR;
       }
       case ChatException.Rejected e when REFUSALS.contains(e.code()) -> {
-        say(command, "refused: " + OperatorClient.reason(e));
+        say(command, "rejected: " + OperatorClient.reason(e));
         yield ExitStatus.REFUSED;
       }
       case ChatException.Rejected e -> {
@@ -298,7 +302,7 @@ public final class HoldfastCommand implements Runnable {
     };
   }
 
-  /// Says why the command failed. A server does it in the format of its log.
+  /// Prints why the command failed. Server commands use their log format.
   private static void say(CommandLine command, String sentence) {
     boolean isServer = SERVERS.contains(command.getCommandSpec().userObject().getClass());
     command

@@ -17,14 +17,13 @@ final class HumanUnits {
 
   private HumanUnits() {}
 
-  /// Formats a time in UTC.
-  ///
-  /// @param ms ms since the epoch
+  /// Formats a time, given in milliseconds since the epoch, in UTC.
   public static String utc(long ms) {
     return UTC.format(Instant.ofEpochMilli(ms));
   }
 
-  /// Formats the two largest units of a duration, like `3d4h`; at least 0.
+  /// Formats a duration with its two largest units, like `3d4h`. A negative duration is shown as
+  /// `0s`.
   public static String span(long ms) {
     Duration time = Duration.ofMillis(Math.max(0, ms));
     if (time.toDays() > 0) {

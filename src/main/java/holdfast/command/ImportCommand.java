@@ -24,20 +24,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/// The `import` command: shows what an export of Slack or Mattermost contains, and imports it.
+/// The `import` command: previews and imports a Slack or Mattermost export.
 @Command(
     name = "import",
     description = "Import a team's history from Slack or Mattermost.",
     footer = {
       "",
-      "Without --yes nothing changes: it prints what would come, and writes a table of names that you can correct. If an import is interrupted, the same command continues it.",
-      "An import cannot be undone or updated: rehearse it on a throwaway cluster.",
-      "Exit status: 0 done, 4 refused before the first write, 1 failed.",
+      "Without --yes, nothing changes: the command prints what it would import, and writes a table of names that you can edit. To resume an interrupted import, run the same command again.",
+      "An import cannot be undone or updated: try it on a test cluster first.",
+      "Exit status: 0 done, 4 rejected before the first write, 1 failed.",
       "Examples: import slack.zip --owner anna        import slack.zip --owner anna --yes"
     },
     mixinStandardHelpOptions = true)
 final class ImportCommand extends ConfiguredCommand {
-  /// Conversations that are named as examples in an error message.
+  /// Maximum number of conversations that an error message lists as examples.
   private static final int EXAMPLES_MAX = 3;
 
   private static final String ROW = "%-22s %14s %14s";
@@ -51,15 +51,16 @@ final class ImportCommand extends ConfiguredCommand {
   @Option(
       names = "--owner",
       paramLabel = "NAME",
-      description = "Owner of the public rooms that have none: an imported person or an account.")
+      description =
+          "Owner of the public rooms that have none: an imported user or an existing account.")
   private Optional<String> owner = Optional.empty();
 
-  @Option(names = "--yes", description = "Import it.")
+  @Option(names = "--yes", description = "Perform the import.")
   private boolean yes;
 
   @Option(
       names = "--fetch-files",
-      description = "Download the files that a Slack export only links, from Slack's servers.")
+      description = "Download the files that a Slack export links to from Slack's servers.")
   private boolean fetchFiles;
 
   @Option(
@@ -77,31 +78,31 @@ final class ImportCommand extends ConfiguredCommand {
 
   @Option(
       names = "--allow-open-registration",
-      description = "Import although everybody can sign up, and then read the public rooms.")
+      description = "Import even though anyone can sign up and read the public rooms.")
   private boolean allowOpenRegistration;
 
   @Option(
       names = "--allow-duplicates",
-      description = "Import although another export with these channels was imported before.")
+      description = "Import even though these channels were already imported from another export.")
   private boolean allowDuplicates;
 
   @Option(
       names = "--folder",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       description =
-          "For the table of names, the claim links and temporary files (default: NAME.import in the current folder).")
+          "Directory for the table of names, claim links and temporary files (default: NAME.import in the current directory).")
   private Optional<Path> folder = Optional.empty();
 
   @Option(
       names = "--abandon",
       description =
-          "Give up an unfinished import: its unfinished rooms are removed, its accounts and direct messages stay.")
+          "Abandon an unfinished import. Its unfinished rooms are deleted; its accounts and direct messages are kept.")
   private boolean abandon;
 
   @Override
   public Integer call() throws Exception {
     if (!abandon && (export.isEmpty() || owner.isEmpty())) {
-      throw new ParameterException(spec.commandLine(), "give FILE and --owner, or --abandon");
+      throw new ParameterException(spec.commandLine(), "specify FILE and --owner, or --abandon");
     }
     if (origins.stream().anyMatch(origin -> origin.getHost() == null)) {
       throw new ParameterException(
@@ -117,7 +118,7 @@ final class ImportCommand extends ConfiguredCommand {
       Path work =
           folder.isPresent() ? folder.get() : Path.of(file.toRealPath().getFileName() + ".import");
       try (Importer importer = new Importer(file, work, cluster)) {
-        say("%s: an export of %s".formatted(file, importer.read()));
+        say("%s: an export from %s".formatted(file, importer.read()));
         return run(importer);
       }
     } catch (ImportException e) {
@@ -170,7 +171,7 @@ final class ImportCommand extends ConfiguredCommand {
     printTable(importer.counts(), result.counts());
     if (Files.exists(importer.links())) {
       say(
-          "Give each person their own link from %s. It works once, within %d days"
+          "Give each user their own link from %s. Each link works once and is valid for %d days"
               .formatted(importer.links(), ChatLimits.CLAIM_DAYS));
     }
     if (!result.differing().isEmpty()) {
@@ -181,24 +182,25 @@ final class ImportCommand extends ConfiguredCommand {
     return 0;
   }
 
-  /// Returns why the command cannot do what it was asked to, with or without `--yes`.
+  /// Returns the problems that prevent the import, with or without `--yes`.
   private List<String> errors(Importer importer) {
     List<String> errors = new ArrayList<>(importer.lackOfSpace().stream().toList());
     if (fetchFiles && !skipFiles && importer.filesTooLate() > 0) {
       errors.add(
-          "it is too late for %d files: their messages were imported without them, and cannot be changed. If that import is unfinished, run `import --abandon` and repeat this command; otherwise import into a new cluster. To continue without these files, add --skip-files"
+          "it is too late for %d files: their messages were imported without them, and cannot be changed. If that import is unfinished, run `import --abandon` and then this command again; otherwise import into a new cluster. To continue without these files, add --skip-files"
               .formatted(importer.filesTooLate()));
     }
     return errors;
   }
 
-  /// Returns what `--yes` would expose or lose, unless an option accepts it.
+  /// Returns warnings about data that `--yes` would expose or lose, except those that an option has
+  /// accepted.
   private List<String> risks(Importer importer) throws IOException, InterruptedException {
     List<String> risks = new ArrayList<>();
     Optional<String> registration = importer.openRegistration();
     if (registration.isPresent() && !allowOpenRegistration) {
       risks.add(
-          "registration is %s, so everybody who reaches a server could sign up and read the public rooms. Run `%s` first, or add --allow-open-registration"
+          "registration is %s, so anyone who can reach a server could sign up and read the public rooms. Run `%s` first, or add --allow-open-registration"
               .formatted(registration.get(), PrintedCommand.of(spec, "registration invite")));
     }
     if (importer.filesNotDownloaded() > 0 && !skipFiles) {
@@ -208,7 +210,7 @@ final class ImportCommand extends ConfiguredCommand {
                   importer.filesNotDownloaded(),
                   fetchFiles ? "could not be downloaded" : "are not downloaded",
                   fetchFiles
-                      ? "Repeat the command, export again if the links have expired"
+                      ? "Run the command again (with a new export if the links have expired)"
                       : "Add --fetch-files"));
     }
     return risks;
@@ -229,7 +231,8 @@ final class ImportCommand extends ConfiguredCommand {
         say(ROW.formatted(label, count, Objects.toString(stored.get(label), "")).stripTrailing()));
   }
 
-  /// Shows progress and the time left: in place on a terminal, otherwise as a line for each tenth.
+  /// Shows progress and the remaining time. Updates in place on a terminal, and otherwise prints a
+  /// line for every 10%.
   private static final class ProgressBar implements LongConsumer {
     private final int steps = StandardOutput.isTerminal() ? 100 : 10;
     private final long begunNanos = System.nanoTime();

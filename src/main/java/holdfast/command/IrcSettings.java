@@ -24,17 +24,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The settings with which IRC clients find every server.
+/// Prints IRC client settings that list every server.
 ///
-/// @param user the account in the settings
-/// @param certificate where to write the certificate by which clients know the servers
+/// @param user the account name to put in the settings
+/// @param certificate where to write the CA certificate with which clients verify the servers
 record IrcSettings(ServerConfig config, String user, Path certificate, PrintWriter out) {
 
   private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
   private record Address(String host, int port) {}
 
-  /// Where the servers listen, as they say; of those that do not answer, as the file says.
+  /// Returns each server's IRC address as the cluster reports it, or from the config file if the
+  /// server is unreachable.
   private List<Address> addresses() throws InterruptedException {
     Optional<ClusterStatus.Answer> view = ClusterStatus.askCluster(config).view();
     List<Address> addresses = new ArrayList<>();
@@ -56,21 +57,22 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
           "no server listens for IRC clients: set irc.port=6697 in %s and restart the servers"
               .formatted(config.file()));
     }
-    // Clients try the first address first: people are spread over the servers.
+    // Clients try the first address first, so rotating the list spreads users across the servers.
     Collections.rotate(addresses, user.hashCode());
     String pem = pem();
     if (!pem.isEmpty()) {
       Files.writeString(certificate, pem);
       out.println(
-          "Clients know the servers by the certificate in "
+          "Clients verify the servers with the certificate in "
               + certificate.toAbsolutePath()
-              + ". Copy it to where the client runs.");
+              + ". Copy it to the machine that runs the client.");
       out.println();
     }
     weechat(addresses, !pem.isEmpty());
     irssi(addresses, !pem.isEmpty());
     out.println();
-    out.println("Where guests are welcome, these need no account: leave out what has sasl in it.");
+    out.println(
+        "If guests are allowed, you can connect without an account: omit the sasl settings.");
     out.flush();
   }
 
@@ -84,7 +86,8 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
             + addresses.stream()
                 .map(address -> address.host() + "/" + address.port())
                 .collect(Collectors.joining(","))
-            // Up to version 3.8 it is called ssl. Both ignore the name that they do not know.
+            // WeeChat up to 3.8 calls the option ssl. Every version ignores the name that it does
+            // not know.
             + (isEncrypted ? " -tls -ssl" : " -notls")
             + " -autoconnect");
     out.println("  /set irc.server.holdfast.sasl_username " + user);
@@ -101,7 +104,7 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
   private void irssi(List<Address> addresses, boolean isEncrypted) {
     out.println("irssi");
     out.println(
-        // Without -cmdspeed it holds lines back for 2.2 s after each PONG.
+        // Without -cmdspeed, irssi delays outgoing lines by 2.2 s after each PONG.
         "  /network add -cmdspeed 200 -sasl_mechanism PLAIN -sasl_username "
             + user
             + " -sasl_password \"PASSWORD\" holdfast");
@@ -125,8 +128,8 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
     out.println("  /connect holdfast");
   }
 
-  /// The certificates of the cluster's authority in PEM; while the secret is replaced there are
-  /// two. Empty if the cluster does not encrypt.
+  /// Returns the cluster's CA certificates in PEM format: two during a secret rotation, and none if
+  /// the cluster does not encrypt.
   ///
   /// @throws IOException if no server answers
   private String pem() throws ConfigException, IOException {
@@ -142,9 +145,9 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
     return all.toString();
   }
 
-  /// Asks one server after the other for the cluster's salt.
+  /// Returns the cluster's salt from the first server that responds.
   private String salt() throws ConfigException, IOException {
-    IOException last = new IOException("the file names no server");
+    IOException last = new IOException("the config file lists no servers");
     for (Member member : config.servers()) {
       try (DirectClient link = OperatorClient.connect(config, member)) {
         return link.ask(

@@ -31,18 +31,19 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// The `join` command: runs a server that the cluster has added on this machine. An unused cluster,
-/// as a package founds it, is renamed; one with accounts is not touched.
+/// The `join` command: sets up and starts a server on this machine after the cluster has added it.
+/// An unused local cluster, such as the one that the package bootstraps, is renamed. A local
+/// cluster with accounts is never touched.
 @Command(
     name = "join",
-    description = "Bring this machine into a cluster, with the line that `add` printed there.",
+    description = "Join this machine to a cluster, using the line that `add` printed.",
     footer = {
       "",
-      "Writes the cluster's configuration file, and the secret beside it, and starts the server.",
-      "The line has the secret, and other users of this machine see the arguments of commands:",
-      "without LINE it is read from standard input.",
-      "Exit status: 0 done, 2 the line is damaged, 3 stop a server first, 4 this machine has data "
-          + "of another cluster; nothing was changed. Or that of up.",
+      "Writes the cluster's config file and secret, and starts the server.",
+      "The line contains the secret, and other users of this machine can see command arguments. "
+          + "Omit LINE to read it from standard input instead.",
+      "Exit status: 0 done, 2 the line is invalid, 3 a server must be stopped first, 4 this machine "
+          + "has data from another cluster and nothing was changed. Otherwise the exit status of up.",
       "Example: echo hf1.… | join"
     },
     mixinStandardHelpOptions = true)
@@ -50,7 +51,10 @@ final class JoinCommand extends ConfiguredCommand {
   /// Settings that keep this machine's value if the cluster's file has none.
   private static final List<String> KEPT_KEYS = List.of("data.dir", "backup.dir");
 
-  @Parameters(paramLabel = "LINE", arity = "0..1", description = "It begins with hf1.")
+  @Parameters(
+      paramLabel = "LINE",
+      arity = "0..1",
+      description = "The line from add, which begins with hf1.")
   private Optional<String> line = Optional.empty();
 
   @Override
@@ -61,15 +65,15 @@ final class JoinCommand extends ConfiguredCommand {
     if (isMember
         && !given.isMoved()
         && before.servers().stream().anyMatch(one -> one.id().equals(given.id()))) {
-      say("server %s is a member already".formatted(given.id()));
+      say("server %s is already a member".formatted(given.id()));
       return start(given.id());
     }
     Path moved = before.dataDir().resolve("server-" + given.id());
     if (given.isMoved() && !DirectorySummary.hasData(moved)) {
-      say("first take the data directory of server %s to %s".formatted(given.id(), moved));
+      say("first move the data directory of server %s to %s".formatted(given.id(), moved));
       return ExitStatus.REFUSED;
     }
-    // Other servers of the same cluster stay.
+    // Keep other servers of the same cluster.
     List<Path> unused =
         isMember
             ? List.of()
@@ -108,7 +112,7 @@ final class JoinCommand extends ConfiguredCommand {
     }
     if (Systemd.runs(config.file())) {
       Systemd.start(config, id);
-      say("server %s runs; see `status`".formatted(id));
+      say("server %s is running; see `status`".formatted(id));
       return 0;
     }
     String[] arguments = withOptions("up", id.toString());
@@ -170,16 +174,16 @@ final class JoinCommand extends ConfiguredCommand {
     String line =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
     if (line == null) {
-      throw new ConfigException("standard input has no line: see `join --help`");
+      throw new ConfigException("standard input is empty: see `join --help`");
     }
     return line;
   }
 
-  /// Why `directory` must stay: it has accounts, or may have some.
+  /// Returns why `directory` must not be replaced: it contains accounts, or might.
   private static Optional<String> refusal(Path directory) {
     String kept =
-        "nothing was changed: %s has %s. If nobody needs it, move it away and repeat this; or name"
-            + " another data.dir in the configuration";
+        "nothing was changed: %s contains %s. If it is not needed, move it away and run this command"
+            + " again; otherwise set another data.dir in the config file";
     try {
       return DirectorySummary.inspect(directory)
           .filter(summary -> summary.accounts() > 0)
@@ -191,15 +195,15 @@ final class JoinCommand extends ConfiguredCommand {
     }
   }
 
-  /// Writes the file, which is the same on all machines, and the secret to where it says. What was
-  /// there before is kept beside it.
+  /// Writes the shared config file, and the secret to the path that the file specifies. Previous
+  /// files are kept with the suffix `.old`.
   private void write(Enrollment given) throws IOException, ConfigException {
     Path file = options.file().toRealPath();
     Path beside = file.resolveSibling("cluster.secret");
     keep(file);
     keep(beside);
     ClusterSecret secret = new ClusterSecret(given.secret());
-    // First: without a secret the file would not be valid.
+    // Write the secret first, because the config file is invalid without it.
     LocalSecret.write(beside, secret);
     ServersFile.write(file, ServersFile.withDefaults(given.file(), TextFile.read(file), KEPT_KEYS));
     Path named = options.loadForClient().secretFile();
@@ -207,7 +211,9 @@ final class JoinCommand extends ConfiguredCommand {
       LocalSecret.write(named, secret);
       Files.delete(beside);
     }
-    say("%s is the cluster's now; the one before is %s.old".formatted(file, file.getFileName()));
+    say(
+        "wrote the cluster's configuration to %s; the previous file is kept as %s.old"
+            .formatted(file, file.getFileName()));
   }
 
   private static void keep(Path file) throws IOException {

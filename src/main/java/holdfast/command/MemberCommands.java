@@ -40,8 +40,7 @@ import picocli.CommandLine.Parameters;
 final class MemberCommands {
   private MemberCommands() {}
 
-  /// Returns the names in the DNS that lead browsers to `server`: the one for all servers, then its
-  /// own.
+  /// Returns the DNS names that lead browsers to `server`: the shared name first, then its own.
   private static List<String> dnsNames(ServerConfig config, ServerId server) {
     return Stream.of(config.web().url(), config.web().urlOf(server))
         .flatMap(Optional::stream)
@@ -51,18 +50,18 @@ final class MemberCommands {
         .toList();
   }
 
-  /// Returns the advice to change the DNS records of `server`, if it has any.
+  /// Returns advice on updating the DNS records of `server`, or empty if it has none.
   private static Optional<String> dnsAdvice(
       ServerConfig config, ServerId server, DnsChange change) {
     String names = String.join(" and ", dnsNames(config, server));
     String advice =
         switch (change) {
           case ADD ->
-              "add the address of server %s to %s, before you start it".formatted(server, names);
+              "add the address of server %s to %s before you start it".formatted(server, names);
           case MOVE -> "change the address of server %s in %s".formatted(server, names);
           case REMOVE -> "remove the old address of server %s from %s".formatted(server, names);
         };
-    String place = config.web().isOpen() ? "the DNS" : "the DNS or your reverse proxy";
+    String place = config.web().isOpen() ? "DNS" : "DNS or your reverse proxy";
     return Optional.of("In %s, %s.".formatted(place, advice)).filter(_ -> !names.isEmpty());
   }
 
@@ -72,25 +71,25 @@ final class MemberCommands {
     REMOVE
   }
 
-  /// A command that gives a server an address. It writes the address into this machine's file, and
-  /// prints the line for another machine.
+  /// Base class of commands that assign an address to a server. They write the address to this
+  /// machine's config file, and print the `join` command for the server's machine.
   abstract static class AddressChange extends ConfiguredCommand {
 
     /// Prints how to start `added`.
     ///
-    /// @param replaced the server that it replaces
+    /// @param replaced the server that `added` replaces, if any
     void print(ServerConfig config, Member added, Optional<ServerId> replaced)
         throws ConfigException, IOException {
       PrintWriter out = spec.commandLine().getOut();
       out.printf(
-          "server %s is a member of the cluster, and gets a vote when it has all data.%n",
+          "server %s is a member of the cluster, and becomes a voter once it has caught up.%n",
           added.id());
       String file = write(config, added, replaced);
       replaced.flatMap(old -> dnsAdvice(config, old, DnsChange.REMOVE)).ifPresent(out::println);
       dnsAdvice(config, added.id(), DnsChange.ADD).ifPresent(out::println);
       if (!config.isLocal(added)) {
         out.println(
-            "On its machine, run this line. It has the cluster's secret: show it to nobody.");
+            "Run this command on its machine. It contains the cluster secret, so keep it private.");
         out.println("  " + line(config, added, file, false));
       } else {
         out.printf("Start it:%n  %s%n", PrintedCommand.of(spec, "up " + added.id()));
@@ -98,10 +97,11 @@ final class MemberCommands {
       out.flush();
     }
 
-    /// The line that prepares another machine and starts the server there, for an installation like
-    /// this one. Other users see the words of a command, but not what echo writes.
+    /// Returns the shell command that configures another machine and starts the server there,
+    /// assuming the same kind of installation. The secret is piped from the shell's `echo`, because
+    /// other users can see the arguments of a process.
     ///
-    /// @param file the text of the configuration file
+    /// @param file the content of the config file
     /// @param isMoved see `Enrollment`
     String line(ServerConfig config, Member server, String file, boolean isMoved)
         throws ConfigException {
@@ -112,9 +112,11 @@ final class MemberCommands {
               enrollment.line(), Systemd.runs(config.file()) ? "sudo " : "", spec.root().name());
     }
 
-    /// Writes the address of `added` into this machine's file, in place of the lines of removed
-    /// servers that had it: the cluster accepts no address that a member has. Shows what has
-    /// changed, or is to be changed by hand. Returns the text of the file.
+    /// Writes the address of `added` to this machine's config file, and returns the new content.
+    /// Prints the change, or asks the operator to make it by hand if the file cannot be written.
+    ///
+    /// Entries with the same address are removed. They belong to former members, because the
+    /// cluster rejects an address that a current member uses.
     String write(ServerConfig config, Member added, Optional<ServerId> replaced)
         throws IOException {
       String own = "server." + added.id();
@@ -139,7 +141,7 @@ final class MemberCommands {
         ServersFile.write(config.file(), text);
         spec.commandLine()
             .getOut()
-            .printf("%s has %s now: copy it to all machines.%n", config.file(), change);
+            .printf("%s now has %s: copy it to all machines.%n", config.file(), change);
       } catch (IOException e) {
         sayNotWritten(config, change, FileOwner.describe(e));
       } catch (ConfigException e) {
@@ -163,9 +165,9 @@ final class MemberCommands {
       description = "Add a new server to the cluster, and print the command for its machine.",
       footer = {
         "",
-        "The new server has no vote until it runs and has all data: until then the others go on "
-            + "without it. Runs on any machine of the cluster; no other file has to be changed.",
-        "Exit status: 0 added, 4 refused, 1 result unknown or no server answers.",
+        "The new server does not vote until it is running and has caught up, so the cluster is not "
+            + "affected in the meantime. Run this on any machine of the cluster; no other file needs editing.",
+        "Exit status: 0 added, 4 rejected, 1 result unknown or no server answers.",
         "Example: add 4 10.0.0.4:8091:8081"
       },
       mixinStandardHelpOptions = true)
@@ -199,7 +201,8 @@ final class MemberCommands {
       return 0;
     }
 
-    /// The members that only their own machine reaches, if the new server is on another one.
+    /// Returns the members with a loopback address if the new server is on another machine, and so
+    /// could not reach them.
     private List<Member> hidden(ServerConfig config) throws InterruptedException {
       String host = address.replaceFirst(":[^:]*:[^:]*$", "").replaceAll("[\\[\\]]", "");
       if (MemberReader.isLoopback(host)) {
@@ -214,23 +217,23 @@ final class MemberCommands {
           .toList();
     }
 
-    /// How the servers of this machine get addresses that others reach.
+    /// Returns instructions for moving this machine's servers from loopback to a network address.
     private static String openSentence(ServerConfig config, List<Member> hidden) {
       List<String> lines = new ArrayList<>();
       lines.add(
-          "not done: only this machine reaches its servers. Write their address on the network, in"
-              + " place of HOST, into "
+          "not done: the existing servers are reachable only from this machine. Replace HOST with this"
+              + " machine's network address, and write these lines to "
               + config.file()
               + ":");
       for (Member member : hidden) {
         lines.add("  server.%s=%s".formatted(member.id(), opened(member)));
       }
       if (config.secret().isEmpty()) {
-        lines.add("Copy the secret to its place beside that file:");
+        lines.add("Copy the secret next to that file:");
         lines.add(
             "  cp -p %s %s".formatted(LocalSecret.file(config.dataDir()), config.secretFile()));
       }
-      lines.add("Stop the servers and start them again. Then repeat this command.");
+      lines.add("Stop and start the servers, then run this command again.");
       return String.join("\n", lines);
     }
 
@@ -242,13 +245,13 @@ final class MemberCommands {
   /// The `replace` command: replaces a server whose disk or machine is lost.
   @Command(
       name = "replace",
-      description = "Replace server N by a new one.",
+      description = "Replace server N with a new server.",
       footer = {
         "",
-        "The old server is removed permanently. The new one is a member without a vote until it runs "
-            + "and has all data. The output has the command for its machine, and the changes to the DNS.",
-        "Exit status: 0 replaced, 4 refused, 1 result unknown or no server answers. An interrupted "
-            + "replacement continues when the command is repeated.",
+        "The old server is removed permanently. The new server does not vote until it is running and "
+            + "has caught up. The output shows the command to run on its machine, and any DNS changes.",
+        "Exit status: 0 replaced, 4 rejected, 1 result unknown or no server answers. To resume an "
+            + "interrupted replacement, run the command again.",
         "Example: replace 3 --by 6 10.0.0.6:8091:8081"
       },
       mixinStandardHelpOptions = true)
@@ -271,7 +274,7 @@ final class MemberCommands {
 
     @Option(
         names = "--lose-files",
-        description = "Go ahead even if the server may have the last copy of a file.")
+        description = "Proceed even if the server may have the last copy of a file.")
     private boolean loseFiles;
 
     @Override
@@ -282,7 +285,7 @@ final class MemberCommands {
       ask(
           new ServerAdmin.ReplaceServer(RequestHeader.PLAIN, change, loseFiles),
           OkPayload.Empty.class);
-      say("server %s has left the cluster for good.".formatted(subject));
+      say("server %s was removed from the cluster permanently.".formatted(subject));
       print(config, next, Optional.of(subject));
       return 0;
     }
@@ -294,9 +297,9 @@ final class MemberCommands {
       description = "Change the address of server N. It keeps its number, data and vote.",
       footer = {
         "",
-        "Stop the server first: afterwards the others use only the new address. Move "
+        "Stop the server first: afterwards the other servers use only the new address. Move "
             + "its data directory there, and start it with the printed command.",
-        "Exit status: 0 changed, 4 refused, 1 result unknown or no server answers.",
+        "Exit status: 0 changed, 4 rejected, 1 result unknown or no server answers.",
         "Example: move 3 10.0.0.9:8091:8081"
       },
       mixinStandardHelpOptions = true)
@@ -322,7 +325,7 @@ final class MemberCommands {
       dnsAdvice(config, subject, DnsChange.MOVE).ifPresent(this::say);
       if (!LocalHost.matches(there.host())) {
         say(
-            "Take its data directory to that machine, as data/server-%s there, and delete the old copy. Then run this line there. It has the cluster's secret: show it to nobody."
+            "Move its data directory to data/server-%s on that machine, and delete the old copy. Then run this command there. It contains the cluster secret, so keep it private."
                 .formatted(subject));
         say("  " + line(config, there, file, true));
       } else {
@@ -339,9 +342,9 @@ final class MemberCommands {
       description = "Remove server N from the cluster permanently.",
       footer = {
         "",
-        "A running server shuts down by itself; a primary hands over first. Refused if too few of "
-            + "the remaining servers are in sync. Repeating the command changes nothing. Afterwards remove its address from the DNS.",
-        "Exit status: 0 removed, 4 refused, 1 result unknown or no server answers.",
+        "A running server shuts down automatically; a primary hands over first. The removal is rejected if too "
+            + "few of the remaining servers are in sync. The command is safe to run twice. Afterwards, remove the server's address from DNS.",
+        "Exit status: 0 removed, 4 rejected, 1 result unknown or no server answers.",
         "Example: remove 3"
       },
       mixinStandardHelpOptions = true)
@@ -351,7 +354,7 @@ final class MemberCommands {
 
     @Option(
         names = "--lose-files",
-        description = "Go ahead even if the server may have the last copy of a file.")
+        description = "Proceed even if the server may have the last copy of a file.")
     private boolean loseFiles;
 
     @Override
@@ -361,7 +364,7 @@ final class MemberCommands {
           new ServerAdmin.RemoveServer(RequestHeader.PLAIN, change, loseFiles),
           OkPayload.Empty.class);
       say(
-          "server %s was removed. If it is running, it shuts down by itself. Its number cannot be used again"
+          "server %s was removed. If it is running, it shuts down automatically. Its number cannot be used again"
               .formatted(subject));
       dnsAdvice(options.load(), subject, DnsChange.REMOVE).ifPresent(this::say);
       return 0;
@@ -401,7 +404,7 @@ final class MemberCommands {
                 OkPayload.PrimaryMoved.class,
                 TRANSFER_MAX);
         out.println(
-            "server %s is now primary in term %s; before, it was server %s"
+            "server %s is now primary in term %s; the previous primary was server %s"
                 .formatted(moved.primary(), Timeline.termText(moved.term()), primary.get().id()));
         return 0;
       }

@@ -35,26 +35,27 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/// The `open` command: lets other machines reach the web page, and prints its address.
+/// The `open` command: makes the web client reachable from other machines, and prints its address.
 @Command(
     name = "open",
-    description = "Let everybody in your network chat in a browser.",
+    description = "Make the web client available to everyone on your network.",
     footer = {
       "",
-      "Adds what is missing to the configuration file, starts or restarts the servers of this "
-          + "machine, and prints an address that works as long as one of them runs, also as a QR code.",
-      "Run it again to see the address.",
-      "Exit status: 0 the address answers, 1 it does not."
+      "Adds the missing settings to the config file, and starts or restarts the servers on this "
+          + "machine. Then prints a URL and its QR code. The URL works as long as one of these servers is running.",
+      "Run the command again to see the URL.",
+      "Exit status: 0 the URL responds, 1 it does not."
     },
     mixinStandardHelpOptions = true)
 final class OpenCommand extends ConfiguredCommand {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
   private static final Duration REQUEST_MAX = Duration.ofSeconds(2);
 
-  /// The port of the page, above the lowest client port: just below those of single servers.
+  /// Offset of the shared web port from the lowest client port. It is just below the ports of the
+  /// individual servers.
   private static final int PORT_ABOVE = 99;
 
-  /// Light modules around a QR code.
+  /// Width of the quiet zone around a QR code, in modules.
   private static final int QR_MARGIN = 2;
 
   @Override
@@ -85,15 +86,15 @@ final class OpenCommand extends ConfiguredCommand {
     return 0;
   }
 
-  /// Adds the settings that are missing to the file. Returns whether any was.
+  /// Adds the missing settings to the config file. Returns true if it added any.
   private boolean addLines() throws ConfigException, IOException {
     Map<String, String> lines = new TreeMap<>();
     ServerConfig config;
     try {
       config = options.loadForClient();
     } catch (ConfigException e) {
-      // Servers on several machines need a secret. That of this machine keeps everybody signed in.
-      // The line tells the other machines that there is one to copy.
+      // Servers on several machines need a secret. Reusing this machine's secret keeps all users
+      // signed in. The setting tells the other machines that they need a copy of the file.
       lines.put("cluster.secret.file", "cluster.secret");
       config =
           ServerConfig.loadForClient(
@@ -104,7 +105,8 @@ final class OpenCommand extends ConfiguredCommand {
     }
     Optional<HttpAddress> page = config.web().address();
     boolean isShared = page.filter(given -> given.port().orElse(0) > 0).isPresent();
-    // With a name, a proxy may be in front of a page that only this machine reaches.
+    // With a public URL, a loopback address may be intentional: a reverse proxy may be in front of
+    // it.
     if (!isNamed(config)
         && (!config.web().isOpen() || (config.servers().size() > 1 && !isShared))) {
       int lowest = config.servers().stream().mapToInt(Member::clientPort).min().orElseThrow();
@@ -120,8 +122,8 @@ final class OpenCommand extends ConfiguredCommand {
     return true;
   }
 
-  /// Runs `restart` or `up`, and returns its exit status. What others started, such as systemd, is
-  /// theirs to restart.
+  /// Runs `restart` or `up`, and returns its exit status. Servers that were started another way,
+  /// such as by systemd, are not restarted.
   private int restart(ServerConfig config, List<Member> here) throws IOException {
     boolean runs = false;
     for (Member member : here) {
@@ -129,7 +131,7 @@ final class OpenCommand extends ConfiguredCommand {
       Optional<LockHolder> other = file.startedElsewhere();
       if (other.isPresent()) {
         say(
-            "server %s still runs with the old settings; %s, then run `open` again"
+            "server %s is still running with the old settings; %s, then run `open` again"
                 .formatted(member.id(), Systemd.way("restart", other.get())));
         return ExitStatus.FAILED;
       }
@@ -143,7 +145,8 @@ final class OpenCommand extends ConfiguredCommand {
     return config.web().url().isPresent();
   }
 
-  /// The address for everybody: that of the configuration, or else of the machine of server `own`.
+  /// Returns the URL to share with users: `web.url`, or else the address of the machine of server
+  /// `own`.
   static String address(ServerConfig config, Member own) {
     if (isNamed(config)) {
       return config.web().url().orElseThrow();
@@ -153,8 +156,8 @@ final class OpenCommand extends ConfiguredCommand {
     return "https://%s:%d".formatted(host.contains(":") ? "[" + host + "]" : host, port);
   }
 
-  /// Why the page does not answer; empty if it does. Asks from the server's own machine, which
-  /// needs neither a certificate nor the way by which others reach a public name.
+  /// Returns why the web port is not ready, or empty if it is. The probe is local, so it needs
+  /// neither a certificate nor a route to the public name.
   private static Optional<String> fault(ServerConfig config, Member own) {
     HttpAddress page = config.web().address().orElseThrow();
     String host = MemberReader.isAny(page.host()) ? "127.0.0.1" : page.host();
@@ -182,25 +185,25 @@ final class OpenCommand extends ConfiguredCommand {
   }
 
   private void explain(ServerConfig config, Member own, String address) throws IOException {
-    say("\nEverybody in your network can chat here:\n\n  " + address + "\n");
+    say("\nEveryone on your network can chat here:\n\n  " + address + "\n");
     say(lines(QrCode.encodeText(address, QrCode.Ecc.LOW)));
     if (showsOwnCertificate(config)) {
       say(
           """
-          Each browser warns once, because the certificate is the cluster's own: continue.
-          With it, phones get no notifications, and reloading fails while their server is
-          down, so bookmark the other addresses in the page's settings. To avoid both, use
-          a public name (web.url), or a certificate that phones already trust, such as
-          your company's or Tailscale's (tls.certificate).
+          Each browser shows a warning once, because the certificate is self-signed: choose
+          to continue. With this certificate, phones get no notifications, and reloading fails
+          while the current server is down, so bookmark the other addresses under Settings.
+          To avoid both problems, use a public name (web.url) or a certificate that phones
+          already trust, such as your company's or Tailscale's (tls.certificate).
           """);
     }
     whoMaySignUp(config, config.dialed(own))
         .ifPresent(who -> say("From now on " + who + ". To change that: `registration`"));
-    say("Sign up there, then run `user admin NAME` to manage people and rooms on the page.");
+    say("Sign up there, then run `user admin NAME` to manage users and rooms in the web client.");
   }
 
-  /// Whether browsers get the cluster's certificate: none is configured or ordered, and no proxy is
-  /// in front.
+  /// Returns true if browsers see the cluster's self-signed certificate: no certificate is
+  /// configured or ordered, and there is no reverse proxy.
   private static boolean showsOwnCertificate(ServerConfig config) {
     boolean hasProxy =
         isNamed(config) && (!config.web().isOpen() || config.encryption().plainClients());
@@ -235,7 +238,7 @@ final class OpenCommand extends ConfiguredCommand {
     }
   }
 
-  /// Two rows of the code in each line, as half blocks, for light text on a dark terminal.
+  /// Renders the code with half blocks, two rows per line, for light text on a dark terminal.
   private static String lines(QrCode code) {
     StringBuilder lines = new StringBuilder();
     for (int y = -QR_MARGIN; y < code.size + QR_MARGIN; y += 2) {

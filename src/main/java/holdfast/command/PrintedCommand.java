@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Writes commands so that an operator can paste them: with the program's name as it was called,
-/// and with the options `--config` and `--set` of the present command.
+/// Formats commands so that an operator can paste them: with the program name that was used to run
+/// the current command, and with its `--config` and `--set` options.
 final class PrintedCommand {
-  /// The file that the launcher names if the operator names none.
+  /// The system property in which the launcher passes its default config file.
   private static final String DEFAULT_CONFIG = "holdfast.config";
 
   /// Messages mark commands, and other literal text, with backquotes.
@@ -23,12 +23,13 @@ final class PrintedCommand {
 
   private PrintedCommand() {}
 
-  /// Returns the command line that runs `words` as `spec` was run.
+  /// Returns the command line that runs `words` with the same program name and options as `spec`.
   public static String of(CommandSpec spec, String words) {
     return program(spec) + " " + words + options(spec);
   }
 
-  /// Completes the commands in backquotes, for example `found`. They may be complete already.
+  /// Expands the commands in backquotes, such as `status`, to full command lines. Commands that are
+  /// already expanded are left as they are.
   public static String in(CommandSpec spec, String text) {
     return QUOTED
         .matcher(text)
@@ -41,7 +42,7 @@ final class PrintedCommand {
         : match.group();
   }
 
-  /// Who runs this by sudo needs it for the next command, too.
+  /// Returns the program name, prefixed with sudo if this command was run with it.
   private static String program(CommandSpec spec) {
     boolean bySudo = System.getenv("SUDO_USER") != null && "root".equals(System.getenv("USER"));
     return (bySudo ? "sudo " : "") + spec.root().name();

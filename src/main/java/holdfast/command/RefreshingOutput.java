@@ -13,8 +13,9 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.NonBlockingReader;
 
-/// Prints a text that is updated every second. On a terminal it replaces the previous one, until q
-/// or Ctrl-C. Otherwise the texts follow each other, until the output is closed.
+/// Prints a text that is refreshed every second. On a terminal each update replaces the previous
+/// one, until the user presses q or Ctrl-C. Otherwise updates are appended until the output is
+/// closed.
 final class RefreshingOutput implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final String HOME_AND_CLEAR = "\u001b[H\u001b[2J";
@@ -31,9 +32,9 @@ final class RefreshingOutput implements AutoCloseable {
     terminal.ifPresent(screen -> screen.handle(Terminal.Signal.INT, _ -> interrupted.countDown()));
   }
 
-  /// Opens the output, which refreshes in place on a terminal.
+  /// Opens the output.
   ///
-  /// @param plain print one text after another even on a terminal
+  /// @param plain whether to append updates even on a terminal
   static RefreshingOutput open(PrintWriter out, boolean plain) throws IOException {
     boolean isTerminal = StandardOutput.isTerminal();
     return new RefreshingOutput(

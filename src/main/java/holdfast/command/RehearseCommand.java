@@ -34,9 +34,9 @@ import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// The `rehearse` command: runs servers and clients in one process under light load, heavy load and
-/// hand-overs. The JVM records linked classes and method profiles in a cache (JEP 483, 514 and
-/// 515), which makes later servers start and warm up faster.
+/// The `rehearse` command: a training run for the JVM's ahead-of-time cache (JEP 483, 514 and 515).
+/// It runs servers and clients in one process under light load, heavy load and primary transfers.
+/// The cached classes and method profiles make later servers start and warm up faster.
 @Command(
     name = "rehearse",
     hidden = true,
@@ -65,12 +65,12 @@ final class RehearseCommand implements Callable<Integer> {
       names = "--dir",
       paramLabel = "DIR",
       defaultValue = "${sys:java.io.tmpdir}",
-      description = "Folder for temporary data (default: ${DEFAULT-VALUE}).")
+      description = "Directory for temporary data (default: ${DEFAULT-VALUE}).")
   private Path directory = Path.of(".");
 
   private final Map<ServerId, Server> running = new TreeMap<>();
 
-  /// @throws TimeoutException if the cluster hangs, so that the build does not
+  /// @throws TimeoutException if the cluster hangs, so that the build fails instead of hanging
   @Override
   public Integer call() throws Exception {
     FutureTask<Integer> rehearsal = new FutureTask<>(this::rehearse);
@@ -124,7 +124,7 @@ final class RehearseCommand implements Callable<Integer> {
     }
   }
 
-  /// Loads the page, and sends one request over a WebSocket.
+  /// Loads the web client, and sends one request over a WebSocket.
   private static void visitPage(URI page) throws IOException {
     try (InputStream content = page.toURL().openStream()) {
       content.readAllBytes();
@@ -151,7 +151,7 @@ final class RehearseCommand implements Callable<Integer> {
     }
   }
 
-  /// Uses a room, and keeps writing while the primary role is handed over.
+  /// Exercises common room requests, then keeps writing while the primary role is handed over.
   private void chat(LocalCluster cluster) throws Exception {
     try (ChatClient writer = ChatClient.open(settings(cluster))) {
       ChatClient.await(writer.register(NAME, PASSWORD));

@@ -26,33 +26,34 @@ import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// The `restart` command: restarts the servers of this machine one after the other, the primary
-/// last, and each only when the cluster can do without it.
+/// The `restart` command: a rolling restart of the servers on this machine. The primary goes last,
+/// and each server is stopped only when the cluster can tolerate its absence.
 @Command(
     name = "restart",
-    description = "Restart or upgrade the servers of this machine, one after the other.",
+    description = "Restart or upgrade the servers on this machine, one at a time.",
     footer = {
       "",
-      "Nobody notices: backups come first, the primary hands over, and each server has all data "
-          + "again before the next one stops. They start with the program that is installed now. Only "
-          + "servers that up has started; systemctl restart holdfast does the same for the service.",
-      "Exit status: 0 all are restarted, 1 the cluster cannot do without the next one, or one "
-          + "does not serve again: the others were left alone.",
+      "Users are not interrupted: backups restart first, the primary hands over, and each server catches "
+          + "up before the next one stops. Servers start with the currently installed version. This applies only "
+          + "to servers started by up; for the systemd service, use systemctl restart holdfast.",
+      "Exit status: 0 all restarted; 1 the cluster cannot tolerate stopping the next server, or a "
+          + "server did not come back. The remaining servers are then left running.",
       "Examples: restart        restart 2"
     },
     mixinStandardHelpOptions = true)
 final class RestartCommand extends ConfiguredCommand {
 
-  /// Time for the others to get in sync before a server stops, and for each to serve again.
+  /// Timeout for the other servers to catch up before one is stopped, and for each restarted server
+  /// to become ready.
   private static final Duration SYNC_MAX = Duration.ofMinutes(2);
 
-  /// A longer wait is explained.
+  /// The reason for waiting is printed after this delay.
   private static final Duration SILENT_MAX = Duration.ofSeconds(5);
 
   @Parameters(
       paramLabel = "N",
       arity = "0..*",
-      description = "Only these servers (default: all that up has started).")
+      description = "Only these servers (default: all that were started by up).")
   private List<ServerId> ids = new ArrayList<>();
 
   @Override
@@ -74,7 +75,8 @@ final class RestartCommand extends ConfiguredCommand {
         }
         Optional<Member> next = next(config, left);
         if (next.isEmpty()) {
-          say("not restarted: the cluster cannot do without another server now; see `status`");
+          say(
+              "not restarted: the cluster cannot tolerate stopping another server now; see `status`");
           return ExitStatus.FAILED;
         }
         left.remove(next.get());
@@ -96,14 +98,15 @@ final class RestartCommand extends ConfiguredCommand {
         running.add(member);
       } else if (other.isPresent()) {
         say(
-            "server %s is left alone: %s was not started by up; %s"
+            "server %s is skipped: %s was not started by up; %s"
                 .formatted(member.id(), other.get(), Systemd.way("restart", other.get())));
       }
     }
     return running;
   }
 
-  /// Waits until one of `left` may stop, and says what for if that takes a while.
+  /// Waits until one of `remaining` can be stopped safely, and prints the reason if that takes a
+  /// while.
   private Optional<Member> next(ServerConfig config, List<Member> left)
       throws InterruptedException {
     long silentUntil = System.nanoTime() + SILENT_MAX.toNanos();
@@ -117,7 +120,9 @@ final class RestartCommand extends ConfiguredCommand {
           if (next.isEmpty()
               && System.nanoTime() - silentUntil >= 0
               && !said.getAndSet(reason).equals(reason)) {
-            say("the next restart waits, %d s at most: %s".formatted(SYNC_MAX.toSeconds(), reason));
+            say(
+                "waiting up to %d s before the next restart: %s"
+                    .formatted(SYNC_MAX.toSeconds(), reason));
           }
           return next;
         });

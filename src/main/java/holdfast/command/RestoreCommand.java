@@ -41,36 +41,38 @@ import picocli.CommandLine.Parameters;
 /// directories of one that lost its quorum.
 @Command(
     name = "restore",
-    description = "Create a new cluster from a backup, or from what is left of a lost one.",
+    description =
+        "Create a new cluster from a backup, or from the surviving servers of a lost one.",
     footer = {
       "",
-      "Stop the servers on all other machines first. On this one they are stopped, and start with the "
-          + "restored data; those of other machines start with empty data directories and copy it.",
-      "First it says what would be lost. Existing data is renamed, never deleted. The new cluster has a "
-          + "new id: servers of the old one cannot join it, and people log in again with their passwords.",
-      "Of a damaged database it saves what can be read, and lists what is missing before it asks you.",
-      "If too many disks are lost for a majority ever to run again, give the data directories of all "
-          + "surviving servers, copied from other machines if necessary. The most advanced one is used.",
-      "Exit status: 0 ready to start, 1 cancelled or failed, 2 the directories do not belong together, "
-          + "3 a server is running, 4 the backup or a directory cannot be used.",
+      "First stop the servers on all other machines. The servers on this machine are stopped, and receive the "
+          + "restored data. Start the others with empty data directories; they copy the data from here.",
+      "The command shows what would be lost before it changes anything. Existing data is renamed, never deleted. The new "
+          + "cluster has a new ID: servers of the old cluster cannot join it, and users must sign in again.",
+      "If FILE is a corrupt database, the readable rows are salvaged, and the missing ones are listed before you confirm.",
+      "If a majority of the disks is lost, pass the data directories of all surviving servers, "
+          + "copied from other machines if necessary. The most up-to-date one is used.",
+      "Exit status: 0 ready to start, 1 cancelled or failed, 2 the directories are not from the same cluster, "
+          + "3 a server is running, 4 the backup or a directory is unusable.",
       "Examples: restore monday.backup        restore data/server-1 /tmp/server-4"
     },
     mixinStandardHelpOptions = true)
 final class RestoreCommand extends ConfiguredCommand {
-  /// The file in `data.dir` that holds the rows of a damaged database while they are restored.
+  /// The file in `data.dir` that holds the rows salvaged from a corrupt database during the
+  /// restore.
   private static final String SALVAGED = "salvaged.db";
 
   @Parameters(
       paramLabel = "FILE|DIR",
       arity = "1..*",
-      description = "A backup or a damaged database; or surviving data directories (server-N).")
+      description = "A backup, a corrupt database, or the surviving data directories (server-N).")
   private List<Path> sources = new ArrayList<>();
 
   @Option(
       names = "--files",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       description =
-          "The files of messages, if they are neither in FILE.files nor in files beside FILE.")
+          "Directory with the backup's attached files (default: FILE.files, or `files` next to FILE).")
   private Optional<Path> filesFolder = Optional.empty();
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -86,7 +88,7 @@ final class RestoreCommand extends ConfiguredCommand {
     }
   }
 
-  /// Restores a backup, or what can be read of a damaged database.
+  /// Restores a backup, or the readable part of a corrupt database.
   private int fromFile(ServerConfig config, Path file) throws Exception {
     if (file.endsWith(DataDirectory.MAIN)) {
       DirectorySeeder.checkStopped(file.toAbsolutePath().getParent());
@@ -94,7 +96,9 @@ final class RestoreCommand extends ConfiguredCommand {
     if (!Salvage.isNeeded(file)) {
       return fromBackup(config, StateFile.verified(file), false);
     }
-    say("%s is damaged: saving what can be read. The file itself is not changed".formatted(file));
+    say(
+        "%s is corrupt: salvaging the readable rows. The file itself is not changed"
+            .formatted(file));
     Path saved = config.dataDir().resolve(SALVAGED);
     try {
       List<String> losses = new ArrayList<>(Salvage.run(file, saved));
@@ -110,7 +114,8 @@ final class RestoreCommand extends ConfiguredCommand {
     }
   }
 
-  /// Says how far the log in `directory`, if it has one, goes beyond a state.
+  /// Describes the entries of the log in `directory` that `state` has not applied. Returns empty if
+  /// there are none.
   private static Optional<String> laterEntries(Path directory, StateFile state) throws IOException {
     if (!LogFiles.existsIn(directory)) {
       return Optional.empty();
@@ -131,7 +136,7 @@ final class RestoreCommand extends ConfiguredCommand {
       throws Exception {
     say(summary(backup));
     if (backup.time() > System.currentTimeMillis()) {
-      say("its last entries are later than now: they get the present time");
+      say("the newest entries have timestamps in the future: they are set to the current time");
     }
     List<Member> here = LocalAddresses.here(config, List.of());
     if ((sayLosses(config, here, backup) || isSalvaged)
@@ -154,8 +159,9 @@ final class RestoreCommand extends ConfiguredCommand {
             HumanUnits.utc(backup.time()));
   }
 
-  /// Says what the data of this machine has and the backup has not. Returns whether anybody may
-  /// miss it: a cluster without accounts, as a package founds it, was never used.
+  /// Prints what this machine's data contains that the backup does not. Returns true if the data
+  /// may be valuable. A cluster without accounts, such as the one that the package bootstraps, was
+  /// never used.
   private boolean sayLosses(ServerConfig config, List<Member> here, StateFile backup) {
     boolean isUsed = false;
     for (Member member : here) {
@@ -168,7 +174,7 @@ final class RestoreCommand extends ConfiguredCommand {
       } catch (StoreException e) {
         isUsed = true;
         say(
-            "%s cannot be compared with the backup: it is damaged or of another version"
+            "%s cannot be compared with the backup: it is corrupt or from another version"
                 .formatted(directory));
       }
     }
@@ -177,8 +183,8 @@ final class RestoreCommand extends ConfiguredCommand {
 
   private static String loss(Path directory, DirectorySummary.LaterMessages later) {
     return later.messages() == 0
-        ? "%s has no later message".formatted(directory)
-        : "would be lost: %,d later %s in %s, the newest of %s"
+        ? "%s has no messages newer than the backup".formatted(directory)
+        : "would be lost: %,d later %s in %s, the newest from %s"
             .formatted(
                 later.messages(),
                 later.messages() == 1 ? "message" : "messages",
@@ -192,7 +198,7 @@ final class RestoreCommand extends ConfiguredCommand {
     recovery.survivors().forEach(survivor -> say(describe(recovery, survivor)));
     if (recovery.isQuorum()) {
       say(
-          "not done: these servers are a majority of the voters, and nothing is lost. Just start them, each with its directory as data.dir/server-N");
+          "not done: these servers are a majority of the voters, and nothing is lost. Simply start them, each with its directory at data.dir/server-N");
       return ExitStatus.FAILED;
     }
     sayPossibleLosses(recovery, config.survivorTakeover().isPresent());
@@ -215,7 +221,7 @@ final class RestoreCommand extends ConfiguredCommand {
             Timeline.termText(survivor.last().term()),
             survivor.appliedIndex(),
             HumanUnits.utc(survivor.time()),
-            survivor.equals(recovery.chosen()) ? "  <- most advanced, used" : "");
+            survivor.equals(recovery.chosen()) ? "  <- most up to date, will be used" : "");
   }
 
   private void sayPossibleLosses(Recovery recovery, boolean survives) {
@@ -227,7 +233,7 @@ final class RestoreCommand extends ConfiguredCommand {
                   recovery.chosen().last().index(),
                   HumanUnits.utc(recovery.chosen().time()),
                   recovery.mayHaveLost(false)
-                      ? "Servers that are missing, or whose last log record is damaged, are a majority"
+                      ? "Servers that are missing, or whose last log record is corrupt, form a majority"
                       : "A missing server may have continued alone (survivor.takeover)"));
     } else {
       say("no acknowledged write is lost: the missing servers alone are not a majority");
@@ -249,24 +255,24 @@ final class RestoreCommand extends ConfiguredCommand {
       long waiting = SqliteRescuedWrites.waitingIn(directory);
       if (waiting > 0) {
         say(
-            "not in the new cluster: %d writes from a split of the cluster that had not been logged again; they remain in %s"
+            "not in the new cluster: %d writes from a split of the cluster that had not been replayed yet; they remain in %s"
                 .formatted(waiting, directory));
       }
     }
     if (!made.elsewhere().isEmpty()) {
       say(
-          "then start, on the other machines, %s with empty data directories. They copy the database from here. One that still has data of the old cluster is refused, and `status` says how much it has"
+          "then start %s on the other machines with empty data directories, to copy the database from here. A server that still has data from the old cluster is rejected, and `status` shows how much it has"
               .formatted(named(made.elsewhere())));
     }
     say(
-        "new cluster %s. Start %s of this machine: %s"
+        "new cluster %s. Start %s on this machine: %s"
             .formatted(
                 made.clusterId(),
                 named(made.seeded()),
                 Systemd.toStart(config, made.seeded().stream().map(Member::id).toList())));
   }
 
-  /// Takes the files of messages over from the backup and from all old directories.
+  /// Collects the attached files from the backup and from all old data directories.
   private void restoreFiles(ServerConfig config, NewCluster.Made made) throws IOException {
     List<FileDirectory> from =
         new ArrayList<>(filesFolder.map(FileDirectory::new).stream().toList());
@@ -288,7 +294,7 @@ final class RestoreCommand extends ConfiguredCommand {
     }
     if (missing > 0) {
       say(
-          "not in the backup: %d of %d files. Their messages stay; to add the files, restore again with --files FOLDER"
+          "not in the backup: %d of %d files. Their messages are kept; to add the files, restore again with --files DIR"
               .formatted(missing, named.size()));
     } else if (!named.isEmpty()) {
       say("restored: %d files".formatted(named.size()));

@@ -22,17 +22,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Finds the rows in which running servers differ: it compares the digests of slices, and reads the
-/// rows of those that differ.
+/// Finds the rows in which running servers differ. It compares the digests of table slices, then
+/// reads the rows of the slices that differ.
 ///
-/// Servers are read at different log indexes, so a row that is being changed seems to differ. Each
-/// slice is therefore read twice, the second time at or after the latest index of the first. A row
-/// counts only if every server gave the same version both times.
+/// Servers are read at different log indexes, so a row that is being modified can appear to differ.
+/// Each slice is therefore read twice, the second time at or after the highest index of the first
+/// read. A row is reported only if every server returned the same version both times.
 final class RowComparison {
   /// The search in a table ends after this many differing rows.
   static final int ROWS_MAX = 20;
 
-  /// Characters that a terminal would obey, or not show.
+  /// Control characters and invisible characters.
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
   private final SortedMap<ServerId, Source> servers;
@@ -43,12 +43,13 @@ final class RowComparison {
     TableSlice read(ServerAdmin.ReadSlice request) throws IOException;
   }
 
-  /// A row that differs.
+  /// A row that differs between servers.
   ///
-  /// @param versions the servers that have each version; an empty one: they lack the row
+  /// @param versions maps each version of the row to the servers that have it; an empty version
+  ///   means that the row is missing
   record Difference(
       String table, List<String> key, Map<Map<String, String>, List<ServerId>> versions) {
-    /// Names the row, the columns and the servers, but no values.
+    /// Returns a line that names the row, the columns and the servers, but no values.
     String summary() {
       String row = "table %s, row %s".formatted(table, visible(String.join("/", key)));
       return versions.containsKey(Map.of())
@@ -62,7 +63,7 @@ final class RowComparison {
                       .collect(Collectors.joining(", unlike ")));
     }
 
-    /// One line for each version, with the values that differ.
+    /// Returns one line per version, with the values that differ.
     List<String> details() {
       List<String> lines = new ArrayList<>();
       versions.forEach((values, holders) -> {
@@ -86,13 +87,13 @@ final class RowComparison {
     }
   }
 
-  /// @param failures gets a sentence for each server that drops out of the comparison
+  /// @param failures receives a message for each server that drops out of the comparison
   RowComparison(Map<ServerId, Source> servers, Consumer<String> failures) {
     this.servers = new TreeMap<>(servers);
     this.failures = failures;
   }
 
-  /// The first `ROWS_MAX` rows of `table` that differ.
+  /// Returns the first `ROWS_MAX` rows of `table` that differ.
   List<Difference> differences(String table) {
     List<Difference> found = new ArrayList<>();
     Optional<Long> from = Optional.of(Long.MIN_VALUE);
@@ -118,15 +119,16 @@ final class RowComparison {
             Matcher.quoteReplacement("\\u" + HexFormat.of().toHexDigits(found.group().charAt(0))));
   }
 
-  /// Reads the slice that begins at one key from all servers.
+  /// Reads the slice that starts at a given key from all servers.
   private final class SliceReader {
     private final String table;
     private final long from;
 
-    /// The first key that some answer did not cover; empty: all reached the end of the table.
+    /// The first key that at least one response did not cover, or empty if all of them reached the
+    /// end of the table.
     private Optional<Long> end = Optional.empty();
 
-    /// The highest applied index of any answer.
+    /// The highest applied index in any response.
     private long latestIndex;
 
     SliceReader(String table, long from) {
@@ -157,7 +159,8 @@ final class RowComparison {
       return found;
     }
 
-    /// Damage may turn a key into something that is no number.
+    /// Returns true if every response covered `key`. A corrupt key that is not a number counts as
+    /// covered.
     private boolean isCovered(List<String> key) {
       try {
         return end.isEmpty() || Long.parseLong(key.getFirst()) < end.get();
@@ -176,7 +179,7 @@ final class RowComparison {
                   Collectors.toList()));
     }
 
-    /// The values of all rows, by key and server.
+    /// Returns the values of all rows, by key and server.
     private Map<List<String>, Map<ServerId, Map<String, String>>> rows(long logIndex) {
       Map<List<String>, Map<ServerId, Map<String, String>>> rows = new LinkedHashMap<>();
       for (ServerId server : List.copyOf(servers.keySet())) {
@@ -218,8 +221,7 @@ final class RowComparison {
             e instanceof ChatException.Rejected refused
                 ? OperatorClient.reason(refused)
                 : e.getMessage();
-        failures.accept(
-            "server %s: its rows are not compared one by one: %s".formatted(server, reason));
+        failures.accept("server %s: cannot compare its rows: %s".formatted(server, reason));
         return Optional.empty();
       }
     }

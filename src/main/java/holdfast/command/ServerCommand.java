@@ -23,13 +23,13 @@ import picocli.CommandLine.Parameters;
 /// The `server` command: runs one server in the foreground.
 @Command(
     name = "server",
-    description = "Run one server of the file, in the foreground.",
+    description = "Run one server from the config file in the foreground.",
     footer = {
       "",
-      "Without N it runs the one whose address belongs to this machine, or local.server.",
-      "SIGTERM and Ctrl-C hand over to another server, complete open requests, and exit.",
-      "With --address it runs at an address that the cluster has to learn first.",
-      "Exit status 4: the cluster or the data directory refuses the server.",
+      "Without N, runs the server whose address belongs to this machine, or the one in local.server.",
+      "On SIGTERM or Ctrl-C, the server hands over the primary role, completes pending requests, and exits.",
+      "With --address, the server runs at an address that the cluster does not know yet.",
+      "Exit status 4: the cluster rejected the server, or its data directory is unusable.",
       "Example: server 3 --set election.timeout=1500ms-3000ms"
     },
     mixinStandardHelpOptions = true)
@@ -41,13 +41,13 @@ final class ServerCommand extends ConfiguredCommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "N",
-      description = "Number of the server: the N of server.N in the file.")
+      description = "Number of the server: the N of server.N in the config file.")
   private Optional<ServerId> id = Optional.empty();
 
   @Option(
       names = "--address",
       paramLabel = "HOST:CLIENT_PORT:PEER_PORT",
-      description = "The server's address, if the cluster has to learn it.")
+      description = "The server's address, if the cluster does not know it yet.")
   private Optional<String> address = Optional.empty();
 
   @Option(
@@ -67,9 +67,10 @@ final class ServerCommand extends ConfiguredCommand {
     return run(config, () -> Server.join(config, client));
   }
 
-  /// Returns the only server of the file that runs on this machine.
+  /// Returns the only configured server that runs on this machine.
   ///
-  /// @throws StartException if there is none, which may change: at boot the network may be down
+  /// @throws StartException if there is none. This can be temporary, because the network may still
+  ///   be down at boot.
   private static ServerId onThisMachine(ServerConfig config)
       throws ConfigException, StartException {
     List<Member> here = LocalAddresses.here(config);
@@ -80,7 +81,7 @@ final class ServerCommand extends ConfiguredCommand {
     }
     if (here.size() > 1) {
       throw new ConfigException(
-          "%s: %d servers run on this machine; name one, or start all with `up`"
+          "%s: %d servers run on this machine; specify one, or start all with `up`"
               .formatted(config.file(), here.size()));
     }
     return here.getFirst().id();
@@ -91,14 +92,14 @@ final class ServerCommand extends ConfiguredCommand {
     Server start() throws StartException;
   }
 
-  /// Runs the server until SIGTERM, SIGINT or a fatal error, and starts it again whenever it asks
-  /// for a restart. Returns the exit status.
+  /// Runs the server until SIGTERM, SIGINT or a fatal error, and restarts it whenever it requests a
+  /// restart. Returns the exit status.
   private int run(ServerConfig config, Start start) throws StartException, InterruptedException {
     LogEncoder.useJson(config.jsonLog());
-    // Replaces the JVM's handler: a virtual thread that blocks on a terminal also blocks its
-    // carrier thread.
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> log.error("the thread {} failed", thread.getName(), failure));
+    // Replaces the JVM's default handler, which prints directly: a virtual thread that blocks on a
+    // terminal also blocks its carrier thread.
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
+        log.error("uncaught exception in thread {}", thread.getName(), failure));
     try (EndOnSignal _ = new EndOnSignal(() -> running.get().ifPresent(Server::stop))) {
       int status = Server.RESTART;
       while (status == Server.RESTART) {

@@ -19,16 +19,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Waits until the servers that `up` was asked for serve, whether it has started them or found them
-/// running. Says what they wait for as soon as that is certain.
+/// Waits until servers are ready to serve clients, and prints what they are waiting for once that
+/// is known. Used by `up` and `restart`.
 final class StartWatch {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
-  /// A reason to wait is printed once it has lasted this long: servers do not start at once.
+  /// A reason for waiting is printed only after it has lasted this long, because servers do not all
+  /// start at the same moment.
   private static final Duration REASON_MIN = Duration.ofMillis(1_500);
 
-  /// A server that does not answer or has no data is reported after this long. Both are normal
-  /// during a start.
+  /// A server that is unreachable or has no data is reported only after this long, because both are
+  /// normal during startup.
   private static final Duration SILENT_MAX = Duration.ofSeconds(5);
 
   private static final int LINES_SHOWN = 5;
@@ -37,7 +38,7 @@ final class StartWatch {
   private final Consumer<String> say;
   private final Function<ClusterStatus, String> table;
 
-  /// The servers that do not serve yet; present: started by this command.
+  /// The servers that are not ready yet. The value is present if this command started the server.
   private final Map<Member, Optional<BackgroundProcess.Started>> waiting = new LinkedHashMap<>();
 
   private Optional<String> reason = Optional.empty();
@@ -61,7 +62,7 @@ final class StartWatch {
     waiting.put(member, started);
   }
 
-  /// Waits, and returns the exit status: 0 if all servers serve.
+  /// Waits until all servers are ready or `timeout` expires, and returns the exit status.
   int await(Duration max) throws IOException, InterruptedException {
     Optional<ClusterStatus> settled = Poll.until(max, this::look);
     Optional<String> primary = settled.flatMap(StartWatch::primary);
@@ -70,7 +71,9 @@ final class StartWatch {
           "server %s is primary: %s"
               .formatted(
                   primary.get(),
-                  worst == 0 ? "the cluster is ready" : "but not all servers run, see above"));
+                  worst == 0
+                      ? "the cluster is ready"
+                      : "but some servers are not running, see above"));
       settled
           .flatMap(ClusterStatus::view)
           .flatMap(view -> StatusTable.page(config, view.status()))
@@ -83,15 +86,15 @@ final class StartWatch {
       ServerId id = entry.getKey().id();
       say.accept(
           last.primary().isPresent() && last.of(entry.getKey()).isPresent()
-              ? "server %s runs, and has not got all data yet. It goes on by itself; to wait for it again: `up %s`"
+              ? "server %s is running but has not caught up yet. It continues in the background; to keep waiting: `up %s`"
                   .formatted(id, id)
-              : "server %s does not serve yet. To wait for it again: `up %s`".formatted(id, id));
+              : "server %s is not ready yet. To keep waiting: `up %s`".formatted(id, id));
     }
     return Math.max(worst, ExitStatus.FAILED);
   }
 
-  /// The primary as it says itself, or as the others know: its answer may be from the moment before
-  /// its election.
+  /// Returns the primary's ID as reported by the primary itself, or else by another server: the
+  /// primary may have responded just before it was elected.
   private static Optional<String> primary(ClusterStatus status) {
     return status
         .primary()
@@ -102,8 +105,8 @@ final class StartWatch {
                 .findFirst());
   }
 
-  /// Returns the cluster's status when waiting can change nothing more: all servers serve, or have
-  /// ended.
+  /// Polls once. Returns the cluster's status if every server is ready or has exited, and empty
+  /// otherwise.
   private Optional<ClusterStatus> look() throws IOException, InterruptedException {
     ClusterStatus status = ClusterStatus.askCluster(config, STATUS_TIMEOUT);
     for (Member member : List.copyOf(waiting.keySet())) {
@@ -120,14 +123,15 @@ final class StartWatch {
       }
     }
     if (waiting.isEmpty()) {
-      // With none left, a primary elsewhere says nothing about the servers of this machine.
+      // Finish only when no server is pending: a primary elsewhere does not mean that the servers
+      // on this machine are ready.
       return Optional.of(status);
     }
     sayReason(status);
     return Optional.empty();
   }
 
-  /// Whether the server knows a primary and has everything that the primary has committed.
+  /// Returns true if the server is a voter, knows the primary and has caught up with it.
   private static boolean serves(ClusterStatus.Answer server) {
     return server.status().primary().isPresent()
         && server
@@ -136,15 +140,16 @@ final class StartWatch {
             .orElse(false);
   }
 
-  /// Whether the cluster's primary does not know this server, and the server has never been a
-  /// member. A removed server ends by itself and reports the reason.
+  /// Returns true if the primary does not know this server and the server has never been a member.
+  /// A removed server needs no such check: it exits and reports the reason itself.
   private static boolean isNoMember(ClusterStatus.Answer server, ClusterStatus status) {
     return status.primary().isPresent()
         && status.primary().get().row(server.member()).isEmpty()
         && server.own().map(own -> own.lastIndex() == 0).orElse(false);
   }
 
-  /// Ends a server that is in the file but not in the cluster.
+  /// Reports a server that is in the config file but not in the cluster, and stops it if this
+  /// command started it.
   private void onNoMember(Member member, Optional<BackgroundProcess.Started> started)
       throws IOException {
     worst = Math.max(worst, ExitStatus.REFUSED);
@@ -153,10 +158,10 @@ final class StartWatch {
       PidFile.of(config, member.id()).delete();
     }
     say.accept(
-        "server %s is in the file but not a member of the cluster; it %s. To add it: `add %s %s`"
+        "server %s is in the config file but not a member of the cluster; it %s. To add it: `add %s %s`"
             .formatted(
                 member.id(),
-                started.isPresent() ? "was stopped" : "still runs",
+                started.isPresent() ? "was stopped" : "is still running",
                 member.id(),
                 MemberReader.text(member)));
   }
@@ -171,7 +176,7 @@ final class StartWatch {
     }
   }
 
-  /// Says once why the servers do not serve, if the reason lasts.
+  /// Prints why the servers are not ready, once per reason, if the reason persists.
   private void sayReason(ClusterStatus status) {
     boolean allAnswer = waiting.keySet().stream().allMatch(one -> status.of(one).isPresent());
     Optional<String> certain = allAnswer ? reasonOf(status) : Optional.empty();
@@ -201,7 +206,7 @@ final class StartWatch {
     return !known.isEmpty()
         ? String.join("\n", known)
         : silent.isEmpty()
-            ? "server %s gets the data that it lacks".formatted(ids)
+            ? "server %s is catching up".formatted(ids)
             : "server %s does not answer yet".formatted(ids);
   }
 
@@ -212,7 +217,9 @@ final class StartWatch {
     Member first = waiting.keySet().iterator().next();
     boolean isLearner = status.primary().get().row(first).map(row -> !row.voter()).orElse(false);
     return isLearner
-        ? Optional.of("server %s gets the cluster's data, and then a vote".formatted(first.id()))
+        ? Optional.of(
+            "server %s is copying the cluster's data, and will then become a voter"
+                .formatted(first.id()))
         : Optional.empty();
   }
 }

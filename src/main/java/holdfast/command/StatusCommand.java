@@ -18,12 +18,13 @@ import picocli.CommandLine.Option;
 /// otherwise 1.
 @Command(
     name = "status",
-    description = "Show the servers, the primary, and how many more servers may fail.",
+    description =
+        "Show the servers, the primary, and how many more failures the cluster tolerates.",
     footer = {
       "",
-      "Exit status: 0 if there is a primary, otherwise 1; with --watch, of the last update.",
+      "Exit status: 0 if there is a primary, otherwise 1. With --watch, the last update counts.",
       "Columns: up is the uptime; applied is the index of the last applied log entry; lag is the "
-          + "time since the server was last up to date; clients are client connections; free is the "
+          + "time since the server was last up to date; clients is the number of connections; free is the "
           + "space left on its disk. --json shows more.",
       "Examples: status        status --watch        status --json"
     },
@@ -38,7 +39,7 @@ final class StatusCommand extends ConfiguredCommand {
 
   @Option(
       names = "--watch",
-      description = {"Update every second until q or Ctrl-C, and tell what happened meanwhile."})
+      description = {"Update every second until q or Ctrl-C, and show recent changes."})
   private boolean watch;
 
   @Override
@@ -86,14 +87,16 @@ final class StatusCommand extends ConfiguredCommand {
         + System.lineSeparator();
   }
 
-  /// The table, and what is known of servers of this machine that do not answer.
+  /// Returns the table, followed by the summary, warnings, and any known reasons why servers are
+  /// unreachable.
   static String text(CommandSpec spec, ServerConfig config, ClusterStatus status) {
     List<SilentServers.Cause> causes = SilentServers.causes(config, config.servers(), status);
     List<String> sentences = new ArrayList<>(StatusTable.sentences(config, status, causes));
     causes.forEach(cause -> sentences.add(cause.sentence()));
     SilentServers.withOldSecret(status).ifPresent(sentences::add);
     if (status.answers().isEmpty() && causes.isEmpty()) {
-      sentences.add("start the servers on their machines (`up`), or repair the network to them");
+      sentences.add(
+          "start the servers on their machines (`up`), or check the network connection to them");
     }
     return StatusTable.of(config, status, causes, System.currentTimeMillis())
         + sentences.stream()

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /// Reports the changes between two polls of the status: servers that go down or return, and each
 /// new primary.
 final class StatusStory {
-  /// The lines that are shown.
+  /// Maximum number of lines shown.
   private static final int LINES = 8;
 
   private static final DateTimeFormatter TIME =
@@ -28,12 +28,12 @@ final class StatusStory {
   private TreeSet<String> up = new TreeSet<>();
   private long term;
 
-  /// When no server knew a primary any more; empty while there is one.
+  /// When the cluster was first seen without a primary, or empty while it has one.
   private Optional<Instant> lost = Optional.empty();
 
   private boolean hasBegun;
 
-  /// Takes the answers of `now`, and returns the story so far.
+  /// Records the status polled at `now`, and returns the most recent changes.
   String after(ClusterStatus status, Instant now) {
     Optional<ClusterStatus.Answer> primary = status.primary();
     TreeSet<String> present = new TreeSet<>();
@@ -65,7 +65,8 @@ final class StatusStory {
   private void elected(ClusterStatus.Answer primary, Instant now, List<String> events) {
     if (hasBegun && primary.status().term() != term) {
       String without =
-          lost.map(since -> ", after " + Duration.between(since, now).toSeconds() + " s without")
+          lost.map(since ->
+                  ", after " + Duration.between(since, now).toSeconds() + " s without a primary")
               .orElse("");
       events.add(
           "%s elected, term %s%s"

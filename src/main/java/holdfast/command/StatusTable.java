@@ -22,27 +22,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Formats the cluster's status: a row of at most 80 characters per server, and sentences that say
-/// what is wrong and what to do.
+/// Formats the cluster's status: one row of at most 80 characters per server, followed by messages
+/// that explain what is wrong and what to do.
 final class StatusTable {
   private static final int COLUMNS = 80;
   private static final Pattern WORD = Pattern.compile("(?:`[^`]*+`|[^ ])++");
 
-  /// Shorter round trips are not shown: on a busy machine each takes as long.
+  /// Shorter round-trip times are not shown, because a busy machine alone can cause them.
   private static final long DISTANT_MS = 30;
 
-  /// Prefix of the servers' explanations, which the summary already contains.
+  /// Prefix of the servers' explanations. It is stripped because the summary already says this.
   private static final String NO_PRIMARY = "no primary: ";
 
-  /// From here on a lag is shown in seconds.
+  /// A lag of at least this many milliseconds is shown in larger units.
   private static final long LAG_MS_SHOWN_MAX = 10_000;
 
   private StatusTable() {}
 
-  /// Shows the rows of the most reliable answer, or the configured servers if no server answers.
+  /// Returns the table from the most reliable response, or the configured servers if none
+  /// responded.
   ///
-  /// @param causes why servers do not answer
-  /// @param nowMs current time, ms since the epoch
+  /// @param causes why servers are unreachable
+  /// @param nowMs current time, in milliseconds since the epoch
   static String of(
       ServerConfig config, ClusterStatus status, List<SilentServers.Cause> causes, long nowMs) {
     StringBuilder text = new StringBuilder();
@@ -61,9 +62,9 @@ final class StatusTable {
     return text.toString();
   }
 
-  /// Returns the sentences below the rows.
+  /// Returns the messages shown below the table.
   ///
-  /// @param causes why servers do not answer, which the caller prints
+  /// @param causes why servers are unreachable; the caller prints these itself
   static List<String> sentences(
       ServerConfig config, ClusterStatus status, List<SilentServers.Cause> causes) {
     Optional<ClusterStatus.Answer> view = status.view();
@@ -106,8 +107,8 @@ final class StatusTable {
     return text.toString();
   }
 
-  /// Names the lines of the configuration file that the cluster's member list contradicts. The list
-  /// is what servers with data go by; the file is the operator's, and none of them writes to it.
+  /// Returns a warning if the config file differs from the cluster's membership. Servers that have
+  /// data follow the membership, and never edit the operator's file.
   static Optional<String> outdated(ServerConfig config, List<Member> members) {
     List<String> wrong = new ArrayList<>();
     for (Member member : members) {
@@ -128,8 +129,8 @@ final class StatusTable {
                 .formatted(config.file(), String.join(", ", wrong)));
   }
 
-  /// Says where the web page is: the address for everybody, if there is one, or that of any server
-  /// that runs.
+  /// Returns a line with the web client's URL: the shared URL if there is one, or else that of any
+  /// running server.
   static Optional<String> page(ServerConfig config, OkPayload.Status view) {
     return view.servers().stream()
         .filter(server -> server.up() && server.web().isPresent())
@@ -142,7 +143,7 @@ final class StatusTable {
         .map(address -> "chat in a browser: " + address);
   }
 
-  /// Says where IRC clients connect, at every server that runs.
+  /// Returns a line with the IRC address of every running server.
   private static Optional<String> irc(OkPayload.Status view) {
     String addresses =
         view.servers().stream()
@@ -166,7 +167,8 @@ final class StatusTable {
         server.vitals().map(ServerStats::diskFree).map(HumanUnits::size).orElse("-"));
   }
 
-  /// What was last heard of a server that does not answer is out of date: it is not shown.
+  /// Formats the row of a server that is down or disconnected. Its last known values are stale, so
+  /// they are omitted.
   private static String absent(
       ServerStatus server, ClusterStatus status, List<SilentServers.Cause> causes) {
     boolean runs =
@@ -191,7 +193,7 @@ final class StatusTable {
     return row(id, address(host, port), state, "-", "-", "-", "-", "-");
   }
 
-  /// Says why the primary does not reach a server, and what to do.
+  /// Adds a line for each server that the primary cannot reach, with the reason and the remedy.
   private static void addDown(
       List<String> lines,
       OkPayload.Status view,
@@ -208,7 +210,8 @@ final class StatusTable {
     }
   }
 
-  /// The primary has a link to the server, or has not tried yet.
+  /// Explains why a server is not up although the primary reports no connection problem: it is
+  /// connected, or has not been tried yet.
   private static String whyNotUp(ServerStatus server, OkPayload.Status view, ClusterStatus status) {
     Optional<ClusterStatus.Answer> answer = status.of(server.member());
     if (answer.isEmpty()) {
@@ -221,11 +224,11 @@ final class StatusTable {
         reasons.stream()
             .filter(reason -> !known.contains(WarningText.body(reason)))
             .collect(Collectors.joining("; "));
-    return "runs, but does not acknowledge the primary: "
+    return "is running, but does not acknowledge the primary's messages: "
         + (reasons.isEmpty() ? "see its log" : unknown.isEmpty() ? "see the warning" : unknown);
   }
 
-  /// Says why servers that answer are not in the cluster.
+  /// Adds a line for each server that responds but is not a member of the cluster.
   private static void addOutside(
       List<String> lines, ClusterStatus.Answer view, ClusterStatus status) {
     for (ClusterStatus.Answer answer : status.answers()) {
@@ -235,8 +238,8 @@ final class StatusTable {
     }
   }
 
-  /// States the round trips to distant servers, and what the cluster makes of them. Shorter ones
-  /// may come from a busy machine.
+  /// Returns a line with the round-trip times to distant servers and the resulting election
+  /// timeout.
   private static Optional<String> distances(OkPayload.Status view) {
     List<String> trips = new ArrayList<>();
     long timeoutMs = 0;
@@ -250,11 +253,11 @@ final class StatusTable {
     return trips.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "round trips from the primary: %s; a silent one is replaced after %d ms"
+            "round trips from the primary: %s; an unresponsive primary is replaced after %d ms"
                 .formatted(String.join(", ", trips), timeoutMs));
   }
 
-  /// Names the versions if servers run different ones.
+  /// Returns a line that lists the servers' versions if they differ.
   private static Optional<String> versions(OkPayload.Status view) {
     Map<String, List<String>> servers = new LinkedHashMap<>();
     for (ServerStatus server : view.servers()) {
@@ -266,7 +269,7 @@ final class StatusTable {
     servers.forEach((version, ids) -> parts.add(version + " on server " + String.join(", ", ids)));
     return parts.size() < 2
         ? Optional.empty()
-        : Optional.of("different versions run: " + String.join("; ", parts));
+        : Optional.of("servers run different versions: " + String.join("; ", parts));
   }
 
   private static String row(String... cells) {
@@ -277,8 +280,8 @@ final class StatusTable {
     return new HostPort(host, port).toString();
   }
 
-  /// Without a primary, servers know only themselves, so each row comes from that server's own
-  /// answer.
+  /// Returns the rows to show. Without a primary, servers know only their own state, so each row
+  /// comes from that server's own response.
   private static List<ServerStatus> rows(ClusterStatus.Answer view, ClusterStatus status) {
     if (status.primary().isPresent()) {
       return view.status().servers();

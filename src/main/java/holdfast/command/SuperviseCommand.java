@@ -14,19 +14,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The `supervise` command: keeps the servers of this machine running.
+/// The `supervise` command: keeps the servers on this machine running.
 @Command(
     name = "supervise",
-    description = "Run the servers of this machine and restart those that die.",
+    description = "Run the servers on this machine, and restart them if they crash.",
     footer = {
       "",
-      "A server that dies is restarted after 1 s, next time after 2 s, and so on up to one minute.",
-      "One that was shut down (down, SIGTERM) is not restarted. One that is refused (exit status 2 or "
-          + "4) needs an operator. SIGTERM and Ctrl-C shut down all servers.",
-      "With --replace-after, a server that stays dead for that time is removed from the cluster and "
-          + "replaced by a new one with an unused number. Not with survivor.takeover: the disk of a dead "
-          + "server may then have the only copy of a message.",
-      "Exit status: 0 all were shut down, 1 one could not be restarted.",
+      "A server that crashes is restarted after 1 s, then 2 s, and so on up to one minute.",
+      "A server that was shut down (down, SIGTERM) is not restarted, nor is one that was rejected (exit "
+          + "status 2 or 4): it needs an operator. SIGTERM and Ctrl-C shut down all servers.",
+      "With --replace-after, a server that stays down for that long is removed from the cluster and "
+          + "replaced by a new one with an unused number. This cannot be combined with survivor.takeover, "
+          + "because the failed server's disk may then hold the only copy of a message.",
+      "Exit status: 0 all were shut down, 1 a server could not be restarted.",
       "Examples: supervise        supervise 2 3        supervise --replace-after 10m"
     },
     mixinStandardHelpOptions = true)
@@ -34,14 +34,14 @@ final class SuperviseCommand extends ConfiguredCommand {
   @Parameters(
       paramLabel = "N",
       arity = "0..*",
-      description = "Only these servers (default: all of this machine).")
+      description = "Only these servers (default: all on this machine).")
   private List<ServerId> ids = new ArrayList<>();
 
   @Option(
       names = "--replace-after",
       paramLabel = "TIME",
       description =
-          "Replace a server that has been dead for this time, at least 10s (default: never).")
+          "Replace a server that has been down for this long, at least 10s (default: never).")
   private Optional<Duration> replaceAfter = Optional.empty();
 
   @Override
@@ -49,7 +49,7 @@ final class SuperviseCommand extends ConfiguredCommand {
     ServerConfig config = options.load();
     if (replaceAfter.isPresent() && config.survivorTakeover().isPresent()) {
       throw new ConfigException(
-          "--replace-after cannot be used with survivor.takeover: the disk of a dead server may have the only copy of a message. Use `replace` when it is lost");
+          "--replace-after cannot be used with survivor.takeover: the disk of a failed server may hold the only copy of a message. Use `replace` if the disk is lost");
     }
     Supervisor supervisor = new Supervisor(config, options.sets(), replaceAfter);
     try (EndOnSignal _ = new EndOnSignal(() -> stop(supervisor))) {

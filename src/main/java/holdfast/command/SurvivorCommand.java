@@ -23,20 +23,20 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Unmatched;
 
-/// The `survivor` commands: what only clusters with `survivor.takeover` need.
+/// The `survivor` commands, which apply only to clusters with `survivor.takeover`.
 @Command(
     name = "survivor",
-    description = "Only with survivor.takeover: continue alone, list what could not be merged.",
+    description = "Continue on one server, or list unmerged writes (needs survivor.takeover).",
     footer = {
       "",
-      "Exit status: 0 success, 1 cancelled or no answer, 4 refused.",
+      "Exit status: 0 success, 1 cancelled or no response, 4 rejected.",
       "Examples: survivor continue 3        survivor unreplayable 1"
     },
     scope = ScopeType.INHERIT,
     mixinStandardHelpOptions = true)
 final class SurvivorCommand extends ConfiguredCommand {
 
-  /// Longer than the server takes to refuse.
+  /// Longer than the server needs to reject the request.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
 
   @Unmatched private List<String> arguments = new ArrayList<>();
@@ -50,8 +50,8 @@ final class SurvivorCommand extends ConfiguredCommand {
       name = "continue",
       description = {
         "Let server N continue alone when there is no majority.",
-        "For example when two of three servers died at once. Writes that only the other servers have "
-            + "are not visible until their disks are back. Then they are logged again, after the writes made "
+        "Use this when, for example, two of three servers failed at once. Writes that only the other servers "
+            + "have are invisible until those servers return. They are then replayed, after the writes made "
             + "in the meantime."
       })
   int continueAlone(
@@ -73,7 +73,7 @@ final class SurvivorCommand extends ConfiguredCommand {
               OkPayload.PrimaryMoved.class,
               ANSWER_MAX);
       say(
-          "server %s continues alone in term %s. Start the other servers again, with their disks: until then, new writes are on one disk only"
+          "server %s continues alone in term %s. Restart the other servers with their existing data: until then, new writes are on one disk only"
               .formatted(moved.primary(), Timeline.termText(moved.term())));
       return 0;
     }
@@ -87,7 +87,9 @@ final class SurvivorCommand extends ConfiguredCommand {
             .filter(member -> status.of(member).isEmpty())
             .map(member -> "server " + member.id())
             .collect(Collectors.joining(", "));
-    say("no answer from: " + (silent.isEmpty() ? "none; all servers of the file answer" : silent));
+    say(
+        "no answer from: "
+            + (silent.isEmpty() ? "none; all configured servers are reachable" : silent));
     say("If one of them can be started, do that instead: a majority continues without any loss.");
     say(
         "Writes acknowledged without server %s are not visible until the others are back. If their disks are lost, these writes are lost."
@@ -96,8 +98,8 @@ final class SurvivorCommand extends ConfiguredCommand {
 
   @Command(
       description = {
-        "List writes that server N could not log again after a split of the cluster.",
-        "For example, two people registered the same name on both sides. `status` shows which server "
+        "List writes that server N could not replay after a split of the cluster.",
+        "For example, two users registered the same name on both sides. `status` shows which server "
             + "has such writes. They are kept on its disk until --forget."
       })
   int unreplayable(
@@ -125,7 +127,7 @@ final class SurvivorCommand extends ConfiguredCommand {
     }
   }
 
-  /// Prints all writes. Returns the position of the last one, or 0.
+  /// Prints all unreplayable writes. Returns the position of the last one, or 0 if there are none.
   private long list(DirectClient link, ServerId server, boolean json) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     long last = 0;
@@ -143,7 +145,7 @@ final class SurvivorCommand extends ConfiguredCommand {
     } while (page.more());
     if (!json) {
       out.println(
-          "server %s: %d writes could not be logged again, %d are still waiting"
+          "server %s: %d writes could not be replayed, %d are still waiting"
               .formatted(server, page.count(), page.waiting()));
     }
     out.flush();

@@ -16,13 +16,13 @@ import java.util.stream.Collectors;
 
 /// Compares the results of table checks on several servers.
 final class TableComparison {
-  /// How long a check may take. It is slow on purpose, so that the server is not disturbed.
+  /// Timeout for one server's check, which is throttled so that it does not disturb clients.
   private static final Duration WALK_MAX = Duration.ofHours(6);
 
   private final Map<ServerId, OkPayload.Checked> found = new TreeMap<>();
 
-  /// Lets the server at the other end of `link` check its tables up to `logIndex`. Returns lines
-  /// that report the result.
+  /// Asks the server behind `link` to check its tables up to `logIndex`. Returns the result as
+  /// printable lines.
   List<String> ask(DirectClient link, ServerId id, long logIndex) throws IOException {
     OkPayload.Checked checked =
         link.ask(
@@ -42,12 +42,12 @@ final class TableComparison {
                 id,
                 rows,
                 checked.tables().size(),
-                checked.faults().isEmpty() ? "sound" : "with faults:"));
+                checked.faults().isEmpty() ? "intact" : "with errors:"));
     checked.faults().forEach(fault -> lines.add("  " + fault));
     return lines;
   }
 
-  /// Returns the number of faults that servers found in their own tables.
+  /// Returns the number of errors that servers found in their own tables.
   int faults() {
     return found.values().stream().mapToInt(checked -> checked.faults().size()).sum();
   }

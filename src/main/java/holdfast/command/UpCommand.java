@@ -21,16 +21,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The `up` command: starts the servers of this machine in the background and waits for a primary.
+/// The `up` command: starts the servers on this machine in the background and waits for a primary.
 @Command(
     name = "up",
-    description = "Start the servers of this machine in the background.",
+    description = "Start the servers on this machine in the background.",
     footer = {
       "",
-      "Returns when they serve: there is a primary, and they have all data. Each server writes "
-          + "data/server-N/server.log.",
-      "Exit status: 0 they serve, 1 not yet, or that of a server that failed to start (3: its port "
-          + "or directory is in use; 4: it was refused).",
+      "Returns when the servers are ready: there is a primary, and they have caught up. Each server "
+          + "logs to data/server-N/server.log.",
+      "Exit status: 0 ready, 1 not ready yet, or the status of a server that failed to start (3: its port "
+          + "or directory is in use; 4: it was rejected).",
       "Examples: up        up 2 3        up --wait 0"
     },
     mixinStandardHelpOptions = true)
@@ -38,14 +38,14 @@ final class UpCommand extends ConfiguredCommand {
   @Parameters(
       paramLabel = "N",
       arity = "0..*",
-      description = "Only these servers (default: all of this machine).")
+      description = "Only these servers (default: all on this machine).")
   private List<ServerId> ids = new ArrayList<>();
 
   @Option(
       names = "--wait",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description = "Maximum time to wait until they serve (default: ${DEFAULT-VALUE}).")
+      description = "Maximum time to wait until the servers are ready (default: ${DEFAULT-VALUE}).")
   private int waitSeconds = 60;
 
   /// Exit status so far, from servers that failed to start.
@@ -69,7 +69,8 @@ final class UpCommand extends ConfiguredCommand {
     return watch.await(Duration.ofSeconds(waitSeconds));
   }
 
-  /// Starts the servers that do not run. Returns those that run now; present: started here.
+  /// Starts the servers that are not running. Returns all running servers; the value is present for
+  /// those that this call started.
   private Map<Member, Optional<BackgroundProcess.Started>> start(
       ServerConfig config, List<Member> members) {
     Map<Member, Optional<BackgroundProcess.Started>> servers = new LinkedHashMap<>();

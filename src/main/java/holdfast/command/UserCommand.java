@@ -32,14 +32,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Unmatched;
 
-/// The `user` commands: what operators do for people. Any server takes them, and they are repeated
-/// elsewhere if it fails. The requests' records check names and numbers.
+/// The `user` commands, with which operators manage accounts. Any server accepts these requests,
+/// and they are retried on another server if it fails. The request records validate names and
+/// numbers.
 @Command(
     name = "user",
-    description = "Help people: accounts, passwords, invite codes, announcements.",
+    description = "Manage accounts, passwords, invite codes and announcements.",
     footer = {
       "",
-      "Exit status: 0 done, 4 refused, 1 result unknown or no server answers.",
+      "Exit status: 0 done, 4 rejected, 1 result unknown or no server answers.",
       "Examples: user reset bob        user invite --uses 20 --room '#welcome'"
     },
     scope = ScopeType.INHERIT,
@@ -47,13 +48,11 @@ import picocli.CommandLine.Unmatched;
 final class UserCommand extends ConfiguredCommand {
   private static final String ROW = "%-32s  %-20s  %-20s  %s%n";
 
-  /// Accounts or invite codes on one page.
+  /// Number of accounts or invite codes requested per page.
   private static final int PAGE = 200;
 
-  /// The size of a usual line of an export; longer ones grow.
-
   private static final String ONE_TIME =
-      "It is valid for 24 hours, and only to choose a new password.";
+      "It is valid for 24 hours, and can only be used to choose a new password.";
 
   @Unmatched private List<String> arguments = new ArrayList<>();
 
@@ -80,12 +79,12 @@ final class UserCommand extends ConfiguredCommand {
     return name.startsWith("#") ? name : "#" + name;
   }
 
-  @Command(description = "List accounts: since when, last seen, disabled or not.")
+  @Command(description = "List accounts with their creation time, last activity and state.")
   int list(
       @Parameters(
               paramLabel = "PATTERN",
               defaultValue = "*",
-              description = "Only accounts with such names, as in 'al*'.")
+              description = "Only accounts whose names match, such as 'al*'.")
           String pattern)
       throws Exception {
     PrintWriter out = spec.commandLine().getOut();
@@ -130,9 +129,9 @@ final class UserCommand extends ConfiguredCommand {
 
   @Command(
       description = {
-        "Replace a forgotten password by a one-time password, and print that.",
-        "The user signs in with it within 24 hours and chooses a new one. Everybody who is signed in "
-            + "to the account is signed out."
+        "Reset a forgotten password, and print a one-time password.",
+        "The user must sign in with it within 24 hours and choose a new password. All sessions of "
+            + "the account are signed out."
       })
   int reset(@Parameters(paramLabel = "NAME") String name) throws Exception {
     String password = SpokenSecret.random();
@@ -145,8 +144,8 @@ final class UserCommand extends ConfiguredCommand {
 
   @Command(
       description = {
-        "Print a new claim link for an imported account; an earlier one ends.",
-        "It opens that person's direct messages: give it to nobody else."
+        "Print a new claim link for an imported account, and revoke the previous one.",
+        "The link gives access to that user's direct messages: do not share it with anyone else."
       })
   int claim(@Parameters(paramLabel = "NAME") String name) throws Exception {
     try (OperatorClient client = client()) {
@@ -164,25 +163,26 @@ final class UserCommand extends ConfiguredCommand {
         new UserAdmin.CreateAccount(header(), account(name), password);
     return change(
         request,
-        "%s is created, with the one-time password %s%n%s"
+        "%s was created with the one-time password %s%n%s"
             .formatted(request.username(), password, ONE_TIME));
   }
 
   @Command(
       description = {
-        "Sign an account out, and keep it out.",
-        "Its messages stay, and others can still write to it. Rooms without another owner get one."
+        "Sign an account out, and prevent it from signing in.",
+        "Its messages are kept, and others can still write to it. Rooms in which it is the only owner get a new owner."
       })
   int disable(@Parameters(paramLabel = "NAME") String name) throws Exception {
     UserAdmin.DisableAccount request = new UserAdmin.DisableAccount(header(), account(name));
     return change(
-        request, "%1$s is disabled; `user enable %1$s` ends that".formatted(request.username()));
+        request,
+        "%1$s is disabled; `user enable %1$s` enables it again".formatted(request.username()));
   }
 
   @Command(
       description = {
         "Let a disabled account sign in again.",
-        "One that signed up without an invitation may store as much as others from then on."
+        "This also lifts the lower storage limits of an account that signed up without an invitation."
       })
   int enable(@Parameters(paramLabel = "NAME") String name) throws Exception {
     UserAdmin.EnableAccount request = new UserAdmin.EnableAccount(header(), account(name));
@@ -192,8 +192,8 @@ final class UserCommand extends ConfiguredCommand {
   @Command(
       description = {
         "Make an account an administrator.",
-        "Administrators manage people, invitations, rooms and announcements on the page. They "
-            + "cannot touch servers, backups or other administrators."
+        "Administrators manage users, invitations, rooms and announcements in the web client. They "
+            + "cannot manage servers, backups or other administrators."
       })
   int admin(
       @Parameters(paramLabel = "NAME") String name,
@@ -207,10 +207,10 @@ final class UserCommand extends ConfiguredCommand {
         request.username()
             + (remove
                 ? " is no longer an administrator"
-                : " is an administrator; after a reload, their page has Administration"));
+                : " is an administrator; after a reload, their web client shows Administration"));
   }
 
-  @Command(description = "List where an account is signed in, or sign it out at one place.")
+  @Command(description = "List the sessions of an account, or end one of them.")
   int sessions(
       @Parameters(paramLabel = "NAME") String name,
       @Option(names = "--end", paramLabel = "NUMBER", description = "End this session instead.")
@@ -241,9 +241,9 @@ final class UserCommand extends ConfiguredCommand {
 
   @Command(
       description = {
-        "Write what an account wrote and received.",
-        "One JSON object per line: first the account with its preferences and rooms, then every "
-            + "message it sent, its direct conversations, and the rooms it is in, since it joined."
+        "Export the messages that an account sent and received.",
+        "Writes one JSON object per line: first the account with its preferences and rooms, then every "
+            + "message it sent, its direct conversations, and the messages in its rooms since it joined."
       })
   int export(
       @Parameters(paramLabel = "NAME") String name,
@@ -265,8 +265,8 @@ final class UserCommand extends ConfiguredCommand {
     return 0;
   }
 
-  /// Prints the account and then its messages, oldest first. Returns their number. Positions mean
-  /// the same on every server, so another one continues if a server fails.
+  /// Prints the account and then its messages, oldest first, and returns the number of messages.
+  /// Cursors are valid on every server, so the export continues on another server after a failure.
   private long export(String account, PrintWriter out) throws Exception {
     long messages = 0;
     Optional<String> next = Optional.empty();
@@ -310,9 +310,9 @@ final class UserCommand extends ConfiguredCommand {
 
   @Command(
       description = {
-        "Make an account an owner of a room, whoever owns it.",
-        "It joins the room, also a private one. Give it to your own account to act in a room: its "
-            + "members see that you come, and the server's log says who did it."
+        "Make an account an owner of any room.",
+        "The account joins the room, even a private one. Use your own account to moderate a room: its "
+            + "members see you join, and the action is recorded in the server's log."
       })
   int owner(
       @Parameters(index = "0", paramLabel = "#ROOM") String room,
@@ -325,7 +325,7 @@ final class UserCommand extends ConfiguredCommand {
   @Command(
       description = {
         "Print settings for IRC clients: WeeChat, irssi and others.",
-        "Where servers encrypt, it also writes the certificate by which clients know them."
+        "If the servers use TLS, also writes the certificate with which clients verify them."
       })
   int irc(
       @Parameters(arity = "0..1", paramLabel = "NAME", defaultValue = "NAME") String name,
@@ -342,9 +342,9 @@ final class UserCommand extends ConfiguredCommand {
 
   @Command(
       description = {
-        "Show who uses the space for files, list files, or delete them.",
-        "With NAME, --before or --file it lists the files that match all of them. Messages stay "
-            + "when their files are deleted. Backups keep the files that they have."
+        "Show file storage by account, list files, or delete them.",
+        "With NAME, --before or --file, lists the files that match all given filters. Deleting a file does "
+            + "not delete its message, or its copies in existing backups."
       })
   int files(
       @Mixin FileSelection selection,
@@ -385,46 +385,51 @@ final class UserCommand extends ConfiguredCommand {
     client.ask(new UserAdmin.RemoveFiles(header(), ids), OkPayload.Written.class);
   }
 
-  @Command(description = "Show TEXT to everybody: at once, or at the next login within 7 days.")
+  @Command(
+      description = "Show TEXT to all users: immediately, or when they next sign in within 7 days.")
   int announce(
       @Parameters(paramLabel = "TEXT", arity = "1..*", description = "At most 1,024 characters.")
           List<String> words,
       @Option(
               names = "--for",
               paramLabel = "DURATION",
-              description = "Not to those who come later than this, as in 2h (default: 7 days).")
+              description =
+                  "How long users who sign in later still see it, such as 2h (default: 7 days).")
           Optional<Duration> shown)
       throws Exception {
     long seconds = shown.map(Duration::toSeconds).orElse(0L);
     return change(
         new UserAdmin.Announce(header(), String.join(" ", words), seconds),
-        "announced to everybody");
+        "announced to all users");
   }
 
   @Command(
       description = {
-        "Make an invite code, with which new people sign up, and print it.",
-        "It is not shown again: --list has only the IDs of codes."
+        "Create and print an invite code with which new users can sign up.",
+        "The code is shown only once: --list shows only the IDs of codes."
       })
   int invite(
       @Option(
               names = "--room",
               paramLabel = "#ROOM",
-              description = "The room in which those who use it are from the start.")
+              description = "The room that users of the code join.")
           Optional<String> room,
       @Option(
               names = "--uses",
               paramLabel = "N",
               defaultValue = "1",
-              description = "How many accounts it is for, at most 1000 (default: 1).")
+              description = "Number of accounts that can use it, at most 1000 (default: 1).")
           int uses,
       @Option(
               names = "--days",
               paramLabel = "N",
               defaultValue = "" + InviteCode.DAYS_DEFAULT,
-              description = "For how many days, at most 365 (default: ${DEFAULT-VALUE}).")
+              description = "Number of days it is valid, at most 365 (default: ${DEFAULT-VALUE}).")
           long days,
-      @Option(names = "--end", paramLabel = "CODE", description = "Withdraw a code, or its ID.")
+      @Option(
+              names = "--end",
+              paramLabel = "CODE",
+              description = "Revoke a code, given as the code or its ID.")
           Optional<String> end,
       @Option(names = "--list", description = "List all invite codes.") boolean list)
       throws Exception {
@@ -440,7 +445,7 @@ final class UserCommand extends ConfiguredCommand {
             header(),
             code,
             room.map(UserCommand::room),
-            // 0 withdraws a code.
+            // Zero uses revokes a code.
             end.isPresent() ? 0 : uses,
             days),
         end.isPresent()
@@ -471,22 +476,22 @@ final class UserCommand extends ConfiguredCommand {
       }
     } while (page.more());
     if (after.isEmpty()) {
-      out.println("there is no invite code");
+      out.println("there are no invite codes");
     }
     out.flush();
     return 0;
   }
 
-  /// The `registration` command: says who may sign up.
+  /// The `registration` command: sets who may sign up.
   @Command(
       name = "registration",
       description = {
-        "Say who may sign up, from now on and on all servers.",
-        "open: everybody, as in a new cluster. guests: the same, and people may look around "
-            + "without an account; they are gone when they leave. invite: who has an invite code; "
-            + "see user invite. closed: nobody; user create makes accounts."
+        "Set who may sign up. Takes effect immediately on all servers.",
+        "open: anyone (the default). guests: anyone, and visitors may also chat under a temporary "
+            + "name without an account. invite: only with an invite code; "
+            + "see user invite. closed: nobody; create accounts with user create."
       },
-      footer = {"", "Exit status: 0 done, 4 refused, 1 result unknown or no server answers."},
+      footer = {"", "Exit status: 0 done, 4 rejected, 1 result unknown or no server answers."},
       mixinStandardHelpOptions = true)
   static final class RegistrationCommand extends ConfiguredCommand {
     @Parameters(paramLabel = "guests|open|invite|closed", description = "Who may sign up.")

@@ -22,22 +22,24 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Messages with a fixed number outstanding, through all servers: each reply lets the next message
-/// go. Their receiver is offline, so that nothing is pushed to others.
+/// A closed-loop load generator: it keeps a fixed number of messages in flight across all servers,
+/// and sends the next message for each response. The recipient is offline, so nothing is pushed to
+/// other clients.
 ///
-/// It sends prepared lines and parses almost none, because it shares the processor with the servers
-/// that it measures. It needs no failover: a server that is gone spoils the figure.
+/// It sends prebuilt lines and parses very few responses, because it shares the CPU with the
+/// servers that it measures. It does not fail over, because a server failure invalidates the
+/// measurement anyway.
 final class WriteLoad {
   private static final int CONNECTIONS_PER_SERVER = 4;
   private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
 
-  /// Servers answer within 5 s.
+  /// Servers respond within 5 s by default.
   private static final Duration REPLY_MAX = Duration.ofSeconds(30);
 
-  /// Pause after a refused message, unless the server asks for more.
+  /// Back-off after a rejected message, unless the server asks for a longer one.
   private static final Duration BACKOFF = Duration.ofMillis(20);
 
-  /// How long a refused registration or login is repeated.
+  /// How long a rejected registration or login is retried.
   private static final Duration SIGN_IN_MAX = Duration.ofMinutes(1);
 
   /// Constant, so that repeated runs reuse one set of accounts.
@@ -49,14 +51,14 @@ final class WriteLoad {
   private static final String TEXT =
       "the night train was late again so we walked along the harbour and talked about the boats that never leave them all";
 
-  // Nearly all lines begin so.
+  // Nearly all lines start with one of these prefixes.
   private static final byte[] OK = "{\"type\":\"OK\"".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] MESSAGE = "{\"type\":\"MESSAGE\"".getBytes(StandardCharsets.US_ASCII);
 
-  /// In the place of a message's number.
+  /// Placeholder for the message number in the request template.
   private static final String NUMBER = "NUMBER";
 
-  /// Makes the request_ids differ from those of earlier runs.
+  /// Makes request IDs differ from those of earlier runs.
   private final String run = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
 
   private final long countFromNanos;
@@ -67,11 +69,11 @@ final class WriteLoad {
     endNanos = countFromNanos + measured.toNanos();
   }
 
-  /// Writes for `warmUp` and `measured`. Returns the messages per second that were acknowledged
-  /// after the warm-up.
+  /// Writes for `warmUp` and then for `measured`. Returns the number of messages acknowledged per
+  /// second after the warm-up.
   ///
-  /// @param outstanding unanswered messages at any time
-  /// @throws IOException if a server refuses for good, or is gone
+  /// @param outstanding the number of messages in flight
+  /// @throws IOException if a server rejects a message permanently, or disconnects
   static double run(List<Member> servers, int outstanding, Duration warmUp, Duration measured)
       throws IOException, InterruptedException {
     int connections = Math.min(outstanding, servers.size() * CONNECTIONS_PER_SERVER);
@@ -129,10 +131,10 @@ final class WriteLoad {
     }
   }
 
-  /// What a server's line means for its sender.
+  /// The kinds of lines that a sender receives.
   private enum Line {
     OK,
-    /// Refused for now. The pause that the server wants is over.
+    /// A temporary rejection. The back-off has already elapsed.
     REFUSED,
     EVENT
   }
@@ -149,7 +151,8 @@ final class WriteLoad {
       case ServerFrame.Ok _ -> Line.OK;
       case ServerFrame.Error error -> {
         if (!error.retry()) {
-          throw new IOException("a server refused: " + error.name() + ": " + error.message());
+          throw new IOException(
+              "a server rejected a message: " + error.name() + ": " + error.message());
         }
         Thread.sleep(error.retryDelay(BACKOFF));
         yield Line.REFUSED;
@@ -181,7 +184,7 @@ final class WriteLoad {
         socket.send(frames.toByteArray());
         frames.reset();
       }
-      // Replies that came together let their successors go together.
+      // Responses that arrive together are followed by one batch of new messages.
       do {
         Line line = receive(socket);
         if (line != Line.EVENT) {

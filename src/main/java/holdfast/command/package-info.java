@@ -1,5 +1,5 @@
-/// The command line, one class for each subcommand.
+/// The command line, with one class per subcommand.
 ///
-/// Start with [HoldfastCommand]. [MemberCommands] has all that change the members, [StatusTable]
-/// formats `status`, and [WriteLoad] is the load of `bench`.
+/// Start with [HoldfastCommand]. [MemberCommands] holds the commands that change the membership,
+/// [StatusTable] formats `status`, and [WriteLoad] generates the load for `bench`.
 package holdfast.command;

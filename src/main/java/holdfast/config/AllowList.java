@@ -6,9 +6,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// The value of `oidc.allow`: who may enter through single sign-on.
+/// The value of `oidc.allow`, which controls who may sign in through single sign-on.
 ///
-/// @param rules one of them must match; empty: anyone whom the provider signs in
+/// @param rules at least one must match; an empty list admits every user that the provider
+///   authenticates
 public record AllowList(List<Rule> rules) {
   public AllowList {
     rules = List.copyOf(rules);
@@ -19,7 +20,7 @@ public record AllowList(List<Rule> rules) {
     private boolean matches(Map<String, Object> claims) {
       Object found = claims.get(claim);
       if (claim.equals("email")) {
-        // At many providers, users can enter any address.
+        // Many providers let users enter any address, so it must be verified.
         return found instanceof String address
             && String.valueOf(claims.get("email_verified")).equals("true")
             && matchesAddress(address.toLowerCase(Locale.ROOT));
@@ -37,7 +38,7 @@ public record AllowList(List<Rule> rules) {
     }
   }
 
-  /// Parses `any`, or `CLAIM=VALUE` pairs separated by commas. Empty for any other text.
+  /// Parses `any`, or comma-separated `CLAIM=VALUE` pairs. Returns empty if the text is invalid.
   static Optional<AllowList> parse(String text) {
     if (text.equals("any")) {
       return Optional.of(new AllowList(List.of()));
@@ -53,12 +54,12 @@ public record AllowList(List<Rule> rules) {
     return Optional.of(new AllowList(rules));
   }
 
-  /// Whether a person with these verified claims may enter.
+  /// Returns true if a user with these verified claims may sign in.
   public boolean admits(Map<String, Object> claims) {
     return rules.isEmpty() || rules.stream().anyMatch(rule -> rule.matches(claims));
   }
 
-  /// Whether a rule depends on `claim`.
+  /// Returns true if a rule depends on `claim`.
   public boolean uses(String claim) {
     return rules.stream().anyMatch(rule -> rule.claim().equals(claim));
   }

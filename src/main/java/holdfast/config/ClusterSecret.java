@@ -21,11 +21,13 @@ import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The secret that all servers of a cluster share, and the keys that are derived from it, one for
-/// each use. A secret that a person chose is stretched first (PBKDF2), so that each guess costs
-/// 100,000 hashes whatever a guesser compares it with: a proof, a fingerprint or a token. Each
-/// cluster has a salt of its own, so that no guess counts for two. Thread-safe. Its text form is
-/// the word `secret`.
+/// The secret that all servers of a cluster share, and the keys derived from it, one per purpose.
+///
+/// A secret chosen by a person is first stretched with PBKDF2, so each guess costs 100,000 hashes,
+/// whether an attacker tests it against a proof, a fingerprint or a token. Each cluster has its own
+/// salt, so a guess cannot be reused against another cluster.
+///
+/// Thread-safe. `toString` does not reveal the secret.
 public final class ClusterSecret {
   public static final int LENGTH_MIN = 16;
 
@@ -35,26 +37,25 @@ public final class ClusterSecret {
   private static final int STRETCHING_ROUNDS = 100_000;
   private static final int STRETCHED_BITS = 256;
 
-  /// A secret that a server made: 256 random bits, which nobody can guess at any speed. It needs
-  /// neither stretching nor salt.
+  /// Matches a generated secret. It has 256 random bits, so it needs neither stretching nor a salt.
   private static final Pattern GENERATED = Pattern.compile("generated-[0-9a-f]{64}");
 
-  /// What a derived key is for.
+  /// The purpose of a derived key.
   public enum Use {
-    /// The private key of the certificate authority. Longer than the curve's order, so that the
-    /// remainder is as good as uniform.
+    /// The private key of the certificate authority. It is longer than the curve's order, so that
+    /// the modulo bias is negligible.
     AUTHORITY("P-256 key 1", 48),
-    /// The proofs between servers.
+    /// Authenticates servers to each other.
     PEERS("peers", 32),
-    /// The proofs of operators' commands.
+    /// Authenticates operator commands.
     OPERATORS("operators", 32),
-    /// The signatures of login tokens, together with a key in replicated state.
+    /// Signs login tokens, together with a key in the replicated state.
     TOKENS("tokens", 32),
-    /// The hashes of addresses that people log in from.
+    /// Hashes the addresses that users sign in from.
     ADDRESSES("addresses", 32),
-    /// What the key of the public certificate is encrypted with.
+    /// Encrypts the private key of the public certificate.
     CERTIFICATES("certificates", 32),
-    /// The key of the cluster's account at the public authority, as long as that of `AUTHORITY`.
+    /// The cluster's ACME account key. It is as long as `AUTHORITY`, for the same reason.
     ACME("acme", 48);
 
     private final String label;
@@ -66,18 +67,17 @@ public final class ClusterSecret {
     }
   }
 
-  /// Salts whose root keys are kept; beyond, the one used least recently is computed again. Another
-  /// server names the salt, so that there may be any number.
+  /// Maximum number of cached root keys; the least recently used one is evicted. The limit is
+  /// needed because peers supply the salt.
   private static final int SALTS_MAX = 16;
 
   private final String text;
   private final Optional<ClusterSecret> before;
 
-  /// What the keys of each salt are derived from, the salt used least recently first. Guarded by
-  /// itself.
+  /// LRU cache of root keys by salt. Guarded by its own monitor.
   private final Map<String, Root> roots = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// The root key for one salt; `null` until the first key is derived from it.
+  /// The root key for one salt, computed on first use.
   private final class Root {
     private final byte[] salt;
     private SecretKey key;
@@ -98,15 +98,16 @@ public final class ClusterSecret {
     this(text, Optional.empty());
   }
 
-  /// @param before the secret that this one replaces, while some servers may not have this one yet
+  /// @param previous the secret that this one replaces, which stays valid during a rotation
   ClusterSecret(String text, Optional<ClusterSecret> before) {
     Check.that(fits(text), "a secret of %d characters", text.length());
     this.text = text;
     this.before = before;
   }
 
-  /// The secret in the first line of a file. A line that begins with `old:` has the one that it
-  /// replaces; others are ignored. Empty if a secret has too few or too many characters.
+  /// Reads the secret from the first line of a file. A later line that starts with `old:` holds the
+  /// previous secret; other lines are ignored. Returns empty if either secret is too short or too
+  /// long.
   static Optional<ClusterSecret> ofFile(Path file) throws IOException {
     List<String> lines = TextFile.lines(file);
     String first = lines.stream().findFirst().orElse("");
@@ -125,23 +126,23 @@ public final class ClusterSecret {
     return text.length() >= LENGTH_MIN && text.length() <= LENGTH_MAX;
   }
 
-  /// This secret, then the one that it replaces, if that is still valid.
+  /// Returns this secret, followed by the previous one if that is still valid.
   public List<ClusterSecret> valid() {
     return Stream.concat(Stream.of(this), before.stream()).toList();
   }
 
-  /// The secret itself, for another machine of the cluster.
+  /// Returns the secret in clear text, for enrolling another machine.
   String text() {
     return text;
   }
 
-  /// A new random secret, as text.
+  /// Formats random bytes as a generated secret.
   static String generate(byte[] random) {
     return "generated-" + HexFormat.of().formatHex(random);
   }
 
-  /// The key for `use` in the cluster with this salt. The first call for a salt takes up to a few
-  /// hundred milliseconds.
+  /// Returns the key for `use` in the cluster with this salt. The first call for a salt can take a
+  /// few hundred milliseconds.
   public byte[] key(Use use, String salt) {
     Root root;
     synchronized (roots) {

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /// The keys of servers.properties with their defaults and bounds. `server.N` is not listed, because
-/// N is open.
+/// it is a family of keys.
 enum ConfigKey {
   CLUSTER_SECRET_FILE("cluster.secret.file", Kind.FILE, "cluster.secret", 1, 4096),
   CLIENT_PLAINTEXT("client.plaintext", Kind.SWITCH, "no", 0, 1),
@@ -40,7 +40,7 @@ enum ConfigKey {
 
   // Rarely needed: the defaults suit nearly every cluster.
 
-  /// Certificates are made with it, so a cluster keeps the name that it has.
+  /// The name is part of the certificates, so it must not change once the cluster exists.
   CLUSTER_NAME("cluster.name", Kind.NAME, "holdfast", 1, 64),
   CLUSTER_SECRET(
       "cluster.secret", Kind.TEXT, "", ClusterSecret.LENGTH_MIN, ClusterSecret.LENGTH_MAX),
@@ -59,9 +59,9 @@ enum ConfigKey {
     ADDRESS_OR_OFF,
     /// A host, with or without a client port and a peer port.
     LISTEN_ADDRESS,
-    /// The address of a page, without a path.
+    /// A URL without a path.
     URL,
-    /// The address of a page without a path, with `{N}` for the server's number.
+    /// A URL without a path, with `{N}` as a placeholder for the server's number.
     URL_OF_EACH,
     /// The URL of an OpenID provider.
     ISSUER,
@@ -72,7 +72,7 @@ enum ConfigKey {
     DURATION,
     /// A duration, or `off`.
     DURATION_OR_OFF,
-    /// Two durations joined by a hyphen, or one, v, which means v to 2v.
+    /// Two durations joined by a hyphen. A single duration `v` means `v` to `2v`.
     RANGE,
     SIZE,
     COUNT,
@@ -97,7 +97,7 @@ enum ConfigKey {
     this.max = max;
   }
 
-  /// Whether `key` is a setting of one machine, which the shared file must not contain.
+  /// Returns true if `key` is specific to one machine, and so must not appear in the shared file.
   static boolean isLocal(String key) {
     return key.startsWith("local.");
   }
@@ -110,7 +110,7 @@ enum ConfigKey {
     return kind;
   }
 
-  /// The default value; empty if there is none.
+  /// Returns the default value, or an empty string if there is none.
   String byDefault() {
     return byDefault;
   }
@@ -123,12 +123,12 @@ enum ConfigKey {
     return max;
   }
 
-  /// Describes the allowed values, as the end of a sentence.
+  /// Describes the allowed values in a phrase that can follow "must be".
   String allowed() {
     return switch (kind) {
       case NAME -> min + " to " + max + " letters, digits, '.', '_' or '-'";
       case TEXT -> min + " to " + max + " characters";
-      case FILE -> "a path, relative to the folder of this file";
+      case FILE -> "a path, relative to the directory of this file";
       case SWITCH -> "yes or no";
       case ADDRESS_OR_OFF -> "off, HOST or HOST:PORT";
       case LISTEN_ADDRESS -> "HOST or HOST:CLIENT_PORT:PEER_PORT, like 10.0.0.3, 0.0.0.0 or [::]";
@@ -145,7 +145,7 @@ enum ConfigKey {
               + ConfigParsers.durationText(min)
               + " to "
               + ConfigParsers.durationText(max)
-              + " like 600ms-1200ms, or one, v, for v to 2v";
+              + " like 600ms-1200ms, or one duration, which means from that value to twice that value";
       case SIZE ->
           "a size from "
               + ConfigParsers.sizeText(min)
@@ -154,7 +154,7 @@ enum ConfigKey {
               + " (a whole number of bytes, or one with KiB, MiB or GiB)";
       case LOG_FORMAT -> "text or json";
       case COUNT -> "a whole number from " + min + " to " + max;
-      case ORDER -> "off, lowest, or servers' numbers, the most preferred first, like 2,1,3";
+      case ORDER -> "off, lowest, or server numbers in order of preference, like 2,1,3";
     };
   }
 
@@ -170,12 +170,12 @@ enum ConfigKey {
     return Arrays.stream(values()).filter(setting -> setting.key.equals(key)).findFirst();
   }
 
-  /// The environment variable that overrides `key`.
+  /// Returns the environment variable that overrides `key`.
   static String variable(String key) {
     return "HOLDFAST_" + key.toUpperCase(Locale.ROOT).replace('.', '_');
   }
 
-  /// The known key most similar to `key`, if one is similar enough to suggest.
+  /// Returns the known key most similar to `key`, if it is similar enough to suggest.
   static Optional<String> nearest(String key) {
     String best = "";
     int bestDistance = Integer.MAX_VALUE;
@@ -189,7 +189,7 @@ enum ConfigKey {
     return bestDistance <= Math.max(1, best.length() / 4) ? Optional.of(best) : Optional.empty();
   }
 
-  /// The edit distance between `a` and `b`, ignoring case.
+  /// Returns the edit distance between `a` and `b`, ignoring case.
   private static int distance(String a, String b) {
     String left = a.toLowerCase(Locale.ROOT);
     String right = b.toLowerCase(Locale.ROOT);

@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Parses durations, sizes and ports of servers.properties. Returns an empty result for invalid
-/// text, because the caller knows the key and reports what is allowed.
+/// Parses the durations, sizes and ports in servers.properties. Invalid text yields an empty
+/// result: the caller knows the key, and reports what is allowed.
 public final class ConfigParsers {
   private static final Pattern DURATION = Pattern.compile("(\\d{1,12})(ms|s|m|h|d)");
   private static final Pattern SIZE = Pattern.compile("(\\d{1,14})(B|KiB|MiB|GiB)?");

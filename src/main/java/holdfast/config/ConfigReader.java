@@ -16,10 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Collects the values from the file, `local.properties`, the environment and `--set`; later ones
-/// override earlier ones. Rejects unknown keys. `ServerConfig` checks the values.
+/// Collects settings from the config file, `local.properties`, the environment and `--set`, in
+/// increasing order of precedence. Rejects unknown keys. `ServerConfig` validates the values.
 final class ConfigReader {
-  /// `server.` and a server number.
+  /// Matches `server.` followed by a server number.
   static final Pattern SERVER_KEY = Pattern.compile("server\\.([1-9]\\d{0,3})");
 
   private static final Pattern SERVER_VARIABLE = Pattern.compile("HOLDFAST_SERVER_(\\d+)");
@@ -31,7 +31,7 @@ final class ConfigReader {
       Pattern.compile(
           "HOLDFAST(_.+)?_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
 
-  /// The value of such a service's `HOLDFAST_…_PORT` variable.
+  /// Matches the value of such a service's `HOLDFAST_…_PORT` variable.
   private static final Pattern SERVICE_ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
 
   /// Variables of Holdfast that are not configuration keys.
@@ -47,7 +47,7 @@ final class ConfigReader {
     if (Files.exists(local)) {
       given.putAll(fromFile(local, true));
     }
-    // Sorted, so that the same one of several mistakes is always reported first.
+    // Sorted, so that the same error is always reported first if there are several.
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
       Optional<ConfigValue> value = fromVariable(variable.getKey(), variable.getValue());
       value.ifPresent(v -> given.put(v.key(), v));
@@ -59,7 +59,8 @@ final class ConfigReader {
     return given;
   }
 
-  /// The file with the settings of this machine. If `file` is a link, it is beside the target.
+  /// Returns the path of this machine's `local.properties`. If `file` is a symbolic link, the path
+  /// is next to the link's target.
   static Path localFile(Path file) {
     try {
       return (Files.isSymbolicLink(file) ? file.toRealPath() : file)
@@ -69,7 +70,8 @@ final class ConfigReader {
     }
   }
 
-  /// @param isLocal whether `file` has the settings of this machine, or those of all machines
+  /// @param isLocal true for this machine's `local.properties`, and false for the shared config
+  ///   file
   private static Map<String, ConfigValue> fromFile(Path file, boolean isLocal)
       throws ConfigException {
     Map<String, ConfigValue> given = new LinkedHashMap<>();
@@ -83,7 +85,7 @@ final class ConfigReader {
       String where = file + ":" + number;
       int equals = line.indexOf('=');
       if (equals < 1) {
-        throw new ConfigException(where + ": not a line like key=value: " + line);
+        throw new ConfigException(where + ": expected key=value: " + line);
       }
       ConfigValue value =
           known(
@@ -102,7 +104,7 @@ final class ConfigReader {
       ConfigValue before = given.putIfAbsent(value.key(), value);
       if (before != null) {
         throw value.refusedWithoutValue(
-            "given twice, first in line " + before.where().substring(file.toString().length() + 1));
+            "set twice, first in line " + before.where().substring(file.toString().length() + 1));
       }
     }
     return given;
@@ -112,7 +114,8 @@ final class ConfigReader {
     try {
       return TextFile.read(file);
     } catch (NoSuchFileException e) {
-      throw new ConfigException(file + ": no such file; name the configuration with --config FILE");
+      throw new ConfigException(
+          file + ": no such file; specify the config file with --config FILE");
     } catch (TextFile.NotTextException e) {
       throw new ConfigException(file + ": " + e.getMessage());
     } catch (IOException e) {
@@ -167,19 +170,19 @@ final class ConfigReader {
     }
     if (key.equals("registration") || key.equals("guests")) {
       throw entry.refusedWithoutValue(
-          "no such key: who may sign up, or enter as a guest, is kept in the cluster, the same for"
-              + " all servers; `registration` changes it without a restart");
+          "no such key: the sign-up and guest policy is stored in the cluster, not in this file;"
+              + " change it with `registration`, which needs no restart");
     }
     if (key.startsWith("server")) {
       throw entry.refusedWithoutValue(
-          "no such key; a server is server.N=HOST:CLIENT_PORT:PEER_PORT with N from 1 to 4095"
+          "no such key; declare a server as server.N=HOST:CLIENT_PORT:PEER_PORT with N from 1 to 4095"
               + " without leading zeros");
     }
     throw entry.refusedWithoutValue(
         ConfigKey.nearest(key)
             .map(nearest -> "no such key; did you mean " + nearest + "?")
             .orElse(
-                "no such key; known are server.N"
+                "no such key; the known keys are server.N"
                     + Arrays.stream(ConfigKey.values())
                         .map(setting -> ", " + setting.key())
                         .collect(Collectors.joining())));

@@ -3,12 +3,12 @@ package holdfast.config;
 /// A key's value and its source: `servers.properties:12`, an environment variable, `--set`, or `by
 /// default`.
 public record ConfigValue(String key, String value, String where) {
-  /// An exception that rejects this value.
+  /// Returns an exception that rejects this value.
   ConfigException refused(String why) {
     return new ConfigException(where + ": " + key + "=" + value + ": " + why);
   }
 
-  /// An exception that rejects this value without printing it.
+  /// Returns an exception that rejects this value without revealing it.
   ConfigException refusedWithoutValue(String why) {
     return new ConfigException(where + ": " + key + ": " + why);
   }

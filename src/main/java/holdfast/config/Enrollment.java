@@ -15,11 +15,11 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/// What a new machine needs to run server `id` of a cluster: the secret, and the configuration
-/// file, which is the same on all machines. Travels as one line of text, which an operator copies.
+/// What a new machine needs to run server `id`: the cluster secret and the shared config file. It
+/// is encoded as one line of text for the operator to copy.
 ///
-/// @param isMoved the server has a data directory already, which comes from another machine
-/// @param file the text of the configuration file
+/// @param isMoved whether the server already has a data directory, moved from another machine
+/// @param file the content of the config file
 public record Enrollment(ServerId id, boolean isMoved, String secret, String file) {
   private static final String PREFIX = "hf1.";
   private static final Pattern TEXT =
@@ -29,7 +29,7 @@ public record Enrollment(ServerId id, boolean isMoved, String secret, String fil
     return new Enrollment(id, isMoved, secret.text(), file);
   }
 
-  /// Whether the machine of `config` has this cluster's secret already.
+  /// Returns true if the machine with `config` already has this cluster's secret.
   public boolean isClusterOf(ServerConfig config) {
     try {
       return LocalSecret.forCommand(config).text().equals(secret);
@@ -38,10 +38,11 @@ public record Enrollment(ServerId id, boolean isMoved, String secret, String fil
     }
   }
 
-  /// The line. Anybody who has it can join the cluster and read everything.
+  /// Encodes this enrollment as one line. Anyone who has the line can join the cluster and read all
+  /// its data.
   public String line() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    // Shorter, and damage is noticed.
+    // Gzip shortens the line, and its checksum detects copying errors.
     try (OutputStream out = new GZIPOutputStream(bytes)) {
       out.write(
           "%s %s %s\n%s".formatted(id, isMoved, secret, file).getBytes(StandardCharsets.UTF_8));
@@ -51,14 +52,14 @@ public record Enrollment(ServerId id, boolean isMoved, String secret, String fil
     return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
   }
 
-  /// Reads a line.
+  /// Parses an enrollment line.
   ///
-  /// @throws ConfigException if it is incomplete or something else
+  /// @throws ConfigException if the line is truncated or is not an enrollment
   public static Enrollment parse(String line) throws ConfigException {
     String text = line.strip();
     if (!text.startsWith(PREFIX)) {
       throw new ConfigException(
-          "this is not the line that `add` prints: that begins with " + PREFIX);
+          "this is not the line printed by `add`, which begins with " + PREFIX);
     }
     try (InputStream in =
         new GZIPInputStream(
@@ -76,10 +77,10 @@ public record Enrollment(ServerId id, boolean isMoved, String secret, String fil
             parts.group(4));
       }
     } catch (IllegalArgumentException | IOException e) {
-      // Said below.
+      // Reported below.
     }
     throw new ConfigException(
-        "the line is damaged: copy all of it, as `add` printed it, without line breaks");
+        "the line is incomplete or corrupt: copy all of it, as `add` printed it, without line breaks");
   }
 
   @Override

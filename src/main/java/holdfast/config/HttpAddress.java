@@ -5,11 +5,11 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Where a server serves HTTP.
+/// The address at which a server serves HTTP.
 ///
-/// @param port empty: depends on the client port, so that several servers of one machine can share
-///   the setting; 0: any free port
-/// @param above the distance to the client port, unless a port is given
+/// @param port the port, where 0 means any free port. If empty, the port is derived from the client
+///   port, so that several servers on one machine can share the setting.
+/// @param portOffset the offset from the client port, used if no port is given
 public record HttpAddress(String host, OptionalInt port, int above) {
   static final int METRICS_ABOVE = 1_000;
   static final int WEB_ABOVE = 100;
@@ -30,22 +30,22 @@ public record HttpAddress(String host, OptionalInt port, int above) {
         .map(host -> new HttpAddress(host, port, above));
   }
 
-  /// The port of the server with this client port.
+  /// Returns the HTTP port of the server with this client port.
   public int portFor(int clientPort) {
     return portFor(clientPort, false);
   }
 
-  /// Returns the port of the server with this client port, which may differ from the configured
-  /// one.
+  /// Returns the HTTP port of the server with this client port.
   ///
-  /// @param isShared the port that is given is for several servers, and each has one of its own
+  /// @param isShared whether several servers share the configured port. The result is then the
+  ///   server's individual port.
   public int portFor(int clientPort, boolean isShared) {
     int higher = clientPort + above;
     int own = higher <= ConfigParsers.PORT_MAX ? higher : clientPort - above;
     return isShared ? own : port.orElse(own);
   }
 
-  /// The URL of a page at `port`, of a server at `serverHost`.
+  /// Returns the URL of `port` on the server at `serverHost`.
   public String url(String serverHost, int port) {
     String shown = MemberReader.isAny(host) ? serverHost : host;
     return "%s://%s:%d"
@@ -55,7 +55,8 @@ public record HttpAddress(String host, OptionalInt port, int above) {
             port);
   }
 
-  /// The port that all servers of a machine have together, if it has several and a port is given.
+  /// Returns the port that all servers on a machine share, if the machine has several servers and a
+  /// port is configured.
   public OptionalInt sharedPort(boolean hasSeveral) {
     return hasSeveral && port.orElse(0) > 0 ? port : OptionalInt.empty();
   }

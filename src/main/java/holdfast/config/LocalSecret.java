@@ -16,9 +16,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The secret of a cluster without a configured one, so that all its servers are on this machine.
-/// The first server to start makes it, in the data directory, readable by its owner only: other
-/// users of the machine reach the ports, too, and must not become members or operators.
+/// The generated secret of a cluster that has no configured secret, and whose servers are therefore
+/// all on this machine.
+///
+/// The first server to start creates it in the data directory, readable only by its owner. Other
+/// users of the machine can reach the ports too, and must not be able to act as members or
+/// operators.
 public final class LocalSecret {
   private static final Logger log = LoggerFactory.getLogger(LocalSecret.class);
 
@@ -27,23 +30,24 @@ public final class LocalSecret {
 
   private LocalSecret() {}
 
-  /// The configured secret, or else this machine's, for a server. Makes it if there is none.
+  /// Returns the configured secret, or else the generated one, which is created if necessary.
   public static ClusterSecret forServer(ServerConfig config) throws IOException {
     Optional<ClusterSecret> configured = config.secret();
     if (configured.isPresent()) {
       return configured.get();
     }
     Path file = config.dataDir().resolve(FILE);
-    // Not asked before: a file that this user may not see looks as if it were missing.
+    // A file that this user cannot see also appears to be missing. Creating it then fails with a
+    // permission error.
     if (!Files.exists(file)) {
       make(file);
     }
     return read(file);
   }
 
-  /// The configured secret, or else this machine's, for an operator's command.
+  /// Returns the configured secret, or else the generated one, for an operator command.
   ///
-  /// @throws ConfigException if this user may not read it, or no server has made it yet
+  /// @throws ConfigException if this user cannot read it, or no server has created it yet
   public static ClusterSecret forCommand(ServerConfig config) throws ConfigException {
     Optional<ClusterSecret> configured = config.secret();
     if (configured.isPresent()) {
@@ -55,18 +59,18 @@ public final class LocalSecret {
     } catch (NoSuchFileException e) {
       throw new ConfigException(
           file
-              + " does not exist: the first server to start makes it, and the command needs it; check data.dir, or start a server once");
+              + " does not exist: this command needs the secret that a server creates when it first starts; check data.dir, or start a server once");
     } catch (IOException e) {
       throw new ConfigException("the command needs the cluster's secret: " + FileOwner.describe(e));
     }
   }
 
-  /// The file in `dataDir` that has the secret, unless one is configured.
+  /// Returns the file in `dataDir` that holds the generated secret.
   public static Path file(Path dataDir) {
     return dataDir.resolve(FILE);
   }
 
-  /// Writes the secret of a cluster on several machines, for the owner of the folder only.
+  /// Writes the secret of a multi-machine cluster, readable only by the owner of the directory.
   ///
   /// @param file see `ServerConfig.secretFile`
   public static void write(Path file, ClusterSecret secret) throws IOException {
@@ -76,7 +80,7 @@ public final class LocalSecret {
     sync(directory);
   }
 
-  /// A complete file, readable by its owner only, which is that of the directory.
+  /// Writes and fsyncs a temporary file that only the owner of `directory` can read.
   private static Path draft(Path directory, String secret) throws IOException {
     Path draft = Files.createTempFile(directory, FILE, ".new");
     Files.writeString(draft, secret + "\n");
@@ -89,15 +93,15 @@ public final class LocalSecret {
     Optional<ClusterSecret> secret = ClusterSecret.ofFile(file);
     if (secret.isEmpty()) {
       throw new IOException(
-          "%s has no secret of %d to %d characters: stop all servers and delete it, and the next start makes another"
+          "%s does not contain a secret of %d to %d characters: stop all servers and delete the file, and the next start will generate a new one"
               .formatted(file, ClusterSecret.LENGTH_MIN, ClusterSecret.LENGTH_MAX));
     }
     TextFile.exposureWarning(file).ifPresent(log::warn);
     return secret.get();
   }
 
-  /// Makes the file, unless another process does at the same time. It appears complete and on disk,
-  /// or not at all.
+  /// Creates the file atomically and durably. If another process creates it concurrently, the first
+  /// one wins.
   private static void make(Path file) throws IOException {
     Path directory = OwnerOnly.createDirectories(file.toAbsolutePath().getParent());
     byte[] random = new byte[RANDOM_BYTES];
@@ -115,9 +119,9 @@ public final class LocalSecret {
     try {
       Files.createLink(file, draft);
     } catch (FileAlreadyExistsException e) {
-      log.debug("another process has made {}", file);
+      log.debug("another process has created {}", file);
     } catch (UnsupportedOperationException | IOException e) {
-      // A file system without links.
+      // The file system does not support hard links.
       if (!Files.exists(file)) {
         Files.move(draft, file);
       }

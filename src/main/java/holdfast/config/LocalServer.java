@@ -5,13 +5,13 @@ import holdfast.replication.log.ServerId;
 import java.util.Map;
 import java.util.Optional;
 
-/// The server that this machine runs, as its operator has declared it. A machine behind NAT needs
-/// this, because it does not have the address in `server.N`.
+/// The server that this machine runs, as declared by the operator. A machine behind NAT needs this,
+/// because it does not own the address in `server.N`.
 ///
-/// @param host where the server listens; empty: at the host of `server.N`
-/// @param ports the ports at which it listens; empty: those of `server.N`
+/// @param host the listen address, or empty to use the host of `server.N`
+/// @param ports the listen ports, or empty to use those of `server.N`
 public record LocalServer(ServerId id, Optional<String> host, Optional<Ports> ports) {
-  /// The file with the settings of one machine, beside the configuration file.
+  /// The file with the settings of one machine, next to the config file.
   public static final String FILE = "local.properties";
 
   /// A client port and a peer port.

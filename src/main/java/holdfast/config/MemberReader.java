@@ -14,8 +14,8 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Parses the `server.N=HOST:CLIENT_PORT:PEER_PORT` keys. Host names are not resolved: their
-/// address can change, and a start must not wait for a name server.
+/// Parses the `server.N=HOST:CLIENT_PORT:PEER_PORT` keys. Host names are not resolved here: their
+/// addresses can change, and startup must not wait for DNS.
 public final class MemberReader {
   private static final Pattern ADDRESS =
       Pattern.compile("(\\[[^\\]]*]|[^:\\[\\]]*):([^:]*):([^:]*)");
@@ -28,7 +28,8 @@ public final class MemberReader {
 
   private MemberReader() {}
 
-  /// The servers in the file, ordered by id. Without a secret, each must be on loopback.
+  /// Returns the configured servers, ordered by ID. Without a secret, all of them must use loopback
+  /// addresses.
   static List<Member> read(Map<String, ConfigValue> all, boolean hasSecret) throws ConfigException {
     List<Member> members = new ArrayList<>();
     Map<String, Integer> portsTaken = new HashMap<>();
@@ -58,7 +59,7 @@ public final class MemberReader {
     return member;
   }
 
-  /// The address of a member as in the file.
+  /// Formats the address of a member as in the config file.
   public static String text(Member member) {
     String host = member.host();
     return "%s:%d:%d"
@@ -70,28 +71,30 @@ public final class MemberReader {
       throws ConfigException {
     if (!hasSecret && !isLoopback(host)) {
       throw entry.refused(
-          "not a loopback address, and there is no file cluster.secret beside this one: servers on a"
-              + " network must prove a secret to each other, the same on every machine. Make one"
+          "not a loopback address, and there is no file cluster.secret next to this one: servers on a"
+              + " network authenticate each other with a secret that is the same on every machine. Create one"
               + " (openssl rand -hex 32 > cluster.secret), or use 127.0.0.1");
     }
   }
 
   private static Member member(ConfigValue entry, int id) throws ConfigException {
     if (id > ServerId.MAX) {
-      throw entry.refused("server numbers go from 1 to " + ServerId.MAX);
+      throw entry.refused("server numbers range from 1 to " + ServerId.MAX);
     }
     Member member = parse(entry, new ServerId(id), FORM);
     if (isAny(member.host())) {
       String host = member.host().contains(":") ? "[" + member.host() + "]" : member.host();
       throw entry.refused(
-          "the others cannot dial " + host + "; use the address at which this machine is reached");
+          "other servers cannot connect to "
+              + host
+              + "; use the address at which they can reach this machine");
     }
     return member;
   }
 
   /// Parses `HOST:CLIENT_PORT:PEER_PORT`.
   ///
-  /// @param form describes the allowed values in a refusal
+  /// @param form describes the allowed values in the error message
   static Member parse(ConfigValue entry, ServerId id, String form) throws ConfigException {
     Matcher parts = ADDRESS.matcher(entry.value());
     if (!parts.matches()) {
@@ -109,7 +112,7 @@ public final class MemberReader {
         Optional.empty());
   }
 
-  /// The host name or address in `text`, where IPv6 addresses stand in brackets; empty if it is
+  /// Parses a host name or IP address, with IPv6 addresses in brackets. Returns empty if `text` is
   /// neither.
   static Optional<String> hostName(String text) {
     boolean bracketed = text.startsWith("[") && text.endsWith("]");
@@ -139,7 +142,12 @@ public final class MemberReader {
       throw entry.refused(
           other == member.id().value()
               ? "client port and peer port are both " + port
-              : "port " + port + " of " + member.host() + " is already given to server " + other);
+              : "port "
+                  + port
+                  + " of "
+                  + member.host()
+                  + " is already assigned to server "
+                  + other);
     }
   }
 
@@ -150,13 +158,13 @@ public final class MemberReader {
         : literal(name).map(InetAddress::getHostAddress).orElse(name);
   }
 
-  /// Whether only this machine can reach a server at that host.
+  /// Returns true if only this machine can reach a server at `host`.
   public static boolean isLoopback(String host) {
     return host.equalsIgnoreCase("localhost")
         || literal(host).map(InetAddress::isLoopbackAddress).orElse(false);
   }
 
-  /// Whether a port at that host is open at all addresses of its machine.
+  /// Returns true if `host` is the wildcard address.
   public static boolean isAny(String host) {
     return literal(host).map(InetAddress::isAnyLocalAddress).orElse(false);
   }

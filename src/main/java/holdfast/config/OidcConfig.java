@@ -7,18 +7,19 @@ import java.util.Optional;
 
 /// The settings for single sign-on with OpenID Connect.
 ///
-/// @param issuer the provider's URL, exactly as its ID tokens have it
-/// @param clientId the id under which the chat is registered at the provider
-/// @param secretFile holds the client secret, and is read at each use; empty: a public client
-/// @param allow who may enter
+/// @param issuer the provider's URL, exactly as it appears in its ID tokens
+/// @param clientId the ID under which Holdfast is registered with the provider
+/// @param secretFile the file with the client secret, which is read on each use; empty for a public
+///   client
+/// @param allow who may sign in
 public record OidcConfig(
     String issuer, String clientId, Optional<Path> secretFile, AllowList allow) {
-  /// The provider's host name, which the page shows.
+  /// Returns the provider's host name, which the web client displays.
   public String host() {
     return URI.create(issuer).getHost();
   }
 
-  /// Whether secrets may be sent to `url`: it uses HTTPS, or HTTP on loopback.
+  /// Returns true if secrets may be sent to `url`: it uses HTTPS, or HTTP on loopback.
   public static boolean isSecureUrl(String url) {
     try {
       URI uri = new URI(url);
@@ -31,7 +32,7 @@ public record OidcConfig(
     }
   }
 
-  /// Whether `uri` names this machine.
+  /// Returns true if `uri` has a loopback host.
   public static boolean isLoopback(URI uri) {
     return uri.getHost().equals("[::1]") || MemberReader.isLoopback(uri.getHost());
   }

@@ -7,8 +7,8 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The key that an operator's command proves to a server with an HMAC. It is derived from the
-/// cluster's secret and the salt that the server names.
+/// The key with which an operator command authenticates to a server, by HMAC challenge-response. It
+/// is derived from the cluster secret and the salt that the server supplies.
 public final class OperatorKey {
   private static final String ALGORITHM = "HmacSHA256";
 
@@ -24,7 +24,7 @@ public final class OperatorKey {
     return salt;
   }
 
-  /// The proof for server `id` over its `nonce`: HMAC-SHA-256, hex.
+  /// Returns the response to the challenge `nonce` from server `id`: an HMAC-SHA-256 in hex.
   public String proof(String nonce, ServerId id) {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);

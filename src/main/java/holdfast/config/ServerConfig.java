@@ -24,33 +24,35 @@ import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The checked and typed content of `servers.properties`. All servers of a cluster and all commands
+/// The validated, typed content of `servers.properties`. All servers of a cluster and all commands
 /// use the same file.
 ///
-/// @param file the file read
-/// @param clusterName the name that clients are shown
-/// @param secretFile where the secret of a cluster on several machines is
-/// @param secret the configured secret; empty: every server is on loopback, see `LocalSecret`
-/// @param encryption TLS; on for every server that other machines reach
-/// @param servers the initial members, ordered by id, all voters
-/// @param local the server of this machine; empty: those whose host it has
+/// @param file the file that was read
+/// @param clusterName the name shown to clients
+/// @param secretFile the location of the secret of a multi-machine cluster
+/// @param secret the configured secret, or empty if every server is on loopback (see `LocalSecret`)
+/// @param encryption the TLS settings; TLS is on for every server that other machines can reach
+/// @param servers the initial members, ordered by ID, all of them voters
+/// @param local the server declared for this machine; if empty, local servers are recognised by
+///   their host
 /// @param dataDir the directory with one subdirectory per server
-/// @param backups backups by the clock; empty: this server makes none
-/// @param http where this server shows metrics and its health; empty: nowhere
-/// @param web the port for browsers
-/// @param ircPort the first port for IRC clients on a machine; empty: none. See `ircPort(Member)`
-/// @param electionTimeoutMin the shortest election time-out; more than twice `HEARTBEAT`
-/// @param electionTimeoutMax the longest election time-out
-/// @param requestTimeout every request is answered within this time
+/// @param backups the daily backup settings, or empty if this server makes none
+/// @param http the address for metrics and health checks, or empty if they are disabled
+/// @param web the web client's settings
+/// @param ircPort the first IRC port on a machine, or empty if IRC is disabled (see
+///   `ircPort(Member)`)
+/// @param electionTimeoutMin the shortest election timeout; more than twice `HEARTBEAT`
+/// @param electionTimeoutMax the longest election timeout
+/// @param requestTimeout every request receives a response within this time
 /// @param logKeepBytes bytes of commands kept in the log after every member has them
-/// @param filesLimitBytes the space for the files of messages; 0: no uploads
-/// @param tokenLifetime the lifetime of a login token since the password was given
-/// @param oidc single sign-on; empty: none
+/// @param filesLimitBytes the storage limit for attached files; 0 disables uploads
+/// @param tokenLifetime the lifetime of a login token, counted from the last password entry
+/// @param oidc the single sign-on settings, or empty if it is disabled
 /// @param primaryPreference the operator's preferred primary
-/// @param survivorTakeover how long the last two servers must not hear each other before one of
-///   them goes on alone; empty: never
+/// @param survivorTakeover how long the last two servers must be out of contact before one of them
+///   continues alone, or empty if that is disabled
 /// @param connectionsMax the maximum number of connections on the client port
-/// @param idleTimeout the time after which a silent client connection is closed
+/// @param idleTimeout the time after which an idle client connection is closed
 /// @param jsonLog whether log lines are JSON objects
 public record ServerConfig(
     Path file,
@@ -77,7 +79,7 @@ public record ServerConfig(
     int connectionsMax,
     Duration idleTimeout,
     boolean jsonLog) {
-  /// The time between two heartbeats of a primary.
+  /// The primary's heartbeat interval.
   public static final Duration HEARTBEAT = Duration.ofMillis(100);
 
   private static final Logger log = LoggerFactory.getLogger(ServerConfig.class);
@@ -87,7 +89,7 @@ public record ServerConfig(
       Pattern.compile("https?://([a-z0-9.-]+|\\[[0-9a-f:.]+])(:\\d{1,5})?");
   private static final Pattern COMMENT = Pattern.compile("\\s+#");
 
-  /// The minimum of `survivor.takeover`, in longest election time-outs.
+  /// The minimum of `survivor.takeover`, as a multiple of the longest election timeout.
   private static final int TAKEOVER_ELECTIONS_MIN = 3;
 
   public ServerConfig {
@@ -101,14 +103,15 @@ public record ServerConfig(
     return new Loader(file, ConfigReader.read(file, environment, sets), true).config();
   }
 
-  /// Reads `file` for a chat client. Its user may not be allowed to read the secret's file;
-  /// `secret` is then empty.
+  /// Reads `file` for a chat client. If the user cannot read the secret file, `secret` is empty.
   public static ServerConfig loadForClient(
       Path file, Map<String, String> environment, List<String> sets) throws ConfigException {
     return new Loader(file, ConfigReader.read(file, environment, sets), false).config();
   }
 
-  /// The server with this number. The exception lists the numbers in the file.
+  /// Returns the server with this ID.
+  ///
+  /// @throws ConfigException listing the configured IDs, if there is no such server
   public Member server(ServerId id) throws ConfigException {
     for (Member member : servers) {
       if (member.id().equals(id)) {
@@ -119,19 +122,19 @@ public record ServerConfig(
         file
             + ": there is no server."
             + id
-            + "; the servers here are "
+            + "; the configured servers are "
             + servers.stream().map(m -> m.id().toString()).collect(Collectors.joining(", ")));
   }
 
-  /// Whether `server` runs on this machine. May resolve its host name.
+  /// Returns true if `server` runs on this machine. May resolve its host name.
   public boolean isLocal(Member server) {
     return local
         .map(own -> own.id().equals(server.id()))
         .orElseGet(() -> LocalHost.matches(server.host()));
   }
 
-  /// Returns `server` with the address at which it listens. Behind NAT that differs from the
-  /// address that the others use.
+  /// Returns `server` with the address at which it listens. Behind NAT, this differs from the
+  /// address that other servers use.
   public Member listening(Member server) {
     return local
         .filter(own -> own.id().equals(server.id()))
@@ -139,8 +142,8 @@ public record ServerConfig(
         .orElse(server);
   }
 
-  /// Returns `server` with the address at which commands on this machine reach it. Many routers do
-  /// not forward their public address from inside.
+  /// Returns `server` with the address at which commands on this machine can reach it. The public
+  /// address may not work, because many routers do not support NAT loopback.
   public Member dialed(Member server) {
     Member bound = listening(server);
     return MemberReader.isAny(bound.host())
@@ -148,7 +151,7 @@ public record ServerConfig(
         : bound;
   }
 
-  /// Tells the operator how to run a server whose address this machine does not have.
+  /// Returns advice on running a server whose address this machine does not have.
   ///
   /// @param number the server's number, or a placeholder
   public String natAdvice(String number) {
@@ -156,13 +159,13 @@ public record ServerConfig(
         .formatted(number, ConfigReader.localFile(file));
   }
 
-  /// The data directory of server `id`.
+  /// Returns the data directory of server `id`.
   public Path directory(ServerId id) {
     return dataDir.resolve("server-" + id);
   }
 
-  /// Where this server listens for IRC clients, if nobody else does. Servers of one machine, in the
-  /// order of their numbers, have one port after the other.
+  /// Returns the preferred IRC port of `server`, or empty if IRC is disabled. Servers on the same
+  /// machine get consecutive ports, in the order of their IDs.
   public OptionalInt ircPort(Member server) {
     long port =
         ircPort.orElse(0) + neighbours(server).filter(id -> id < server.id().value()).count();
@@ -171,8 +174,8 @@ public record ServerConfig(
         : OptionalInt.empty();
   }
 
-  /// Where browsers reach the page of `server`; the same on all machines. Empty: nowhere, or at a
-  /// port that only the server itself knows.
+  /// Returns the URL of the web client on `server`. The result is the same on all machines. It is
+  /// empty if there is no usable URL, or if only the server itself knows the port.
   public Optional<String> page(Member server) {
     if (web.address().isEmpty()) {
       return Optional.empty();
@@ -187,12 +190,12 @@ public record ServerConfig(
                 .filter(_ -> port > 0 && !web.isHidden(server)));
   }
 
-  /// Whether other machines reach this server, if only its page.
+  /// Returns true if other machines can reach this server on any port, including the web port.
   public boolean isOpen() {
     return secret.isPresent() || web.isOpen();
   }
 
-  /// Whether the file has further servers on this one's machine.
+  /// Returns true if the config file lists other servers on the same host as `server`.
   public boolean hasNeighbours(Member server) {
     return neighbours(server).findAny().isPresent();
   }
@@ -204,10 +207,10 @@ public record ServerConfig(
         .filter(id -> id != server.id().value());
   }
 
-  /// Converts the given values to their types.
+  /// Validates the raw values and converts them to their types.
   private static final class Loader {
     private static final String SECRET_ALLOWED =
-        ConfigKey.CLUSTER_SECRET.allowed() + " (make one: openssl rand -hex 32)";
+        ConfigKey.CLUSTER_SECRET.allowed() + " (generate one: openssl rand -hex 32)";
 
     private final Path file;
     private final Map<String, ConfigValue> all;
@@ -230,7 +233,8 @@ public record ServerConfig(
       List<Member> servers = MemberReader.read(all, hasSecret);
       if (servers.isEmpty()) {
         throw new ConfigException(
-            file + ": no servers; each is a line server.N=HOST:CLIENT_PORT:PEER_PORT");
+            file
+                + ": no servers are configured; add lines of the form server.N=HOST:CLIENT_PORT:PEER_PORT");
       }
       Duration[] election = range(ConfigKey.ELECTION_TIMEOUT);
       if (election[0].compareTo(HEARTBEAT.multipliedBy(2)) <= 0) {
@@ -301,7 +305,7 @@ public record ServerConfig(
           && address.filter(given -> !MemberReader.isLoopback(given.host())).isPresent()) {
         throw given(ConfigKey.HTTP_ADDRESS)
             .refused(
-                "not a loopback address, and there is no cluster.secret: without one, servers are reached from their own machine only");
+                "not a loopback address, and there is no cluster.secret: without one, servers may be reachable only from their own machine");
       }
       return address;
     }
@@ -393,8 +397,8 @@ public record ServerConfig(
       return new PrimaryPreference(false, order);
     }
 
-    /// The take-over must take so long that two servers that reach each other elect a primary
-    /// before.
+    /// Parses `survivor.takeover`. It must be long enough for two servers that can reach each other
+    /// to elect a primary first.
     private Optional<Duration> takeover(Duration electionMax) throws ConfigException {
       ConfigValue entry = given(ConfigKey.SURVIVOR_TAKEOVER);
       if (entry.value().equals("off")) {
@@ -426,7 +430,7 @@ public record ServerConfig(
       return isOneOf(setting, "yes", "no");
     }
 
-    /// Whether the value is `one`. Rejects anything but `one` and `other`.
+    /// Returns true if the value is `one`, and false if it is `other`. Rejects any other value.
     private boolean isOneOf(ConfigKey setting, String one, String other) throws ConfigException {
       ConfigValue entry = given(setting);
       if (!entry.value().equals(one) && !entry.value().equals(other)) {
@@ -442,7 +446,7 @@ public record ServerConfig(
       boolean hasCertificate = all.containsKey(certificate.key());
       if (hasCertificate != all.containsKey(key.key())) {
         throw (hasCertificate ? certificate : key)
-            .refused("needs " + (hasCertificate ? key : certificate).key() + " beside it");
+            .refused("also needs " + (hasCertificate ? key : certificate).key());
       }
       if (!hasCertificate) {
         return Optional.empty();
@@ -453,8 +457,8 @@ public record ServerConfig(
       return Optional.of(new EncryptionConfig.CertificateFiles(path(certificate), path(key)));
     }
 
-    /// The file that is named. The one beside the configuration file is there if that is a link,
-    /// too.
+    /// Returns the path of the secret file. If the config file is a symbolic link, the default
+    /// location is next to the link's target.
     private Path secretFile() throws ConfigException {
       ConfigValue named = given(ConfigKey.CLUSTER_SECRET_FILE);
       boolean isBeside = named.value().equals(ConfigKey.CLUSTER_SECRET_FILE.byDefault());
@@ -473,7 +477,8 @@ public record ServerConfig(
       ConfigValue named = given(ConfigKey.CLUSTER_SECRET_FILE);
       if (all.containsKey(text.key())) {
         if (all.containsKey(named.key())) {
-          throw named.refused("cluster.secret is given, too (" + text.where() + "); keep one");
+          throw named.refused(
+              "cluster.secret is also set (" + text.where() + "); remove one of them");
         }
         if (text.where().startsWith(file.toString())) {
           warnIfExposed(text, file);
@@ -488,7 +493,8 @@ public record ServerConfig(
         Optional<ClusterSecret> secret = ClusterSecret.ofFile(path);
         if (secret.isEmpty()) {
           throw named.refusedWithoutValue(
-              "the secret in the first line, and one behind `old:`, must have " + SECRET_ALLOWED);
+              "the secret in the first line, and any secret after `old:`, must have "
+                  + SECRET_ALLOWED);
         }
         return secret;
       } catch (IOException e) {
@@ -511,7 +517,7 @@ public record ServerConfig(
               : "cannot be read: " + FileOwner.describe(e));
     }
 
-    /// The exception's message never contains the secret.
+    /// Validates a secret. The exception's message never contains the secret.
     private static ClusterSecret secret(ConfigValue entry, String text) throws ConfigException {
       if (!ClusterSecret.fits(text)) {
         throw entry.refusedWithoutValue(
@@ -520,9 +526,9 @@ public record ServerConfig(
       return new ClusterSecret(text);
     }
 
-    /// Resolves a path relative to the file's folder. Rejects what only a shell would expand: taken
-    /// literally it names another folder, and data written there would be missing after a
-    /// correction.
+    /// Resolves a path relative to the config file's directory. Rejects syntax that only a shell
+    /// would expand: taken literally, it names the wrong directory, and data written there would
+    /// seem lost once the setting is corrected.
     private Path path(ConfigValue entry) throws ConfigException {
       String value = entry.value();
       if (value.isEmpty()) {
@@ -530,7 +536,7 @@ public record ServerConfig(
       }
       if (SHELL_PREFIX.matcher(value).lookingAt()) {
         throw entry.refused(
-            "only a shell replaces ~, $ and quotes; write the full path, or ./"
+            ", $ and quotes~only a shell expands ~, $ and quotes~, $ and quotes; write the full path, or ./"
                 + value
                 + " if the name really starts that way");
       }
@@ -555,7 +561,7 @@ public record ServerConfig(
           .orElseThrow(() -> notAllowed(entry, setting));
     }
 
-    /// The shortest and the longest duration.
+    /// Parses a range, and returns its minimum and maximum.
     private Duration[] range(ConfigKey setting) throws ConfigException {
       ConfigValue entry = given(setting);
       String[] parts = entry.value().split("-", -1);
@@ -602,44 +608,45 @@ public record ServerConfig(
     }
   }
 
-  /// Backups by the clock.
+  /// The daily backup settings.
   ///
-  /// @param folder where they are written
-  /// @param hour the hour of the day, UTC
-  /// @param keep how many are kept
+  /// @param directory where backups are written
+  /// @param hour the hour of the day, in UTC
+  /// @param keep the number of backups to keep
   public record BackupConfig(Path folder, int hour, int keep) {}
 
-  /// What the file says about TLS. It is on wherever there is a `cluster.secret`.
+  /// The TLS settings. TLS is on whenever there is a `cluster.secret`.
   ///
-  /// @param plainClients whether clients on other machines may connect without it
-  /// @param certificate the public certificate, for clients that are not Holdfast's own
+  /// @param plainClients whether clients on other machines may connect without TLS
+  /// @param certificate the public certificate, for third-party clients such as browsers
   public record EncryptionConfig(boolean plainClients, Optional<CertificateFiles> certificate) {
-    /// Two files in PEM, which may change while the server runs.
+    /// Two PEM files, which may be replaced while the server runs.
     public record CertificateFiles(Path certificate, Path key) {}
   }
 
-  /// The port for browsers.
+  /// The web client's settings.
   ///
-  /// @param address where this server serves the page; empty: nowhere
-  /// @param url the one address that people are given: a name for all servers, or a proxy
-  /// @param servers how a page reaches a certain server, with `{N}` for its number
+  /// @param address the listen address, or empty if the web client is disabled
+  /// @param url the public URL for users: a DNS name for all servers, or a reverse proxy
+  /// @param servers the URL template for reaching an individual server, with `{N}` for its number
   public record WebConfig(
       Optional<HttpAddress> address, Optional<String> url, Optional<String> servers) {
-    /// Stands for a server's number in `servers`.
+    /// The placeholder for a server's number in `servers`.
     static final String NUMBER = "{N}";
 
-    /// The address of one server's page, if `servers` is set.
+    /// Returns the URL of one server, if `servers` is set.
     public Optional<String> urlOf(ServerId server) {
       return servers.map(each -> each.replace(NUMBER, server.toString()));
     }
 
-    /// Whether only browsers on the machine of `server` reach its port, while other machines have
-    /// servers, too: its address would mean another server there.
+    /// Returns true if the web port listens only on loopback although `server` has a network
+    /// address. Its URL must not be advertised, because on another machine it would lead to a
+    /// different server.
     public boolean isHidden(Member server) {
       return !isOpen() && !MemberReader.isLoopback(server.host());
     }
 
-    /// Whether other machines reach the page.
+    /// Returns true if other machines can reach the web port.
     public boolean isOpen() {
       return address.filter(given -> !MemberReader.isLoopback(given.host())).isPresent();
     }

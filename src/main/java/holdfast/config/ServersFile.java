@@ -12,21 +12,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Changes a configuration file as a person would: comments and other settings stay. Only for
-/// commands that an operator types and that show the lines: the file is the operator's.
+/// Edits a config file, preserving comments and other settings. The file belongs to the operator,
+/// so only interactive commands that print their changes may use this class.
 public final class ServersFile {
   private ServersFile() {}
 
-  /// Replaces lines, and writes the file.
+  /// Replaces settings as `with` does, and writes the file.
   ///
-  /// @throws ConfigException as `write` does
+  /// @throws ConfigException if the result is not a valid configuration
   public static void replace(Path file, Predicate<String> replaced, Map<String, String> settings)
       throws IOException, ConfigException {
     write(file, with(TextFile.read(file), replaced, settings));
   }
 
-  /// The text of a file in which `settings` stand in place of the lines whose keys `replaced`
-  /// names: where the first of these was, or else after the last server.
+  /// Returns `before` with the lines whose keys match `replaced` removed and `settings` inserted.
+  /// They are inserted at the first removed line, or else after the last server.
   public static String with(
       String before, Predicate<String> replaced, Map<String, String> settings) {
     List<String> lines = new ArrayList<>();
@@ -68,11 +68,11 @@ public final class ServersFile {
     return text.lines().filter(line -> line.split("=", 2)[0].strip().equals(key)).findFirst();
   }
 
-  /// Writes the text of a file, which is valid and complete at any time.
+  /// Validates `text` and replaces the file atomically.
   ///
-  /// @throws ConfigException if it is no valid configuration; nothing is changed
+  /// @throws ConfigException if `text` is not a valid configuration; the file is then unchanged
   public static void write(Path file, String text) throws IOException, ConfigException {
-    // A link to the file stays one.
+    // Resolve the path so that a symbolic link is preserved.
     Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
     Path draft = Files.createTempFile(target.getParent(), target.getFileName() + ".", ".new");
     try {
@@ -86,15 +86,16 @@ public final class ServersFile {
       Files.move(
           draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (ConfigException e) {
-      // The draft's name means nothing to people.
+      // Report the real file name instead of the temporary one.
       throw new ConfigException(
-          "it would not be valid: " + e.getMessage().replace(draft.toString(), file.toString()));
+          "the result would be invalid: "
+              + e.getMessage().replace(draft.toString(), file.toString()));
     } finally {
       Files.deleteIfExists(draft);
     }
   }
 
-  /// Servers by number, other settings before them.
+  /// Returns a sort key that puts other settings first, then servers by number.
   private static String order(Map.Entry<String, String> entry) {
     String key = entry.getKey();
     return ConfigReader.SERVER_KEY.matcher(key).matches()

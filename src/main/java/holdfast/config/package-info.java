@@ -1,7 +1,7 @@
-/// The configuration of a server: `servers.properties`, environment variables and `--set`, read,
-/// checked and typed.
+/// Reads and validates a server's configuration from `servers.properties`, environment variables
+/// and `--set`.
 ///
-/// Start with [ServerConfig]; [ConfigKey] lists all keys with defaults and bounds. [ClusterSecret]
-/// derives keys such as the [OperatorKey], [ServersFile] edits the file, and [Enrollment] is what a
-/// new machine needs to join.
+/// Start with [ServerConfig]; [ConfigKey] lists all keys with their defaults and bounds.
+/// [ClusterSecret] derives keys such as the [OperatorKey], [ServersFile] edits the file, and
+/// [Enrollment] carries what a new machine needs to join.
 package holdfast.config;

@@ -4,12 +4,12 @@ import holdfast.api.NameSyntax;
 import holdfast.api.RoomTitles;
 import java.util.List;
 
-/// Takes lines and the arguments of commands apart.
+/// Parses input lines and command arguments.
 final class Arguments {
   private static final String NAME_RULE =
       "a name has 1 to 32 letters a to z, digits, _ . or -, and starts with a letter or a digit";
 
-  /// A line that cannot be carried out; the message tells the user why.
+  /// Thrown if a line cannot be executed. The message explains the reason to the user.
   static final class BadLineException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -20,7 +20,7 @@ final class Arguments {
 
   private Arguments() {}
 
-  /// The arguments do not fit the command's usage.
+  /// Thrown if the arguments do not match the command's usage.
   static final class MisusedException extends RuntimeException {
     static final long serialVersionUID = 1L;
   }
@@ -66,7 +66,7 @@ final class Arguments {
     return chat.present();
   }
 
-  /// Returns the room with this name or title, or without either the open one.
+  /// Returns the room with this name or title, or the open room if `word` is empty.
   static String roomOr(Chat chat, String word) {
     if (!word.isEmpty()) {
       List<String> matches = RoomTitles.resolve(word, chat.ownRoomTitles());
@@ -94,7 +94,7 @@ final class Arguments {
     return Long.parseLong(word);
   }
 
-  /// Adds the numbers with which `rest` begins to `seqs` and returns what stands behind them.
+  /// Adds the leading numbers of `rest` to `seqs`, and returns the remaining text.
   static String numbers(String rest, List<Long> seqs) {
     Words words = Words.of(rest);
     if (!isNumber(words.first())) {
@@ -104,7 +104,8 @@ final class Arguments {
     return numbers(words.rest(), seqs);
   }
 
-  /// Returns a pattern of names. The sign before it is optional.
+  /// Returns the name pattern in `rest` without its optional `sign` prefix, or `*` if there is
+  /// none.
   static String pattern(String rest, char sign) {
     String word = Words.of(rest).first();
     String bare = !word.isEmpty() && word.charAt(0) == sign ? word.substring(1) : word;
@@ -124,7 +125,7 @@ final class Arguments {
     }
   }
 
-  /// Strips white space around a message. In a message of several lines, the first one keeps its
+  /// Strips the white space around a message. The first line of a multi-line message keeps its
   /// indentation, because it may be code.
   static String said(String text) {
     String ended = text.stripTrailing();

@@ -40,36 +40,37 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// A signed-in console. `read` reads lines and gives them to [Commands], which make requests; the
-/// answers print when they arrive. Events print as they come.
+/// A signed-in console session. `read` passes input lines to [Commands], which send requests.
+/// Responses and events are printed as they arrive.
 ///
-/// On a terminal the open conversation is printed, with excerpts of direct messages and mentions
-/// elsewhere, and a status line counts what is unread. Otherwise everything is printed.
+/// On a terminal, only the open conversation is printed in full. Direct messages and mentions in
+/// other conversations appear as excerpts, and a status line counts unread messages. Without a
+/// terminal, everything is printed.
 ///
-/// This object's monitor guards its state. Nobody waits for a server while holding it.
+/// This object's monitor guards its state. No thread waits for a server while holding it.
 final class Chat {
-  /// Messages printed when a conversation is opened: all unread ones, within these limits.
+  /// Opening a conversation prints all its unread messages, within these bounds.
   private static final int OPENED_MIN = 10;
 
   private static final int OPENED_MAX = 100;
 
-  /// At a terminal, commands without a number refer to one of the newest messages: an older one is
-  /// no longer on the screen, and not meant.
+  /// On a terminal, a command without a message number considers only this many recent messages.
+  /// Older ones have scrolled off the screen, so the user is unlikely to mean them.
   private static final int NEWEST = 20;
 
-  /// A text with more lines or characters is sent after a second Enter: it may have been pasted by
-  /// mistake.
+  /// A text with more lines or characters than this needs a second Enter, because it may have been
+  /// pasted by mistake.
   private static final int LINES_MAX = 20;
 
   private static final int CHARACTERS_MAX = 2_000;
 
-  /// Columns quoted of a message.
+  /// Maximum width of a quoted message, in columns.
   private static final int QUOTED_COLUMNS = 60;
 
-  /// Columns shown of a direct message or mention in another conversation.
+  /// Maximum width of an excerpt from another conversation, in columns.
   private static final int EXCERPT_COLUMNS = 160;
 
-  /// Minimum columns of a text in a table.
+  /// Minimum width of the message text in a table, in columns.
   private static final int TEXT_COLUMNS_MIN = 20;
 
   /// Maximum number of names for completion, of each kind.
@@ -78,36 +79,38 @@ final class Chat {
   /// Maximum number of messages in one MARK_SEEN (PROTOCOL, Requests).
   private static final int SEEN_MAX = 64;
 
-  /// Prefix of the preferences with which the page marks a conversation as unread.
+  /// Prefix of the preferences with which the web client marks a conversation as unread.
   private static final String UNREAD = "unread.";
 
-  /// How long after the last input the user counts as reading, ms.
+  /// How long after the last input the user still counts as reading.
   private static final long WATCHING_MS = 60_000;
 
-  /// Minimum time between two typing indicators, ms, and how long one is shown.
+  /// Minimum interval between outgoing typing indicators, and how long an incoming one is shown.
   private static final long TYPING_EVERY_MS = 3_000;
 
   private static final long TYPING_MS = 6_000;
 
-  /// Time between two looks at what is due: read marks, typing indicators, the saved session, ms.
+  /// Interval of the periodic tasks: sending read marks and typing indicators, and saving the
+  /// session.
   private static final long TICK_MS = 1_000;
 
-  /// How long quitting waits for unacknowledged messages, ms; and if the next console has them.
+  /// How long quitting waits for unacknowledged messages. The shorter timeout applies if they are
+  /// saved for the next start.
   private static final long LEAVE_MS = 10_000;
 
   private static final long LEAVE_KEPT_MS = 3_000;
 
-  /// How long quitting waits for the last read marks, ms.
+  /// How long quitting waits for the last read marks to be acknowledged.
   private static final long MARKS_MS = 2_000;
 
-  /// How long the next line waits for the lookup of a name, ms.
+  /// How long the next line waits for a name lookup.
   private static final long LOOKUP_MS = 5_000;
 
   /// Why a console ended.
   enum End {
     /// The user quit, or the input ended.
     QUIT,
-    /// The user logged out, or a server ended the login; another login may follow.
+    /// The user signed out, or a server ended the session. Another sign-in may follow.
     SIGNED_OUT
   }
 
@@ -131,36 +134,38 @@ final class Chat {
   /// Titles by room.
   private final Map<String, String> titles = new ConcurrentSkipListMap<>();
 
-  /// Completes when the last line that needed a lookup is carried out. Owned by the reading thread.
+  /// Completes when the last line that needed a lookup has been executed. Confined to the input
+  /// thread.
   private CompletableFuture<Void> lastLookup = CompletableFuture.completedFuture(null);
 
-  /// Names of the preferences with lists of words, and the words.
+  /// The word lists stored in preferences, by preference name.
   private final Map<String, List<String>> preferences = new HashMap<>();
 
-  /// The open conversation; empty: none. And the one before it.
+  /// The open conversation and the previous one. Each is an empty string if there is none.
   private volatile String present = "";
 
   private String before = "";
 
-  /// The conversation that `/more` continues; empty: the open one.
+  /// The conversation that `/more` continues, or an empty string for the open one.
   private String paged = "";
 
   private String server;
 
-  /// When the connection was lost, ms; 0: there is one.
+  /// When the connection was lost, in milliseconds since the epoch, or 0 while connected.
   private long lostAt;
 
-  /// Number of requests whose answers have not been handled.
+  /// Number of requests whose responses have not been handled yet.
   private int open;
 
   private boolean quiet;
 
-  /// What the next line may confirm by being the same, and what the present line confirms.
+  /// The command that awaits confirmation by the next line, and the command that the current line
+  /// confirms if it repeats it.
   private String question = "";
 
   private String confirmed = "";
 
-  /// A big text that waits for a second Enter; empty: none.
+  /// A large text that awaits a second Enter, or an empty string.
   private String pasted = "";
 
   private volatile Optional<End> end = Optional.empty();
@@ -169,20 +174,20 @@ final class Chat {
   /// The user's newest message in the open conversation, for editing.
   private volatile Optional<HistoryMessage> newestOwn = Optional.empty();
 
-  /// Completes with the next room that the user gets into.
+  /// Completes with the next room that the user joins.
   private CompletableFuture<String> entered = new CompletableFuture<>();
 
   /// The last search, or list of pinned messages.
   volatile Search search = new Search(this, Optional.empty(), "");
 
-  /// When the user last pressed a key or entered a line, ms. Wall-clock time, because the monotonic
-  /// clock stops while a laptop is suspended.
+  /// When the user last pressed a key or entered a line. This is wall-clock time, because the
+  /// monotonic clock stops while a laptop is suspended.
   private volatile long lastInputAt;
 
   private String lastTyped = "";
   private long typingSentAt;
 
-  /// @param saver keeps what the next console restores
+  /// @param saver saves the state that the next start restores
   Chat(
       ChatClient client,
       String me,
@@ -206,9 +211,9 @@ final class Chat {
 
   // ---- input
 
-  /// Reads lines and carries them out until the user leaves or is signed out.
+  /// Reads and executes lines until the user quits or is signed out.
   ///
-  /// @param follows goes on after the end of the input
+  /// @param follows whether to keep printing events after the end of the input
   End read(boolean follows) {
     terminal.ifPresent(full ->
         full.assist(new Completion(people, realNames, rooms, titles), this::offer, this::onInput));
@@ -255,7 +260,8 @@ final class Chat {
     return (terminal.isPresent() ? present : (me + " " + present).strip()) + "> ";
   }
 
-  /// Reads a line at the terminal. The conversation keeps what a key leaves there.
+  /// Reads a line from the terminal. If a shortcut key interrupts the typing, the partial line is
+  /// kept as the conversation's draft.
   private Optional<String> typed(TerminalScreen full) {
     String at = present;
     String begun = draft(at);
@@ -292,7 +298,7 @@ final class Chat {
     }
   }
 
-  /// Carries out a line. Requests are made in the order of the lines.
+  /// Executes a line. Requests are sent in the order of the lines.
   private void carryOut(String line) {
     if (line.isEmpty()) {
       return;
@@ -312,7 +318,7 @@ final class Chat {
     }
   }
 
-  /// Asks the user to confirm a command by repeating it. Returns true if that has just happened.
+  /// Returns true if the current line repeats `command` after `confirm` asked for that.
   boolean isConfirmed(String command) {
     return confirmed.equals(command);
   }
@@ -322,7 +328,8 @@ final class Chat {
     out.info(why);
   }
 
-  /// Whether a program writes the lines. It sees no prompt, so a line may name its recipient.
+  /// Returns true if the input comes from a program. A program sees no prompt, so each line may
+  /// name its recipient.
   boolean isScript() {
     return !screen.echoes();
   }
@@ -333,13 +340,13 @@ final class Chat {
 
   // ---- requests
 
-  /// Makes a request, and handles its answer when it comes.
+  /// Sends a request, and passes its response to `done` when it arrives.
   <T extends OkPayload> void ask(
       Function<RequestHeader, ClientRequest> request, Class<T> type, Consumer<T> done) {
     ask(client.ask(request, type), done);
   }
 
-  /// Waits for an answer without blocking, then handles it.
+  /// Passes the result of `reply` to `done` when it arrives, or prints the error. Does not block.
   <T> void ask(CompletableFuture<T> reply, Consumer<? super T> done) {
     ask(reply, done, why -> error(ConsoleTexts.failure(why)));
   }
@@ -377,14 +384,15 @@ final class Chat {
     return failure instanceof CompletionException ? failure.getCause() : failure;
   }
 
-  /// Makes a change that is confirmed by `said`; empty where an event reports it.
+  /// Sends a write, and prints `confirmation` when it succeeds. Pass an empty string if an event
+  /// reports the change.
   void change(ClientRequest.Write request, String said) {
     ask(
         client.ask(request, OkPayload.Written.class),
         said.isEmpty() ? _ -> {} : _ -> out.info(said));
   }
 
-  /// Makes a request that the user has not asked for: its failure is not reported.
+  /// Sends a background request, whose failure is not reported to the user.
   private <T extends OkPayload> void askQuietly(
       ClientRequest request, Class<T> type, Consumer<T> done) {
     ask(client.ask(request, type), done, _ -> {});
@@ -396,7 +404,7 @@ final class Chat {
     }
   }
 
-  /// Returns the columns left for a text beside `used` ones, so that a row fits on one line.
+  /// Returns the width left for text in a row whose other cells take `used` columns.
   int textColumns(int used) {
     return screen.columns() == 0
         ? QUOTED_COLUMNS
@@ -413,11 +421,12 @@ final class Chat {
 
   // ---- conversations
 
-  /// A server has acknowledged a message from here.
+  /// Handles the acknowledgement of a message sent from this console.
   void onSent(Unsent message, OkPayload.Sent done) {
     out.answer("SEND", done);
     Conversation to = conversation(message.conversation());
-    // At a terminal the event prints it: events have the conversation's order.
+    // On a terminal, the message is printed when its event arrives, because events come in
+    // conversation order.
     if (terminal.isEmpty()) {
       HistoryMessage said =
           new HistoryMessage(
@@ -489,7 +498,7 @@ final class Chat {
     listed.rooms().forEach(room -> learnTitle(room.room(), room.options().title().orElse("")));
   }
 
-  /// @param title empty: the room has none
+  /// @param title the room's title, or an empty string if it has none
   synchronized void learnTitle(String room, String title) {
     if (title.isEmpty()) {
       titles.remove(room);
@@ -498,24 +507,25 @@ final class Chat {
     }
   }
 
-  /// Returns the titles of the user's rooms that are known here, by name; empty for none.
+  /// Returns the titles of the user's known rooms by room name. A room without a title maps to an
+  /// empty string.
   synchronized Map<String, String> ownRoomTitles() {
     return conversations.keySet().stream()
         .filter(name -> name.startsWith("#"))
         .collect(Collectors.toMap(name -> name, name -> titles.getOrDefault(name, "")));
   }
 
-  /// Returns a conversation's name, after its title if that is known.
+  /// Returns a conversation's name, preceded by its title if that is known.
   String label(String name) {
     return Optional.ofNullable(titles.get(name))
         .map(title -> TerminalSanitizer.line(title) + " (" + name + ")")
         .orElse(name);
   }
 
-  /// Looks a name up before a line is carried out. Lookups finish in the order of their lines. The
-  /// next line waits for this one, except at a terminal while no server responds.
+  /// Passes the result of a name lookup to `done`. Lookups complete in the order of their lines.
+  /// The next line waits for this one, except on a terminal while no server responds.
   ///
-  /// @param what what is done afterwards, for the notice that it is delayed
+  /// @param what describes the pending line in the notice that it is delayed
   <T> void afterLookup(
       CompletableFuture<T> lookup,
       String what,
@@ -531,13 +541,13 @@ final class Chat {
     try {
       handled.get(isLostSince(now() - LOOKUP_MS) ? 0 : LOOKUP_MS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      out.info("Waits for a server to check the name: " + quoted(what));
+      out.info("Waiting for a server to check the name: " + quoted(what));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// Opens a conversation: the next texts go there.
+  /// Opens a conversation, so that the following messages are sent to it.
   void open(String name) {
     var _ = markRead();
     synchronized (this) {
@@ -554,8 +564,8 @@ final class Chat {
     refresh();
   }
 
-  /// Removes a conversation where nothing was ever received, and all that was sent was refused: its
-  /// recipient may not exist.
+  /// Removes a conversation that has received nothing and whose outgoing messages were all
+  /// rejected, because its recipient may not exist. Returns true if it was removed.
   boolean forgetIfEmpty(String name) {
     Conversation one = conversation(name);
     boolean isEmpty =
@@ -597,7 +607,7 @@ final class Chat {
         _ -> {});
   }
 
-  /// Opens a conversation, unless the user is typing for another one.
+  /// Opens a conversation, unless the user is in the middle of typing.
   void enterIfIdle(String name) {
     if (terminal.map(TerminalScreen::typed).orElse("").isBlank()) {
       enter(name);
@@ -609,14 +619,15 @@ final class Chat {
     return conversation(present).newest(me, others, isTerminal() ? NEWEST : Integer.MAX_VALUE);
   }
 
-  /// A conversation could not be opened. What is typed next must not reach the one before it.
+  /// Handles the failure to open a conversation. No conversation is open afterwards, so that the
+  /// next line does not go to the previous one by mistake.
   synchronized void notOpened(String name, String why) {
     Conversation gone = conversation(name);
     gone.loading = false;
     boolean unsent = !outbox.failedIn(name).isEmpty();
     if (gone.loaded || !unsent) {
       out.error(why);
-    } // Else the reason is shown with the message that could not be sent.
+    } // Otherwise the reason is shown with the unsent message.
     if (!gone.loaded && gone.messages.isEmpty() && !unsent) {
       boolean shown = present.equals(name);
       remove(name);
@@ -638,8 +649,8 @@ final class Chat {
         .toList();
   }
 
-  /// Removes a conversation. If it was open, the one before it opens; at a terminal none, because
-  /// the user may be typing.
+  /// Removes a conversation. If it was open, the previous one is opened, except on a terminal,
+  /// where the user may be typing.
   synchronized void remove(String name) {
     conversations.remove(name);
     if (present.equals(name)) {
@@ -651,12 +662,14 @@ final class Chat {
     refresh();
   }
 
-  /// Returns the conversation shown before the open one, or the next with unread messages: mentions
-  /// first, then people, then rooms, then muted ones.
-  synchronized Optional<String> other(boolean last) {
-    if (last) {
-      return Optional.of(before).filter(name -> !name.isEmpty());
-    }
+  /// Returns the conversation that was open before the current one.
+  synchronized Optional<String> previousConversation() {
+    return Optional.of(before).filter(name -> !name.isEmpty());
+  }
+
+  /// Returns the next conversation with unread messages: mentions first, then direct messages, then
+  /// rooms, then muted conversations.
+  synchronized Optional<String> nextUnread() {
     return conversations.entrySet().stream()
         .filter(entry -> !entry.getKey().isEmpty() && !entry.getKey().equals(present))
         .filter(entry -> entry.getValue().unread() > 0)
@@ -685,7 +698,7 @@ final class Chat {
         why -> notOpened(name, ConsoleTexts.failure(why)));
   }
 
-  /// The conversation that `/more` continues.
+  /// Returns the conversation that `/more` continues.
   synchronized String paged() {
     return paged.isEmpty() ? present : paged;
   }
@@ -702,7 +715,7 @@ final class Chat {
     if (opened) {
       out.info("-- " + label(name) + " --");
     }
-    // What has arrived since the conversation was opened comes after the page.
+    // Messages that arrived while the page was loading are printed after it.
     Collection<HistoryMessage> shown = opened ? from.messages.values() : messages;
     if (shown.isEmpty()) {
       out.info("No %smessages in %s.".formatted(older ? "earlier " : "", name));
@@ -720,7 +733,7 @@ final class Chat {
     refresh();
   }
 
-  /// Prints messages of any conversation that a command has found.
+  /// Prints messages that a command has fetched, from any conversation.
   synchronized void print(String name, List<HistoryMessage> found) {
     found.forEach(message -> print(name, message, present, true));
   }
@@ -764,7 +777,7 @@ final class Chat {
     print(name, message, name, true, true);
   }
 
-  /// Prints the start of a message in a conversation that is not open, where it stays unread.
+  /// Prints the start of a message from a conversation that is not open. The message stays unread.
   void printExcerpt(String name, HistoryMessage message) {
     String text = Graphemes.cut(TerminalSanitizer.line(message.text()), EXCERPT_COLUMNS);
     out.message(
@@ -812,8 +825,8 @@ final class Chat {
     terminal.ifPresent(full -> full.alert(text));
   }
 
-  /// Returns the next room that the user gets into: only the event tells which room an invite code
-  /// is for.
+  /// Returns a future for the next room that the user joins. Only the join event reveals which room
+  /// an invite code is for.
   synchronized CompletableFuture<String> nextRoom() {
     entered = new CompletableFuture<>();
     return entered;
@@ -826,19 +839,19 @@ final class Chat {
     }
   }
 
-  /// The client has connected to a server.
+  /// Records that the client has connected to a server.
   synchronized void connected(String serverId) {
     server = serverId;
     lostAt = 0;
   }
 
-  /// The client has no server since `searchingMs`.
+  /// Records that the client has been disconnected for `searchingMs`.
   synchronized void lost(long searchingMs) {
     server = "";
     lostAt = lostAt > 0 ? lostAt : clock.millis() - searchingMs;
   }
 
-  /// Events were missed: loads what is open, and what is unread elsewhere.
+  /// Reloads the open conversation and the unread counts after events were missed.
   void reload() {
     if (isTerminal()) {
       loadConversations();
@@ -848,10 +861,10 @@ final class Chat {
     }
   }
 
-  // ---- beginning and end
+  // ---- start and shutdown
 
-  /// Prints the welcome, restores what an earlier console has left, and at a terminal loads what
-  /// the status line and completion need.
+  /// Prints the welcome message and restores the saved session. On a terminal, also loads the data
+  /// for the status line and for completion.
   void begin(String welcome, Optional<OkPayload.Conversations> all, Saved saved, String opened) {
     out.info(welcome);
     if (isTerminal()) {
@@ -897,10 +910,11 @@ final class Chat {
     terminal.ifPresent(TerminalScreen::endInput);
   }
 
-  /// Waits for a while until the servers have what was sent and read.
+  /// Waits briefly for pending messages and read marks to be acknowledged, and saves the session.
   private void finish() {
     if (isTerminal() && !lastLookup.isDone()) {
-      out.error("Not done: the lines that wait for a server to check a name.");
+      out.error(
+          "Some lines were not executed: they were still waiting for a server to check a name.");
     }
     outbox.await(saver.keeps() ? LEAVE_KEPT_MS : LEAVE_MS);
     save();
@@ -916,19 +930,19 @@ final class Chat {
     terminal.ifPresent(full -> full.status(""));
   }
 
-  /// Prints why something that was asked for has failed, unless the console has ended.
+  /// Prints the error of a user's request, unless the console has ended.
   void error(String text) {
     if (!over) {
       out.error(text);
     }
   }
 
-  /// Whether no server has been reached since a moment before `time`.
+  /// Returns true if the client has been disconnected since before `time`.
   synchronized boolean isLostSince(long time) {
     return lostAt > 0 && lostAt < time;
   }
 
-  /// Writes what the next console restores.
+  /// Saves the state that the next start restores.
   void save() {
     Map<String, String> drafts = new HashMap<>();
     synchronized (this) {
@@ -955,7 +969,7 @@ final class Chat {
         refresh();
       }
       while (terminal.isPresent()) {
-        // The reader may have begun another line just before the end.
+        // The input thread may have started reading another line just before the end.
         terminal.get().endInput();
         Thread.sleep(TICK_MS);
       }
@@ -964,13 +978,14 @@ final class Chat {
     }
   }
 
-  /// Whether a person is probably looking at the console.
+  /// Returns true if a user is probably looking at the console.
   boolean isWatched() {
     return !isScript() && idleMs() < WATCHING_MS;
   }
 
-  /// Marks the open conversation as read, if the user is there. A script reads only the pages that
-  /// it has requested: one that follows events must not silence its owner's phone.
+  /// Marks the open conversation as read if the user is present. For a script, only the history
+  /// that it requested counts as read, so that following events does not suppress notifications on
+  /// its owner's phone.
   private CompletableFuture<?> markRead() {
     String name;
     long seq;
@@ -987,7 +1002,7 @@ final class Chat {
         header -> new ClientRequest.MarkRead(header, name, seq), OkPayload.Written.class);
   }
 
-  /// Clears the unread marks of the mentions that were printed, if the user is there.
+  /// Marks the printed mentions as seen if the user is present.
   private CompletableFuture<?> markSeen() {
     List<ClientRequest> requests = new ArrayList<>();
     synchronized (this) {
@@ -1022,7 +1037,7 @@ final class Chat {
     }
   }
 
-  /// Brings prompt and status line up to date.
+  /// Updates the prompt and the status line.
   synchronized void refresh() {
     if (terminal.isPresent() && end.isEmpty()) {
       newestOwn = newest(false);
@@ -1031,7 +1046,8 @@ final class Chat {
     }
   }
 
-  /// Formats `#trip on server 3 · 2 unsent · ben is typing · unread: @zoe 2, #plans 14`.
+  /// Formats the status line: the open conversation, the server, unsent messages, who is typing,
+  /// and unread counts.
   private String status() {
     StringBuilder line = new StringBuilder(" ");
     line.append(present.isEmpty() ? me : label(present));
@@ -1060,7 +1076,8 @@ final class Chat {
     return TerminalSanitizer.line(line.toString());
   }
 
-  /// Returns the line that edits the user's newest message, if that is what was typed last.
+  /// Returns an `/edit` command for the user's newest message if `last` is the line that sent it,
+  /// and otherwise an empty string.
   private String offer(String last) {
     return newestOwn
         .filter(message -> !last.isEmpty() && Emoji.expand(last).endsWith(message.text()))

@@ -11,34 +11,38 @@ final class CommandHelp {
   /// Maximum edit distance of a suggested command.
   private static final int DISTANCE_MAX = 2;
 
-  /// Maximum number of characters repeated of a word that is no command.
+  /// Maximum number of characters of an unknown command that an error message repeats.
   private static final int BEGIN_MAX = 20;
 
-  /// Answers to commands of other clients that have no counterpart here.
+  /// Hints for commands that other chat clients have, but that are not available here.
   private static final Map<String, String> ELSEWHERE =
       Map.of(
-          "nick", "An account keeps its name. /logout, then /register NAME makes another one.",
-          "password", "/logout, then /password changes it at the sign-in.",
-          "passwd", "/logout, then /password changes it at the sign-in.",
+          "nick",
+          "Accounts cannot be renamed. To create another one, use /logout, then /register NAME.",
+          "password",
+          "To change your password, use /logout, then /password.",
+          "passwd",
+          "To change your password, use /logout, then /password.",
           "register",
-              "You are signed in. /logout, then /register NAME makes another account."
-                  + " A guest's /logout asks for a password that keeps the name.",
-          "login", "You are signed in. /logout, then sign in as somebody else.");
+          "You are signed in. To create another account, use /logout, then /register NAME."
+              + " Guests can keep their name by choosing a password at /logout.",
+          "login",
+          "You are signed in. Use /logout to sign in as someone else.");
 
   /// The lines of `/help keys`.
   private static final List<String> KEYS =
       List.of(
           "Alt-A, Ctrl-N      the next conversation with unread messages",
-          "Alt-/, Ctrl-P      the conversation before this one",
-          "PageUp             earlier messages; your terminal scrolls",
+          "Alt-/, Ctrl-P      the previous conversation",
+          "PageUp             loads earlier messages; use your terminal to scroll",
           "Tab                completes commands, @people, #rooms, :emoji:",
           "Ctrl-R             searches your input history",
           "Alt-Enter          new line in the same message",
           "Alt-N              message numbers",
-          "Up, empty line     edits your newest message; once more: earlier lines",
+          "Up, empty line     edits your newest message; press again for your input history",
           "Ctrl-L             clears the screen",
           "Ctrl-C             clears the line; Ctrl-D on an empty line quits",
-          "Other keys: as in emacs, or as ~/.inputrc says.");
+          "Other keys: as in emacs, /.inputrc says~or as set in ~/.inputrc~/.inputrc says.");
 
   private CommandHelp() {}
 
@@ -57,7 +61,7 @@ final class CommandHelp {
     int fewest = 2 * (DISTANCE_MAX + 1);
     for (String name : names) {
       int slips = name.startsWith(word) ? 0 : editDistance(word, name);
-      // Few people mistype the first letter.
+      // Prefer names with the same first letter, which is rarely mistyped.
       int worse = 2 * slips + (name.charAt(0) == word.charAt(0) ? 0 : 1);
       if (worse < fewest && slips < name.length() - 1) {
         fewest = worse;
@@ -74,7 +78,7 @@ final class CommandHelp {
       String title = group.title() + " ".repeat(widest + 2 - group.title().length());
       lines.add(title + "/" + group.commands().replace(" ", " /"));
     }
-    lines.add("Other text is sent; //like this begins with one /.");
+    lines.add("Any other text is sent as a message. To start a message with /, type //.");
     lines.add("/help COMMAND explains one, /help keys lists the keys.");
     return lines;
   }
@@ -101,7 +105,8 @@ final class CommandHelp {
     return lines;
   }
 
-  /// Refuses a line that begins with this word. It may be a text, such as the name of a file.
+  /// Returns the error for an unknown command. The line may have been meant as text, such as a file
+  /// path.
   static String notACommand(String word) {
     if (word.isEmpty()) {
       return "Command missing after /. /help lists all commands.";

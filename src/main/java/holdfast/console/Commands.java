@@ -33,8 +33,8 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jline.keymap.KeyMap;
 
-/// The slash commands, each declared once: its usage, its help, and what it does. An action makes
-/// requests and returns; their answers are printed when they come ([Chat#ask]).
+/// The slash commands, each declared once with its usage, help text and action. An action sends
+/// requests and returns immediately; the responses are printed when they arrive (see `Chat.ask`).
 final class Commands {
   /// Maximum number of rows in a list.
   static final int ROWS = 200;
@@ -42,15 +42,15 @@ final class Commands {
   /// Prefix of the preferences that mute conversations.
   static final String MUTE = "mute.";
 
-  /// Preferences with lists of accounts and words.
+  /// Names of the preferences that hold the ignored accounts and the highlight words.
   static final String IGNORE = "ignore";
 
   static final String HIGHLIGHT = "highlight";
 
-  /// Begins a message that says what its sender does.
+  /// Prefix of an action message, such as `/me waves`.
   static final String DEED = "/me ";
 
-  /// Keys that stand for a command.
+  /// Maps shortcut keys to commands.
   static final Map<String, String> KEYS =
       Map.of(
           "\u001ba",
@@ -71,9 +71,9 @@ final class Commands {
     void run(Chat chat, String rest);
   }
 
-  /// @param others aliases
+  /// @param aliases other names of the command
   /// @param usage the command with its arguments
-  /// @param details further lines for `/help NAME`, with examples
+  /// @param details further lines for `/help NAME`, such as examples
   record Entry(
       String name,
       List<String> others,
@@ -85,7 +85,7 @@ final class Commands {
       return new Entry(name, List.of(names), action, usage, summary, details);
     }
 
-    /// Whether its first argument is the name of an account.
+    /// Returns true if the first argument is an account name.
     boolean takesAccount() {
       return usage.startsWith("/" + name + " NAME") || name.equals("users");
     }
@@ -100,7 +100,7 @@ final class Commands {
   /// Maximum number of messages on one page (PROTOCOL, Requests).
   private static final int HISTORY_MAX = 200;
 
-  /// Maximum length of a preference's value, characters (PROTOCOL, Limits).
+  /// Maximum length of a preference value in characters (PROTOCOL, Limits).
   private static final int PREFERENCE_MAX = 256;
 
   private static final RequestHeader PLAIN = RequestHeader.PLAIN;
@@ -119,7 +119,7 @@ final class Commands {
               opening((chat, rest) -> query(chat, prefixed(given(rest), '@'))),
               "opens the conversation with a person",
               "NAME is the account's name or the full real name. Tab completes either.",
-              "Where no conversation is open, @bob hello opens it and sends hello."),
+              "If no conversation is open, @bob hello opens it and sends hello."),
           entry(
                   "/room #ROOM",
                   opening((chat, rest) -> openRoom(chat, given(rest))),
@@ -128,13 +128,14 @@ final class Commands {
               .alsoKnownAs("open"),
           entry(
               "/next",
-              (chat, _) -> open(chat, chat.other(false), "Nothing is unread."),
+              (chat, _) -> open(chat, chat.nextUnread(), "Nothing is unread."),
               "opens the next conversation with unread messages, like Alt-A",
-              "Mentions come first, then people, then rooms."),
+              "Mentions come first, then direct messages, then rooms."),
           entry(
               "/last",
-              (chat, _) -> open(chat, chat.other(true), "No other conversation was open."),
-              "opens the conversation before this one, like Alt-/"),
+              (chat, _) ->
+                  open(chat, chat.previousConversation(), "No other conversation was open."),
+              "opens the previous conversation, like Alt-/"),
           entry(
               "/reply [NUMBER] TEXT",
               (chat, rest) -> {
@@ -169,7 +170,7 @@ final class Commands {
                 }
               },
               "changes your newest message, or the one with that number",
-              "Arrow up in an empty line does the same."),
+              "Pressing Up on an empty line does the same."),
           entry(
               "/delete [NUMBER …] [REASON]",
               Commands::delete,
@@ -198,11 +199,14 @@ final class Commands {
               FileCommands::send,
               "sends a file to the open conversation",
               "Example: /send ~/Pictures/beach 2.jpg. You can also drag the file into the terminal."),
-          entry("/retry", (chat, _) -> chat.outbox.retry(), "sends again what was not sent"),
+          entry(
+              "/retry",
+              (chat, _) -> chat.outbox.retry(),
+              "resends the messages that were not sent"),
           entry(
               "/me TEXT",
               (chat, rest) -> say(chat, DEED + given(rest)),
-              "says what you do",
+              "describes an action",
               "Example: /me waves"),
           entry(
               "/numbers",
@@ -310,9 +314,9 @@ final class Commands {
                     in
                         + (on
                             ? " is private: only invited users can join."
-                            : " is public: everybody can join."));
+                            : " is public: anyone can join."));
               },
-              "decides whether only invited users can join the open room",
+              "sets whether only invited users can join the open room",
               "For owners of the room."),
           entry(
                   "/members [#ROOM]",
@@ -337,8 +341,8 @@ final class Commands {
           entry(
               "/code [USES]",
               RoomCommands::code,
-              "makes an invite code for the open room; /code end ID ends one",
-              "New accounts made with it join the room; people with an account use /accept.",
+              "creates an invite code for the open room; /code end ID revokes one",
+              "Users who sign up with it join the room; existing users enter it with /accept.",
               "It works once, or USES times, for 7 days. For owners of the room."),
           entry(
               "/codes [#ROOM]",
@@ -352,12 +356,12 @@ final class Commands {
                         chat.rows(
                             TextTable.codes(
                                 came,
-                                "There is no invite code for " + in + ". /code makes one.",
+                                "There is no invite code for " + in + ". /code creates one.",
                                 chat.dates()::dayAndTime)));
               },
               "lists a room's invite codes, with the ID of each",
-              "A code itself is shown only when it is made. For owners of the room."),
-          entry("/accept CODE", RoomCommands::accept, "enters the room of an invite code"),
+              "The code itself is shown only when it is created. For owners of the room."),
+          entry("/accept CODE", RoomCommands::accept, "joins the room of an invite code"),
           entry(
               "/kick NAME [#ROOM] [REASON]",
               (chat, rest) -> {
@@ -374,12 +378,12 @@ final class Commands {
                     chat, rest, () -> chat.change(kick, who + " was removed from " + in + "."));
               },
               "removes a user from a room",
-              "Everybody there sees the reason."),
+              "Everyone in the room sees the reason."),
           entry(
               "/ban NAME [#ROOM]",
               inRoom(
                   ClientRequest.Ban::new, "%1$s is banned from %2$s. /unban %1$s lifts the ban."),
-              "removes a user from a room for good",
+              "removes a user from a room permanently",
               "The user cannot join again or be invited. For moderators and owners of the room.",
               "/unban NAME lifts the ban, /bans lists the bans."),
           entry(
@@ -423,15 +427,15 @@ final class Commands {
                 long seq = rest.isEmpty() ? newest(chat) : number(rest);
                 chat.change(new ClientRequest.Pin(PLAIN, in, seq), "");
               },
-              "pins a message of the room for everybody",
-              "Without N the newest. For moderators and owners; /unpin N ends it."),
+              "pins a message in the open room",
+              "Without N, pins the newest message. For moderators and owners; /unpin N undoes it."),
           entry(
               "/unpin N",
               (chat, rest) -> {
                 check(isNumber(rest));
                 chat.change(new ClientRequest.Unpin(PLAIN, pinsOf(chat), number(rest)), "");
               },
-              "ends that a message is pinned"),
+              "unpins a message"),
           entry(
               "/pins [#ROOM]",
               (chat, rest) -> {
@@ -440,13 +444,13 @@ final class Commands {
                 chat.search.list(
                     from -> new ClientRequest.Pins(PLAIN, in, from),
                     Optional.empty(),
-                    "No message is pinned in " + in + ". Its moderators can: /pin N");
+                    "No message is pinned in " + in + ". Moderators can pin one with /pin N.");
               },
               "lists the pinned messages of a room"),
           entry(
               "/save [N]",
               (chat, rest) -> save(chat, rest.isEmpty() ? newest(chat) : number(rest), false),
-              "saves a message for you only; without N the newest"),
+              "adds message N, or the newest one, to your saved messages"),
           entry(
               "/unsave N",
               (chat, rest) -> save(chat, number(given(rest)), true),
@@ -475,7 +479,10 @@ final class Commands {
                             chat, "USERS", came, TextTable.users(came, chat.dates()::dayAndTime));
                       }),
               "lists accounts; PATTERN is like al*"),
-          entry("/whois NAME", ProfileCommands::whois, "shows who a user is, and when last seen"),
+          entry(
+              "/whois NAME",
+              ProfileCommands::whois,
+              "shows who a user is, and when they were last seen"),
           entry(
               "/realname [TEXT]",
               ProfileCommands::realName,
@@ -485,7 +492,7 @@ final class Commands {
               about(
                   ClientRequest.Block::new,
                   "%1$s is blocked and cannot write to you. /unblock %1$s removes the block."),
-              "refuses direct messages from a user",
+              "blocks direct messages from a user",
               "Messages in rooms are not affected. /unblock NAME removes the block."),
           entry(
               "/unblock NAME",
@@ -506,8 +513,8 @@ final class Commands {
                       "Messages of %1$s are hidden. /unignore %1$s shows them.");
                 }
               },
-              "hides the messages of a user from you, or lists whom you ignore",
-              "/unignore NAME shows them again. /block refuses direct messages."),
+              "hides the messages of a user from you, or lists the users you ignore",
+              "/unignore NAME shows them again. /block blocks direct messages."),
           entry(
               "/unignore NAME",
               (chat, rest) ->
@@ -534,7 +541,7 @@ final class Commands {
                 chat.quiet(rest.isEmpty() ? !chat.quiet() : isOn(rest));
                 chat.out.info(
                     chat.quiet()
-                        ? "Do not disturb is on: no bell, no notifications. Others are not told."
+                        ? "Do not disturb is on: no bell, no notifications. Others cannot see this."
                         : "Do not disturb is off.");
               },
               "do not disturb: no bell, no notification"),
@@ -558,7 +565,7 @@ final class Commands {
                       HIGHLIGHT,
                       given(rest).toLowerCase(Locale.ROOT),
                       false,
-                      "\"%s\" is no highlight word."),
+                      "\"%s\" is no longer a highlight word."),
               "removes a highlight word"),
           entry(
               "/sessions [end NUMBER]",
@@ -571,7 +578,7 @@ final class Commands {
                           chat.rows(
                               TextTable.sessions(
                                   came,
-                                  "No session is listed yet; ask again in a moment.",
+                                  "No session is listed yet; try again in a moment.",
                                   chat.dates()::dayAndTime)));
                 } else {
                   check(rest.matches("end\\s+\\d{1,15}"));
@@ -579,9 +586,9 @@ final class Commands {
                   chat.change(new ClientRequest.EndSession(PLAIN, session), "Signed out there.");
                 }
               },
-              "lists where you are signed in, or signs out there",
-              "Example: /sessions end 482913377. That also ends those that used a sign-in code from there."
-                  + " A new password signs out everywhere else."),
+              "lists your sessions, or ends one",
+              "Example: /sessions end 482913377. This also ends sessions that used its sign-in codes."
+                  + " Changing your password ends all other sessions."),
           entry(
               "/status",
               (chat, _) ->
@@ -608,7 +615,7 @@ final class Commands {
           entry(
               "/logout",
               (chat, _) -> chat.end(Chat.End.SIGNED_OUT),
-              "logs out and shows the login prompt"),
+              "signs out and returns to the sign-in prompt"),
           entry(
                   "/quit",
                   (chat, _) -> chat.end(Chat.End.QUIT),
@@ -616,7 +623,7 @@ final class Commands {
                   "/q NAME opens a conversation, like /query.")
               .alsoKnownAs("exit", "q"));
 
-  /// Commands of one kind, in the overview.
+  /// A group of related commands in the help overview.
   record Group(String title, String commands) {}
 
   static final List<Group> GROUPS =
@@ -624,13 +631,13 @@ final class Commands {
           new Group(
               "messages",
               "msg reply thread send edit delete hide react unreact save unsave saved retry me numbers"),
-          new Group("finding", "search mentions show more history"),
+          new Group("search", "search mentions show more history"),
           new Group("conversations", "conversations query room next last"),
           new Group(
               "rooms",
               "rooms create join leave topic private members invite code codes accept kick ban unban bans role pin unpin pins"),
           new Group("people", "users whois block unblock ignore unignore"),
-          new Group("bell", "mute dnd highlight unhighlight"),
+          new Group("notifications", "mute dnd highlight unhighlight"),
           new Group("cluster", "status server"),
           new Group("account", "realname sessions logout quit help"));
 
@@ -648,9 +655,9 @@ final class Commands {
 
   // ---- lines
 
-  /// Carries out a line: a command, or a text for the open conversation.
+  /// Executes a line, which is either a command or a message for the open conversation.
   ///
-  /// @throws BadLineException if it cannot be carried out
+  /// @throws BadLineException if the line cannot be executed
   static void run(Chat chat, String line) {
     String text = said(line);
     if (text.startsWith("/") && !text.startsWith("//")) {
@@ -680,7 +687,7 @@ final class Commands {
   private static void command(Chat chat, String text) {
     Words words = Words.of(text);
     String name = words.first().toLowerCase(Locale.ROOT);
-    // As in irssi. Alone it quits, as in vi.
+    // `/q NAME` means `/query`, as in irssi. `/q` alone quits, as in vi.
     boolean isQuery = name.equals("q") && !words.rest().isEmpty();
     Entry entry =
         find(isQuery ? "query" : name)
@@ -696,7 +703,7 @@ final class Commands {
     if (chat.present().isEmpty()) {
       throw new BadLineException(
           "No recipient: write /msg NAME TEXT or /msg #ROOM TEXT."
-              + (chat.isTerminal() ? " Arrow up restores the text." : ""));
+              + (chat.isTerminal() ? " Press Up to restore the text." : ""));
     }
     chat.outbox.send(chat.present(), text, 0);
   }
@@ -720,8 +727,8 @@ final class Commands {
     }
   }
 
-  /// Wraps an action that opens a conversation. If its arguments are refused, none is open
-  /// afterwards: the next line was not meant for the previous one.
+  /// Wraps an action that opens a conversation. If its arguments are invalid, no conversation is
+  /// open afterwards, because the next line is not meant for the previous one.
   private static Action opening(Action action) {
     return (chat, rest) -> {
       try {
@@ -733,7 +740,8 @@ final class Commands {
     };
   }
 
-  /// Opens the conversation with an account. What cannot be an account's name is a real name.
+  /// Opens the conversation with an account. Text that is not a valid account name is treated as a
+  /// real name.
   private static void query(Chat chat, String name) {
     if (name.startsWith("@") && NameSyntax.conversation(name).isEmpty()) {
       ProfileCommands.queryRealName(chat, name.substring(1));
@@ -750,7 +758,8 @@ final class Commands {
     }
   }
 
-  /// Opens a conversation. Further words are never sent: they may be the rest of a person's name.
+  /// Opens a conversation. Extra words are an error, not a message, because they may be the rest of
+  /// a person's name.
   private static void enter(Chat chat, String name) {
     if (!Words.of(name).rest().isEmpty()) {
       throw new BadLineException(
@@ -800,7 +809,8 @@ final class Commands {
     return new BadLineException("You have no message here. Alt-N shows message numbers.");
   }
 
-  /// Takes back the user's newest message in a conversation if no server has it.
+  /// Withdraws the user's newest message in a conversation if no server has acknowledged it.
+  /// Returns true if it did.
   private static boolean removeUnsent(Chat chat, String name) {
     return chat.outbox.removeLast(
         name, chat.newest(false).map(OkPayload.HistoryMessage::time).orElse(0L));
@@ -861,8 +871,8 @@ final class Commands {
     chat.history(name, limit, false);
   }
 
-  /// Prints messages as rows: what `first` returns for each, its time and sender, and as much of
-  /// its text as fits.
+  /// Prints messages as table rows: the cells that `first` returns for the row's index, the time,
+  /// the sender, and as much of the text as fits.
   static void table(
       Chat chat, List<OkPayload.HistoryMessage> messages, Function<Integer, List<String>> first) {
     LongFunction<String> time = chat.dates()::dayAndTime;
@@ -901,9 +911,9 @@ final class Commands {
         });
   }
 
-  /// Makes an action of a request about an account.
+  /// Returns an action that sends a request about an account.
   ///
-  /// @param done the confirmation, with the name at `%s`
+  /// @param done the confirmation, a format string that takes the account name
   private static Action about(
       BiFunction<RequestHeader, String, ClientRequest.Write> request, String done) {
     return (chat, rest) -> {
@@ -916,9 +926,9 @@ final class Commands {
     ClientRequest.Write of(RequestHeader header, String room, String who);
   }
 
-  /// Makes an action of a request about an account in a room.
+  /// Returns an action that sends a request about an account in a room.
   ///
-  /// @param done the confirmation, with the name at the first `%s` and the room at the second
+  /// @param done the confirmation, a format string that takes the account name and the room
   private static Action inRoom(AboutMember request, String done) {
     return (chat, rest) -> {
       Words words = Words.of(rest);

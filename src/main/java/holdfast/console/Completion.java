@@ -16,11 +16,13 @@ import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
 import org.jline.reader.impl.CompletionMatcherImpl;
 
-/// Completes commands with their arguments, @accounts, #rooms and :emoji:.
+/// Tab completion for commands and their arguments, account names, room names and emoji. The
+/// collections are live views that other threads add to.
 ///
-/// @param people names of accounts, and `rooms` of rooms; others add to them
-/// @param realNames by account
-/// @param titles by room
+/// @param people account names
+/// @param realNames real names by account
+/// @param rooms room names
+/// @param titles titles by room
 record Completion(
     Collection<String> people,
     Map<String, String> realNames,
@@ -40,7 +42,9 @@ record Completion(
     candidates.addAll(offered(line.words().getFirst(), line.wordIndex() == 0, line.word()));
   }
 
-  /// @param first the first word, or all of the line before the current word
+  /// Returns the candidates for `word`.
+  ///
+  /// @param first the text before `word`, or `word` itself if it is the first word
   List<Candidate> offered(String first, boolean isFirst, String word) {
     String sought = NameSyntax.foldForSearch(word);
     if (isFirst && word.startsWith("/")) {
@@ -102,7 +106,7 @@ record Completion(
     };
   }
 
-  /// Rooms whose name begins with `sought`, or whose title has a word that does.
+  /// Returns the rooms whose name, or a word of whose title, starts with `prefix`.
   private List<Candidate> rooms(String sought) {
     return rooms.stream()
         .filter(room ->
@@ -117,7 +121,8 @@ record Completion(
         .toList();
   }
 
-  /// Accounts whose name begins with `sought`, or else those with such a word in their real name.
+  /// Returns the accounts whose name starts with `sought`. If there are none, matches the words of
+  /// real names instead.
   private List<Candidate> accounts(String prefix, String sought) {
     List<Candidate> byName = choices(people.stream().map(prefix::concat), prefix + sought);
     if (!byName.isEmpty()) {
@@ -175,7 +180,7 @@ record Completion(
     }
   }
 
-  /// @param from start of the word
+  /// @param from the index at which the word starts
   private record WordAtCursor(String line, int cursor, int from, String word)
       implements ParsedLine {
     @Override

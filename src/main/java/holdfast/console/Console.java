@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/// The chat console: login, conversation, logout, in a loop.
+/// The chat console's main loop: sign in, chat, sign out.
 ///
-/// A terminal, a simple one and a pipe take the same lines.
+/// It accepts the same input from a full terminal, a dumb terminal and a pipe.
 public final class Console {
   /// Exit status: the user quit, or the input ended.
   public static final int SUCCESS = 0;
@@ -33,19 +33,20 @@ public final class Console {
   /// Exit status: bad arguments, or the input ended before a login.
   public static final int USAGE_ERROR = 2;
 
-  /// Exit status of a script: wrong name or password, or the account cannot log in with it.
+  /// Exit status of a script: the name or password is wrong, or the account cannot sign in with it.
   public static final int LOGIN_FAILED = 3;
 
-  /// Exit status of a script: at least one line was invalid, refused or timed out.
+  /// Exit status of a script: at least one line was invalid, was rejected or timed out.
   public static final int LINES_FAILED = 4;
 
-  /// Conversations that are named at the first start.
+  /// Maximum number of conversations suggested at the first start.
   private static final int NAMED_MAX = 5;
 
-  /// A session is listed within about a second after the login.
+  /// How often the session list is polled. A new session appears in it about a second after
+  /// sign-in.
   private static final int SESSION_TRIES = 4;
 
-  /// The room that everybody is in.
+  /// The room that every user is in.
   private static final String GENERAL = "#general";
 
   private static final Duration SESSION_PAUSE = Duration.ofMillis(500);
@@ -59,8 +60,8 @@ public final class Console {
   private final Optional<SavedSessions> sessions;
   private boolean hasLoggedIn;
 
-  /// @param connectPatience how long to wait for the first server
-  /// @param sessions where the user stays signed in; empty: nowhere
+  /// @param connectTimeout how long to wait for the first server
+  /// @param sessions where sessions are saved, or empty if they are not saved
   Console(
       Screen screen,
       ZoneId zone,
@@ -79,15 +80,15 @@ public final class Console {
 
   /// Runs the console until the user quits.
   ///
-  /// @param user name to log in with; empty: asks for it
-  /// @param password tried first; empty: asks for it
+  /// @param user the account name, or an empty string to prompt for it
+  /// @param password the password to try first, or empty to prompt for it
   /// @return the exit status
   int run(String user, Optional<String> password) {
     String name = user;
     Optional<String> given = password;
     Optional<Integer> status = Optional.empty();
     while (status.isEmpty()) {
-      // A new client for each login: no state of one account reaches the next.
+      // Each sign-in gets a new client, so that no state leaks from one account to the next.
       Events listening = new Events(output);
       try (ChatClient client = ChatClient.open(settings, listening)) {
         status = runLogin(client, listening, name, given);
@@ -98,7 +99,8 @@ public final class Console {
     return status.get();
   }
 
-  /// Logs in and runs the conversation. Returns empty if the login dialog should be shown again.
+  /// Signs in and runs the chat. Returns the exit status, or empty if the sign-in dialog should be
+  /// shown again.
   private Optional<Integer> runLogin(
       ChatClient client, Events listening, String name, Optional<String> password) {
     Optional<ServerAddress> server = listening.firstServer(connectPatience);
@@ -130,7 +132,7 @@ public final class Console {
     };
   }
 
-  /// Signs in with the token of an earlier login. Returns empty if it is not valid any more.
+  /// Signs in with a saved token. Returns empty if that fails.
   private Optional<OkPayload.LoggedIn> resume(ChatClient client, SavedSessions.Saved session) {
     try {
       return Optional.of(
@@ -155,7 +157,7 @@ public final class Console {
   static String noServer(ClientSettings settings) {
     return "No server answers at "
         + settings.servers().stream().map(HostPort::toString).collect(Collectors.joining(", "))
-        + ". Are they running? `up` starts the servers of this machine.";
+        + ". Are they running? `up` starts the servers on this machine.";
   }
 
   private Optional<Integer> runSession(
@@ -171,7 +173,7 @@ public final class Console {
     login.announcements().stream()
         .flatMap(List::stream)
         .forEach(a -> listening.onEvent(new ServerEvent.Announcement(a.text(), a.time(), "")));
-    // The terminal may be closed, or the process be ended, at any moment.
+    // The terminal may be closed or the process stopped at any moment.
     Chat.End end;
     try (var _ = ProcessEnd.onShutdown("console-last-save", chat::save)) {
       end = chat.read(false);
@@ -195,7 +197,7 @@ public final class Console {
     };
   }
 
-  /// Welcomes the user, and opens the conversation that was open last; for a new account, its room.
+  /// Welcomes the user, and opens the last open conversation or, for a new account, its first room.
   private static void greet(
       Chat chat, OkPayload.LoggedIn login, boolean isNew, SavedSessions.Saved saved) {
     Optional<OkPayload.Conversations> all = Optional.empty();
@@ -224,7 +226,7 @@ public final class Console {
               .orElse("");
       String guest =
           login.guest()
-              ? "\nYou are a guest: your name is free when you leave. /logout lets you keep it with a password."
+              ? "\nYou are a guest: your name is released when you leave. /logout lets you keep it with a password."
               : "";
       String welcome =
           "Welcome, %s.%s%s\n/msg NAME TEXT writes to a person, /msg #ROOM TEXT to a room. /help lists all commands."
@@ -243,7 +245,7 @@ public final class Console {
         isEmpty ? welcome + "\n" + firstStep(names) : welcome, all, saved, saved.conversation());
   }
 
-  /// What to do at a console where the account has opened no conversation yet.
+  /// Returns hints for a user who has not opened a conversation in this console yet.
   private static String firstStep(List<String> names) {
     return (names.isEmpty()
             ? "/rooms lists the rooms, and /join #ROOM enters one."
@@ -253,7 +255,7 @@ public final class Console {
         + "\n/msg NAME TEXT writes to a person. /help lists all commands.";
   }
 
-  /// Ends a guest's visit, unless they choose a password now.
+  /// Offers a guest the chance to choose a password, and deletes the guest account if they decline.
   private void leaveOrStay(ChatClient client, String guest) {
     boolean stays =
         screen.echoes()
@@ -263,7 +265,7 @@ public final class Console {
     }
   }
 
-  /// Deletes a guest's account, so that the name is free at once.
+  /// Deletes a guest's account, so that the name is released immediately.
   private void leave(ChatClient client) {
     try {
       ChatClient.await(
@@ -271,8 +273,8 @@ public final class Console {
               header -> new ClientRequest.Logout(header, true, false), OkPayload.Empty.class));
       output.info("You have left.");
     } catch (ChatException e) {
-      // The servers find out.
-      output.info("You have left; your name is free in a minute.");
+      // The servers delete the account once they notice the disconnect.
+      output.info("You have left; your name will be released in a minute.");
     }
   }
 
@@ -293,7 +295,7 @@ public final class Console {
     }
   }
 
-  /// Voids the token on all servers, wherever a copy of it may be.
+  /// Revokes the token on all servers, which also invalidates any copies of it.
   private static void endSession(ChatClient client) throws ChatException {
     Optional<OkPayload.SessionInfo> current = Optional.empty();
     for (int i = 0; i < SESSION_TRIES && current.isEmpty(); i++) {

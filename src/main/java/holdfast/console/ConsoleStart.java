@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jline.terminal.TerminalBuilder;
 
-/// Starts the console that fits this process: on a terminal, on a simple one, on a pipe, or for a
-/// script.
+/// Starts the right kind of console for this process: for a full terminal, a dumb terminal, a pipe
+/// or a script.
 public final class ConsoleStart {
   /// How long to wait for the first server.
   private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(10);
@@ -31,7 +31,6 @@ public final class ConsoleStart {
 
   /// Runs until the user quits or the script's input ends.
   ///
-  /// @param settings servers to connect to, and how
   /// @return the exit status, one of the constants of `Console`
   public static int run(ClientSettings settings, Options options, Map<String, String> environment) {
     if (options.isScript()) {
@@ -132,10 +131,10 @@ public final class ConsoleStart {
               prompt -> Optional.ofNullable(typed.readPassword("%s", prompt)).map(String::new)));
     }
     try {
-      // JLine would turn some keys into signals, which end the editor.
+      // Otherwise JLine would turn some keys into signals that stop the line editor.
       System.setProperty(TerminalBuilder.PROP_SOFTWARE_SIGNALS, "false");
       return new TerminalScreen(
-          // Asking the terminal what it can do would swallow what is typed meanwhile.
+          // Probing the terminal's capabilities would swallow any input typed in the meantime.
           TerminalBuilder.builder().system(true).graphemeCluster(false).build(),
           colours(environment));
     } catch (IOException e) {
@@ -143,14 +142,14 @@ public final class ConsoleStart {
     }
   }
 
-  /// Options of the `chat` command.
+  /// The options of the `chat` command.
   ///
-  /// @param user name to log in with; empty: asks for it
-  /// @param plain prints lines without colours, even if the terminal could edit lines
-  /// @param batch reads commands and prints only their results
-  /// @param json prints events and replies as JSON lines
-  /// @param passwordFile file with the password in its first line, for `batch` and `json`; empty:
-  ///   the first line of the input is the password
+  /// @param user the account name, or an empty string to prompt for it
+  /// @param plain whether to print plain lines without colours, even on a full terminal
+  /// @param batch whether to execute the input lines and print only their results
+  /// @param json whether to print events and responses as JSON lines
+  /// @param passwordFile a file with the password on its first line. If empty, `batch` and `json`
+  ///   read the password from the first line of the input.
   public record Options(
       String user, boolean plain, boolean batch, boolean json, Optional<Path> passwordFile) {
     /// Returns true for the modes without prompts.

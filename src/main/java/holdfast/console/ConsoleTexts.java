@@ -23,12 +23,12 @@ public final class ConsoleTexts {
     }
     String unknown =
         why.outcomeUnknown() && error.code() != ErrorCode.TIMEOUT
-            ? " It may have been done all the same."
+            ? " The request may still have taken effect."
             : "";
     return refusal(error.code(), error.getMessage(), error.retryAfter()) + unknown;
   }
 
-  /// The sentence for a server's error, and the command that helps.
+  /// Returns the message for a server error, with a hint at a command that helps.
   public static String refusal(ErrorCode code, String message, Duration wait) {
     String hint =
         switch (code) {
@@ -46,7 +46,7 @@ public final class ConsoleTexts {
       case Notice.Connecting(var searching) ->
           searching.isZero()
               ? Optional.empty()
-              : Optional.of("no server answers for " + seconds(searching) + "; retrying");
+              : Optional.of("no server has answered for " + seconds(searching) + "; retrying");
       case Notice.Untrusted(var why) -> Optional.of(why);
       case Notice.Connected _, Notice.Lost _ -> Optional.empty();
       case Notice.FailedOver over -> Optional.of(failedOver(over));
@@ -74,7 +74,7 @@ public final class ConsoleTexts {
                 + " may or may not have taken effect");
   }
 
-  /// Formats `0.2 s`, and at least 0.1 s.
+  /// Formats a duration like `0.2 s`, rounding up to at least 0.1 s.
   static String seconds(Duration duration) {
     double seconds = Math.max(0.1, duration.toMillis() / 1000.0);
     return String.format(Locale.ROOT, "%.1f s", seconds);

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/// A conversation as far as this console knows it. Guarded by its [Chat].
+/// The console's local state of one conversation. Guarded by the monitor of its [Chat].
 final class Conversation {
   /// Maximum number of messages kept, for edits, quotes and `/more`.
   private static final int MESSAGES_MAX = 1_000;
@@ -17,19 +17,20 @@ final class Conversation {
   /// The messages printed or received, by seq.
   final NavigableMap<Long, HistoryMessage> messages = new TreeMap<>();
 
-  /// Messages that were fetched only to be quoted, by seq. Empty if they could not be read.
+  /// Messages that were fetched only to be quoted, by seq. A result is empty if the fetch failed.
   final NavigableMap<Long, CompletableFuture<Optional<HistoryMessage>>> parents = new TreeMap<>();
 
-  /// Whether a page of its history has come.
+  /// Whether a page of history has arrived.
   boolean loaded;
 
-  /// The newest message of any page that was loaded.
+  /// The highest seq in any loaded page.
   long loadedSeq;
 
-  /// Whether the first page has been requested. What arrives meanwhile is printed after it.
+  /// Whether the first page is being loaded. Messages that arrive in the meantime are printed after
+  /// it.
   boolean loading;
 
-  /// The newest message, and the newest one read by this account.
+  /// The seq of the newest message, and of the newest message that this account has read.
   long lastSeq;
 
   long readSeq;
@@ -37,7 +38,7 @@ final class Conversation {
   /// Number of unread messages that mention the user.
   long mentions;
 
-  /// Messages that notified the user and were printed, until MARK_SEEN reports them.
+  /// The seqs of printed mentions that have not been reported with MARK_SEEN yet.
   private final NavigableSet<Long> printedMentions = new TreeSet<>();
 
   boolean muted;
@@ -45,10 +46,10 @@ final class Conversation {
   /// The members of a room, if they were listed.
   List<String> members = List.of();
 
-  /// The line begun here.
+  /// The partly typed input line.
   String draft = "";
 
-  /// Who is typing, until when, ms.
+  /// The user who is typing, and when that indicator expires.
   String typist = "";
 
   long typingUntil;
@@ -64,12 +65,13 @@ final class Conversation {
     }
   }
 
-  /// Adds a new message. Returns false if it was here before.
+  /// Adds a new message. Returns false if it was already present.
   boolean add(HistoryMessage message) {
     if (!messages.isEmpty()) {
       HistoryMessage last = messages.lastEntry().getValue();
       if (message.seq() <= last.seq() && message.time() > last.time()) {
-        // The name of a closed room, or of a guest who has left, is free for others.
+        // This is a new conversation with the same name: the name of a closed room or a departed
+        // guest can be reused.
         messages.clear();
         parents.clear();
         lastSeq = 0;
@@ -88,7 +90,8 @@ final class Conversation {
     return isNew;
   }
 
-  /// Adds a page of the history. After the newest page, `/more` goes on from its beginning.
+  /// Adds a page of history. The newest page discards older messages, so that `/more` continues
+  /// from its start.
   void add(List<HistoryMessage> page, boolean isNewest) {
     loaded = true;
     if (isNewest && !page.isEmpty()) {
@@ -103,9 +106,9 @@ final class Conversation {
     }
   }
 
-  /// The newest message of this sender, or of anybody else, that is not deleted.
+  /// Returns the newest undeleted message from `sender`, or from anyone else if `others` is true.
   ///
-  /// @param limit the number of messages to search
+  /// @param limit the number of recent messages to search
   Optional<HistoryMessage> newest(String sender, boolean others, int limit) {
     return messages.descendingMap().values().stream()
         .limit(limit)
@@ -158,11 +161,12 @@ final class Conversation {
         .filter(seq -> seq > 0 && !message.deleted() && !(inThread && answersRoot));
   }
 
-  /// Returns the text for a terminal: an action is marked, a reply quotes its original, and the
-  /// root of a thread counts its replies.
+  /// Returns the text to show on a terminal: an action is marked, a reply quotes its parent, and a
+  /// thread's root shows its reply count.
   ///
-  /// @param parent the message that `quotedSeq` names, if it could be read
-  /// @param inThread the message is printed below its root, so neither needs to refer to the other
+  /// @param parent the message that `quotedSeq` refers to, if it could be read
+  /// @param inThread whether the whole thread is being printed, so that root and replies need not
+  ///   refer to each other
   static String decoratedText(
       HistoryMessage message, Optional<HistoryMessage> parent, boolean inThread) {
     String text = text(message);

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
-/// Handles what the client library reports. Notices that arrive before the login are printed,
-/// events wait for the chat.
+/// Handles notices and events from the client library. Before sign-in, notices are printed
+/// directly, and events block until the [Chat] exists.
 final class Events implements ChatClient.Listener {
   private final Output output;
   private final CompletableFuture<ServerAddress> connected = new CompletableFuture<>();
@@ -41,7 +41,7 @@ final class Events implements ChatClient.Listener {
     }
   }
 
-  /// Returns the server's reason if a server has ended the login.
+  /// Returns the server's reason if a server ended the session.
   Optional<String> logoutReason() {
     return logoutReason;
   }
@@ -168,9 +168,9 @@ final class Events implements ChatClient.Listener {
     }
   }
 
-  /// Counts a mention, and rings the bell for what is meant for the user.
+  /// Counts a mention, and rings the bell for direct messages, mentions and highlight words.
   ///
-  /// @param isHidden the message has not been printed, so an excerpt of it is
+  /// @param isHidden true if the message was not printed, in which case an excerpt is printed
   private static void alert(
       Chat chat, ServerEvent.Message event, HistoryMessage message, boolean isHidden) {
     Conversation in = chat.conversation(event.conversation());

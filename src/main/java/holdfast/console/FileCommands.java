@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Sends files, and prints the links to those that arrive.
+/// Sends files, and prints links to received files.
 final class FileCommands {
-  /// How long output waits for links. Then the files are listed without them.
+  /// How long output waits for the links. After that, the files are listed without them.
   private static final Duration LINKS_MAX = Duration.ofSeconds(5);
 
   private FileCommands() {}
@@ -55,7 +55,7 @@ final class FileCommands {
     if (files.isEmpty()) {
       return;
     }
-    // A script prints rows but no other notes, and not every message, so its rows name theirs.
+    // A script's output has only rows, and may omit the message, so each row names its message.
     Output.Kind kind = chat.isScript() ? Output.Kind.ROW : Output.Kind.INFO;
     String prefix = chat.isScript() ? message.sender() + ", message " + message.seq() + ": " : "  ";
     List<String> withoutLinks =
@@ -64,7 +64,7 @@ final class FileCommands {
             .toList();
     ClientRequest request =
         new ClientRequest.Links(RequestHeader.PLAIN, files.stream().map(FileInfo::file).toList());
-    // `ask` blocks while many reads are outstanding, and their answers need the caller's lock.
+    // `ask` blocks while many reads are in flight, and their responses need the caller's lock.
     CompletableFuture<List<String>> lines =
         CompletableFuture.completedFuture(request)
             .thenComposeAsync(

@@ -7,7 +7,7 @@ import org.jline.utils.WCWidth;
 /// Splits text into grapheme clusters and measures them in terminal columns. A cluster is what a
 /// reader sees as one character; it is never cut.
 public final class Graphemes {
-  /// Characters below are clusters of their own.
+  /// Every character below this code point is a cluster by itself.
   private static final char COMBINING = 0x300;
 
   private static final int EMOJI_COLUMNS = 2;
@@ -55,7 +55,7 @@ public final class Graphemes {
     return width;
   }
 
-  /// Cuts a text to `columns`; the last column is an ellipsis if anything was cut.
+  /// Truncates a text to `columns`, ending it with an ellipsis if anything was removed.
   public static String cut(String text, int columns) {
     if (width(text) <= columns) {
       return text;

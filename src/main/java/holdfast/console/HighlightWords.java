@@ -3,11 +3,11 @@ package holdfast.console;
 import holdfast.util.CaseMapping;
 import java.util.List;
 
-/// Finds the words of `/highlight` in a text. Mentions are not found here: servers decide them.
+/// Finds `/highlight` words in a text. Mentions are detected by the servers, not here.
 final class HighlightWords {
   private HighlightWords() {}
 
-  /// Returns true if a text has one of these words, which are in lower case.
+  /// Returns true if `text` contains one of `words`, which must be in lower case.
   static boolean matches(String text, List<String> words) {
     String small = CaseMapping.lower(text).replace('ς', 'σ');
     return words.stream().anyMatch(word -> hasWord(small, word.replace('ς', 'σ')));

@@ -17,7 +17,8 @@ import org.jline.utils.AttributedStyle;
 
 /// Formats messages and notes as lines. All text of other users is sanitized here.
 final class LineRenderer {
-  /// Minimum columns of a text beside its header. With less, it starts on the next line.
+  /// Minimum width of the text next to its header. If less is available, the text starts on the
+  /// next line.
   private static final int TEXT_COLUMNS_MIN = 20;
 
   /// Indentation of a text that starts on the next line.
@@ -25,7 +26,7 @@ final class LineRenderer {
 
   private static final Pattern ENDS_WITH_LINK = Pattern.compile(".* https?://\\S+");
 
-  // The terminal's own colours: they fit its background.
+  // These come from the terminal's own palette, so they suit its background.
   private static final AttributedStyle DIM = AttributedStyle.DEFAULT.faint();
   private static final AttributedStyle BAD =
       AttributedStyle.DEFAULT.foreground(AttributedStyle.RED);
@@ -41,7 +42,7 @@ final class LineRenderer {
   private final InstantSource clock;
   private final IntSupplier columns;
 
-  /// @param columns current width of the screen; 0: do not wrap
+  /// @param columns supplies the current screen width, or 0 to disable wrapping
   LineRenderer(ZoneId zone, InstantSource clock, IntSupplier columns) {
     this.zone = zone;
     this.clock = clock;
@@ -130,15 +131,15 @@ final class LineRenderer {
     return new Dates(zone, clock.millis()).dayAndTime(millis);
   }
 
-  /// A sender's colour. It depends on the name only.
+  /// Returns a sender's colour, which depends only on the name.
   private static AttributedStyle colour(String name) {
     return AttributedStyle.BOLD.foreground(
         SENDERS.get(Math.floorMod(name.hashCode(), SENDERS.size())));
   }
 
-  /// Formats times relative to a current time and a time zone.
+  /// Formats times relative to the current time in a time zone.
   ///
-  /// @param now ms
+  /// @param now the current time, in milliseconds since the epoch
   public record Dates(ZoneId zone, long now) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT);
     private static final DateTimeFormatter DAY_AND_TIME =

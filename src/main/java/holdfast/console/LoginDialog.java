@@ -10,16 +10,16 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The login dialog: login, registration, password change and account deletion.
+/// The dialog for signing in, signing up, changing a password and deleting an account.
 final class LoginDialog {
   private static final String NAME_RULE =
       "A name has 1 to 32 letters a to z, digits, _ . or -, and starts with a letter or a digit."
-          + " Upper and lower case are the same.";
+          + " Names are not case-sensitive.";
 
   private static final int PASSWORD_MIN = 8;
   private static final int PASSWORD_MAX = 256;
   private static final String PASSWORD_RULE =
-      "A password has 8 to 256 characters. If you forget it, ask whoever runs the servers.";
+      "A password has 8 to 256 characters. If you forget it, ask the operator of the servers.";
 
   /// Outcome of the dialog.
   sealed interface Result {
@@ -36,10 +36,11 @@ final class LoginDialog {
   private final Output output;
   private final ChatClient client;
 
-  /// Default for the name prompt: the name given with the command or typed last; may be empty.
+  /// The default for the name prompt: the name from the command line, or the one typed last. May be
+  /// empty.
   private String name;
 
-  /// The password given with the command, until it has been tried.
+  /// The password from the command line, until it has been tried.
   private Optional<String> given;
 
   LoginDialog(
@@ -55,7 +56,7 @@ final class LoginDialog {
     boolean nameGiven = !name.isEmpty();
     if (!nameGiven) {
       output.info(
-          "Sign in with your name, or /register to sign up. /help says more, /quit leaves.");
+          "Sign in with your name, or /register to sign up. /help shows more, /quit exits.");
     }
     while (true) {
       String typed = "";
@@ -97,16 +98,16 @@ final class LoginDialog {
       case "help" -> {
         output.info("Type your name and then your password, or /register NAME to sign up.");
         output.info("With an invite code: /register NAME CODE.");
-        output.info("/guest NAME looks around without an account, if guests are allowed.");
+        output.info("/guest NAME signs in without an account, if guests are allowed.");
         output.info("/password NAME changes a password, /delete-account NAME deletes the account.");
         output.info(NAME_RULE + " " + PASSWORD_RULE);
       }
-      default -> output.error("Sign in first, or /register. /quit leaves.");
+      default -> output.error("Sign in first, or /register. /quit exits.");
     }
     return Optional.empty();
   }
 
-  /// Enters without a password.
+  /// Signs in as a guest, without a password.
   private Optional<Result> enterAsGuest(String given) {
     Optional<String> account = account(given.isEmpty() ? name : given);
     if (account.isEmpty()) {
@@ -127,9 +128,11 @@ final class LoginDialog {
     }
   }
 
-  /// Lets a guest who leaves choose a password, and so keep the name. Returns false if they do not.
+  /// Offers a departing guest the chance to keep the name by choosing a password. Returns true if
+  /// an account was created.
   boolean offerAccount() {
-    output.info("Guests lose their name when they leave. A password keeps it; Enter leaves.");
+    output.info(
+        "Guests lose their name when they leave. Choose a password to keep it, or press Enter to leave.");
     Optional<String> password = newPassword("new password: ");
     if (password.isEmpty() || password.get().isEmpty()) {
       return false;
@@ -161,8 +164,8 @@ final class LoginDialog {
     return signIn("password: ", _ -> {});
   }
 
-  /// Asks for the password until it is right: at a prompt for the name, the next attempt would be
-  /// visible. An empty line goes back. On a pipe there is one attempt.
+  /// Prompts for the password until it is correct. Returning to the name prompt instead would echo
+  /// the user's next attempt. An empty line cancels, and piped input gets one attempt.
   ///
   /// @param then receives the correct password
   private Optional<Result> signIn(String prompt, Consumer<String> then) {
@@ -213,14 +216,14 @@ final class LoginDialog {
     return Optional.empty();
   }
 
-  /// What to do after a wrong password on a pipe, where the dialog does not ask again.
+  /// Returns a hint for a wrong password on a pipe, where the dialog does not prompt again.
   private String nextStep() {
     return exists(name).equals(Optional.of(false))
         ? " Try again, or /register " + name + " to sign up."
         : " Try again.";
   }
 
-  /// Asks for a new password in the place of the one that an operator gave, and logs in with it.
+  /// Prompts for a new password to replace a one-time password, and signs in with it.
   private Optional<Result> replaceOneTimePassword(String old) {
     output.info("This is a one-time password: choose a new password now.");
     Optional<String> chosen = newPassword("new password: ");
@@ -258,7 +261,7 @@ final class LoginDialog {
     }
   }
 
-  /// Logs in and changes the password.
+  /// Signs in and changes the password.
   private Optional<Result> password(String given) {
     Optional<String> account = account(given.isEmpty() ? name : given);
     if (account.isEmpty()) {
@@ -313,15 +316,15 @@ final class LoginDialog {
           client.ask(
               header -> new ClientRequest.DeleteAccount(header, password),
               OkPayload.Written.class));
-      output.info(name + " is deleted.");
+      output.info(name + " was deleted.");
       name = "";
     } catch (ChatException e) {
       output.error(ConsoleTexts.failure(e));
     }
   }
 
-  /// Asks twice for a new password until it is valid and both are equal. An empty line gives up. On
-  /// a pipe it is read once, and the server validates it.
+  /// Prompts for a new password and its confirmation until both are valid and equal. An empty line
+  /// cancels. On a pipe, the password is read once, and the server validates it.
   private Optional<String> newPassword(String prompt) {
     while (true) {
       Optional<String> password = screen.readSecret(prompt);
@@ -344,8 +347,8 @@ final class LoginDialog {
     }
   }
 
-  /// Asks for a valid name that is not known to be taken. A command or an empty line gives up. On a
-  /// pipe there is one attempt.
+  /// Prompts for a valid name that is not known to be taken. A command or an empty line cancels.
+  /// Piped input gets one attempt.
   private Optional<String> newName(String given) {
     String typed = given;
     while (true) {
@@ -370,7 +373,7 @@ final class LoginDialog {
     }
   }
 
-  /// @param given a name, and perhaps an invite code
+  /// @param given a name, optionally followed by an invite code
   private Optional<Result> register(String given) {
     Arguments.Words words = Arguments.Words.of(given);
     Optional<String> code = words.rest().isEmpty() ? Optional.empty() : Optional.of(words.rest());

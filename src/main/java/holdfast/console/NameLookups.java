@@ -20,12 +20,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Asks a server which account or room a line means. Real names and titles change, contain spaces
-/// and are not unique, so the names that the console has seen are not enough.
+/// Asks a server which account or room a line refers to. The names that the console has seen are
+/// not enough, because real names and titles change, contain spaces and are not unique.
 final class NameLookups {
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{M}\\p{N}]+");
 
-  /// Maximum length of USERS' `name`, characters (PROTOCOL, Limits).
+  /// Maximum length of the `name` field of USERS in characters (PROTOCOL, Limits).
   private static final int REAL_NAME_MAX = 48;
 
   /// Maximum number of rooms whose titles are compared.
@@ -42,7 +42,7 @@ final class NameLookups {
   static void unlessMisread(Chat chat, String line, Runnable action) {
     Words words = Words.of(line);
     String name = NameSyntax.fold(words.first());
-    // Anybody can choose any real name or title. That must not stop a script's messages.
+    // Anyone can choose any real name or title, and that must not block a script's messages.
     if (chat.isScript() && name.matches("[@#].*") && name.equals(words.first())) {
       action.run();
     } else if (name.startsWith("#")) {
@@ -97,14 +97,15 @@ final class NameLookups {
         });
   }
 
-  /// A script's next lines may be meant for the recipient that was just rejected.
+  /// Closes a script's conversation, because its next lines may be meant for the recipient that was
+  /// just rejected.
   private static void closeIfScript(Chat chat) {
     if (chat.isScript()) {
       chat.open("");
     }
   }
 
-  /// Finds an account other than `account` whose real name has all the typed words.
+  /// Finds an account other than `account` whose real name contains all the typed words.
   ///
   /// @param sought the word by which the server filters
   private static CompletableFuture<Optional<String>> otherAccount(
@@ -137,8 +138,8 @@ final class NameLookups {
     return WORD.matcher(NameSyntax.foldForSearch(text)).results().map(MatchResult::group).toList();
   }
 
-  /// Runs an action that opens the room with this name or title. No conversation is open until a
-  /// title is resolved.
+  /// Resolves a room name or title, and passes the room to `action`. No conversation is open while
+  /// a title is being resolved.
   static void withRoom(Chat chat, String text, Consumer<String> action) {
     Optional<String> explicit = NameSyntax.room(text);
     if (explicit.isPresent()) {
@@ -158,7 +159,7 @@ final class NameLookups {
                     .formatted(text, suggestions(chat, RoomTitles.containing(text, titles))));
           }
           String room = matches.isEmpty() ? name.get() : only(chat, matches);
-          // After a long wait, the user may be writing elsewhere.
+          // After a long wait, the user may have opened another conversation.
           if (chat.present().isEmpty()) {
             chat.learnTitle(room, titles.getOrDefault(room, ""));
             action.accept(room);

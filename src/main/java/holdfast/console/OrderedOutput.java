@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 final class OrderedOutput implements Output {
   private final Output target;
 
-  /// Output that is not printed yet. Unless it is empty, its first element is not ready.
+  /// Output that has not been printed yet. Invariant: the head of the queue, if any, is not ready.
   private final Deque<CompletableFuture<Runnable>> queue = new ArrayDeque<>();
 
   OrderedOutput(Output target) {
@@ -21,8 +21,8 @@ final class OrderedOutput implements Output {
 
   /// Reserves the current position for notes that are not known yet.
   ///
-  /// @param notes must complete normally, and soon
-  /// @return completes once the notes no longer delay other output
+  /// @param notes must complete normally and soon
+  /// @return a future that completes once the notes no longer delay other output
   CompletableFuture<Void> reserve(Kind kind, CompletableFuture<List<String>> notes) {
     return reserve(notes.thenApply(lines -> () -> lines.forEach(line -> target.note(kind, line))));
   }

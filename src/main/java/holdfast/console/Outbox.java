@@ -27,13 +27,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Messages from here until a server has acknowledged them. The client repeats them across
-/// failovers under the same request_id; what it gives up can be sent again, also by the next
-/// console.
+/// Holds outgoing messages until a server acknowledges them. The client library retries them across
+/// failovers with the same `request_id`. If it gives up, the user can resend them, even after
+/// restarting the console.
 ///
-/// Guarded by its chat's monitor.
+/// Guarded by the monitor of its [Chat].
 final class Outbox {
-  /// Maximum number of unacknowledged messages. Further ones are refused.
+  /// Maximum number of unacknowledged messages. Further ones are rejected.
   private static final int UNANSWERED_MAX = 500;
 
   /// Maximum number of files that are sent at the same time.
@@ -42,23 +42,23 @@ final class Outbox {
   /// Maximum number of withdrawn messages that are remembered.
   private static final int WITHDRAWN_MAX = 100;
 
-  /// Maximum number of unread messages printed before an answer.
+  /// Maximum number of unread messages printed before a message is sent to their conversation.
   private static final int UNREAD_MAX = 100;
 
-  /// After how long without a server a message that waits is printed, ms.
+  /// A queued message is reported as waiting once the client has been disconnected for this long.
   private static final long LOST_MS = 1_000;
 
   private final Chat chat;
 
-  /// Messages without an answer, by request_id.
+  /// The messages in flight, by `request_id`.
   private final Map<String, Unsent> sending = new LinkedHashMap<>();
 
   private final Map<String, CompletableFuture<OkPayload.Sent>> replies = new HashMap<>();
 
-  /// The request_ids of messages that the user took back before their outcome was known.
+  /// The request IDs of messages that the user withdrew before their outcome was known.
   private final Deque<String> withdrawn = new ArrayDeque<>();
 
-  /// Those that were refused or not answered in time.
+  /// The messages that were rejected or timed out.
   private final List<Unsent> failed = new ArrayList<>();
 
   /// Files that are being uploaded or sent.
@@ -72,23 +72,23 @@ final class Outbox {
     this.chat = chat;
   }
 
-  /// Sends a message and returns at once.
+  /// Sends a message without blocking.
   ///
-  /// @param replyTo seq of the message that this one replies to; 0: none
+  /// @param replyTo the seq of the message that this one replies to, or 0 if there is none
   void send(String to, String text, long replyTo) {
     String said = sendable(text);
     if (sending() >= UNANSWERED_MAX) {
       throw new Arguments.BadLineException(
-          "Not sent: %d messages are waiting for a server. Arrow up restores the text."
+          "Not sent: %d messages are waiting for a server. Press Up to restore the text."
               .formatted(UNANSWERED_MAX));
     }
     post(new Unsent(to, said, replyTo, chat.now(), "", ""));
     if (chat.isTerminal() && chat.isLostSince(chat.now() - LOST_MS)) {
-      chat.out.info("Waits for a server: " + Chat.quoted(said));
+      chat.out.info("Waiting for a server: " + Chat.quoted(said));
     }
   }
 
-  /// Uploads and sends a file on a thread of its own. Messages typed meanwhile overtake it.
+  /// Uploads and sends a file on a separate thread. Messages typed in the meantime may overtake it.
   void sendFile(String to, Path file) {
     Upload upload = new Upload(to, file);
     synchronized (chat) {
@@ -126,8 +126,8 @@ final class Outbox {
     }
   }
 
-  /// At a terminal, prints what is unread in a conversation that is not open: a message sent there
-  /// marks it as read.
+  /// Prints the unread messages of a conversation that is not open, because sending a message to it
+  /// marks them as read. Applies only to terminals.
   void showUnread(String name) {
     long read;
     int unread;
@@ -163,7 +163,7 @@ final class Outbox {
     return said;
   }
 
-  /// Sends a message, perhaps not for the first time.
+  /// Sends or resends a message.
   private void post(Unsent given) {
     Unsent message;
     synchronized (chat) {
@@ -219,7 +219,7 @@ final class Outbox {
             + (chat.isTerminal() && kept ? "\n/retry sends it again, /delete removes it." : ""));
   }
 
-  /// Sends the messages of the open conversation again that were not sent.
+  /// Resends the failed messages of the open conversation.
   void retry() {
     List<Unsent> again;
     synchronized (chat) {
@@ -239,14 +239,14 @@ final class Outbox {
     }
   }
 
-  /// Takes back the newest message to that conversation if it still waits for a server, or if it
-  /// was not sent and written after `time`. Returns false if there is none.
+  /// Withdraws the newest message to `conversation` if it is still in flight, or if it failed and
+  /// was written at or after `time`. Returns false if there is no such message.
   boolean removeLast(String conversation, long time) {
     Optional<CompletableFuture<OkPayload.Sent>> reply;
     synchronized (chat) {
       if (uploads.stream().anyMatch(upload -> upload.conversation().equals(conversation))) {
         throw new Arguments.BadLineException(
-            "A file is still being sent here. Repeat the command when it has arrived.");
+            "A file is still being sent here. Try again when it has arrived.");
       }
       Optional<String> waiting =
           sending.values().stream()
@@ -269,20 +269,20 @@ final class Outbox {
     return true;
   }
 
-  /// Whether a message that arrives was taken back while an attempt was under way.
+  /// Returns true if the message with this request ID was withdrawn while it was in flight.
   boolean isWithdrawn(String requestId) {
     synchronized (chat) {
       return withdrawn.contains(requestId);
     }
   }
 
-  /// A message with that request_id has arrived: it was sent.
+  /// Records that the message with this request ID was delivered after all.
   void confirm(String requestId) {
     failed.removeIf(one -> one.requestId().equals(requestId));
   }
 
-  /// Removes what was refused, unless something for that conversation may still be sent. Returns
-  /// false if so.
+  /// Discards the rejected messages to `conversation` and returns true, unless the outcome of some
+  /// message to it is still unknown.
   boolean forget(String conversation) {
     boolean waits = all().stream().anyMatch(message -> message.conversation().equals(conversation));
     if (!waits) {
@@ -291,7 +291,7 @@ final class Outbox {
     return !waits;
   }
 
-  /// Returns the messages that may be sent, the oldest first.
+  /// Returns the messages whose outcome is unknown, oldest first.
   List<Unsent> all() {
     synchronized (chat) {
       return Stream.concat(failed.stream(), sending.values().stream())
@@ -301,9 +301,10 @@ final class Outbox {
     }
   }
 
-  /// Names the messages that may be sent, so that nobody believes they were.
+  /// Returns lines that list the unconfirmed messages, so that the user does not assume they were
+  /// sent.
   ///
-  /// @param kept the next console has them
+  /// @param kept whether the messages are saved for the next start
   List<String> named(boolean kept) {
     List<String> lines = new ArrayList<>();
     for (Unsent message : all()) {
@@ -329,8 +330,8 @@ final class Outbox {
     }
   }
 
-  /// Puts messages here that an earlier console may not have sent. The user decides whether they
-  /// are sent now: they may be out of date.
+  /// Restores messages that an earlier run may not have sent. They may be stale, so the user
+  /// decides whether to send them.
   void restore(List<Unsent> unsent) {
     if (unsent.isEmpty()) {
       return;
@@ -352,13 +353,13 @@ final class Outbox {
             + ".\nIn the conversation, /retry sends what is missing, /delete removes it.");
   }
 
-  /// Waits for a while until the servers have what was sent.
+  /// Waits up to `timeoutMs` for all messages in flight to be acknowledged.
   void await(long patienceMs) {
     long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
     synchronized (chat) {
       if (sending() > 0) {
         chat.out.info(
-            "Waiting for a server to take " + TextTable.count(sending(), "message") + " …");
+            "Waiting for a server to accept " + TextTable.count(sending(), "message") + " …");
       }
       try {
         for (long left = 1; sending() > 0 && left > 0; ) {

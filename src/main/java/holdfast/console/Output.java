@@ -4,7 +4,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
 import org.jline.utils.AttributedString;
 
-/// Prints what a console has to say. Safe for any thread.
+/// The console's output. Implementations are thread-safe.
 interface Output {
   /// Kinds of the console's own messages.
   enum Kind {
@@ -19,8 +19,8 @@ interface Output {
 
   /// Prints a message.
   ///
-  /// @param present the open conversation, which need not be named
-  /// @param asked a command has asked for it
+  /// @param current the open conversation, whose name is omitted
+  /// @param asked whether a command requested the message
   void message(PrintedMessage said, String me, String present, boolean asked);
 
   void note(Kind kind, String text);
@@ -33,13 +33,13 @@ interface Output {
     note(Kind.ERROR, text);
   }
 
-  /// Reports an event before it is handled, for programs.
+  /// Reports an event before it is handled. Used for machine-readable output.
   default void event(ServerEvent event) {}
 
-  /// Reports the answer to a request, for programs.
+  /// Reports the response to a request. Used for machine-readable output.
   default void answer(String request, OkPayload payload) {}
 
-  /// Prints lines for people.
+  /// Prints human-readable lines.
   record Lines(Screen screen, LineRenderer renderer) implements Output {
     @Override
     public void message(PrintedMessage said, String me, String present, boolean asked) {

@@ -9,7 +9,7 @@ import holdfast.api.RequestHeader;
 import java.util.List;
 import java.util.Optional;
 
-/// The commands that show and set who somebody is.
+/// The commands that show and edit user profiles.
 final class ProfileCommands {
   private ProfileCommands() {}
 
@@ -53,8 +53,8 @@ final class ProfileCommands {
                 name.isEmpty() ? "Your real name is removed." : "Your real name is set."));
   }
 
-  /// Opens the conversation with the only account that has this real name. Otherwise lists the
-  /// accounts that may be meant. No conversation is open until the answer arrives.
+  /// Opens the conversation with the only account that has this real name, or else lists the
+  /// possible matches. No conversation is open until the response arrives.
   static void queryRealName(Chat chat, String name) {
     chat.open("");
     chat.ask(
@@ -74,7 +74,7 @@ final class ProfileCommands {
           } else if (found.users().isEmpty()) {
             chat.error("Nobody is named %s. /msg NAME TEXT sends a message.".formatted(name));
           } else {
-            chat.error("Give /query the account's name. These may be meant:");
+            chat.error("Use /query with an account name. Possible matches:");
             chat.rows(
                 found.users().stream()
                     .map(user -> "@" + user.username() + "  " + user.name().orElse(""))

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The commands with which rooms are created, entered and left.
+/// The commands that create, join and leave rooms.
 final class RoomCommands {
-  /// How long after an invite code was accepted its room is awaited, ms.
+  /// How long to wait for the join event after an invite code was accepted.
   private static final long ROOM_MS = 2_000;
 
   private static final RequestHeader PLAIN = RequestHeader.PLAIN;
@@ -31,7 +31,7 @@ final class RoomCommands {
     boolean isPrivate = words.first().equals("--private");
     Words named = isPrivate ? Words.of(words.rest()) : words;
     String room = room(given(named.first()));
-    // The room is open before it exists: what is typed next is meant for it, or for nobody.
+    // Open the room before it exists, so that the next line cannot go to the previous conversation.
     chat.open(room);
     chat.ask(
         chat.client.ask(
@@ -57,7 +57,7 @@ final class RoomCommands {
           chat.notOpened(
               room,
               missing
-                  ? "There is no room %s, or it is private. /create %s makes a new one."
+                  ? "There is no room %s, or it is private. /create %s creates a new one."
                       .formatted(room, room)
                   : ConsoleTexts.failure(why));
         });
@@ -69,7 +69,7 @@ final class RoomCommands {
         chat.client.ask(
             new ClientRequest.UseInviteCode(PLAIN, given(rest)), OkPayload.Written.class),
         _ -> {
-          chat.out.info("The invite code is accepted.");
+          chat.out.info("The invite code was accepted.");
           chat.ask(
               entered.completeOnTimeout("", ROOM_MS, TimeUnit.MILLISECONDS),
               room -> {
@@ -99,12 +99,12 @@ final class RoomCommands {
     String code = SpokenSecret.random();
     chat.change(
         new ClientRequest.SetInviteCode(PLAIN, code, in, uses, InviteCode.DAYS_DEFAULT),
-        "Invite code for %s: %s\nIt works %s, for %d days: to sign up with, or with /accept."
+        "Invite code for %s: %s\nIt works %s, for %d days: when signing up, or with /accept."
             .formatted(in, code, uses == 1 ? "once" : uses + " times", InviteCode.DAYS_DEFAULT));
   }
 
-  /// Leaves a room. At a terminal, asks first where that does more than the user may expect: the
-  /// last member closes the room, and the only owner passes it on.
+  /// Leaves a room. On a terminal, asks for confirmation if leaving has side effects: the room
+  /// closes when its last member leaves, and gets a new owner when its only owner leaves.
   static void leave(Chat chat, String rest) {
     if (rest.isEmpty() && chat.present().startsWith("@")) {
       int unsent = chat.outbox.failedIn(chat.present()).size();
@@ -113,7 +113,7 @@ final class RoomCommands {
             TextTable.count(unsent, "message")
                 + " here "
                 + (unsent == 1 ? "was" : "were")
-                + " not sent. /retry sends, /delete removes the last one.");
+                + " not sent. /retry resends, /delete removes the last one.");
       }
       chat.remove(chat.present());
       return;
@@ -150,14 +150,14 @@ final class RoomCommands {
                 "You are the last member of "
                     + room
                     + ": if you leave, the room is closed, and nobody can read its messages any more."
-                    + "\n/leave again closes it; after /invite NAME somebody else can keep it.");
+                    + "\nRepeat /leave to close it, or first /invite NAME so that someone else can keep it.");
           } else {
             chat.confirm(
                 question,
                 "You are the only owner of "
                     + room
-                    + ": if you leave, somebody else becomes its owner."
-                    + "\n/leave again leaves. /role NAME owner chooses somebody.");
+                    + ": if you leave, someone else becomes its owner."
+                    + "\nRepeat /leave to confirm, or first choose an owner with /role NAME owner.");
           }
         });
   }

@@ -29,26 +29,27 @@ import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Where the user of this machine is signed in: one file for each cluster and account, readable by
-/// its owner only. It has the token, the last open conversation, what was begun in the input lines,
-/// and messages that may not have been sent. Without the file the console asks for the password.
+/// The saved sessions of the local user: one file per cluster and account, readable only by its
+/// owner. A file holds the token, the last open conversation, the drafts, and messages that may not
+/// have been sent. Without the file, the console prompts for the password.
 ///
-/// Several consoles of one account share the file: each writes only what it has changed.
+/// Several consoles of one account can share a file, because each writes only its own changes.
 final class SavedSessions {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String SUFFIX = ".json";
 
-  /// The servers that a cluster had, one a line.
+  /// Suffix of the file that lists a cluster's last known servers, one per line.
   private static final String SERVERS = ".servers";
 
   private final Path folder;
   private final List<String> servers;
   private final String cluster;
 
-  /// A message whose outcome was unknown when its console ended.
+  /// An outgoing message that has not been acknowledged.
   ///
-  /// @param replyTo seq of the message that it replies to; 0: none
-  /// @param requestId a repeat under it is not doubled; empty: it was refused
+  /// @param replyTo the seq of the message that it replies to, or 0 if there is none
+  /// @param requestId the ID that makes resending idempotent, or an empty string if the message was
+  ///   rejected
   /// @param since see `RequestIdentity`; may be empty
   record Unsent(
       String conversation, String text, long replyTo, long time, String requestId, String since) {
@@ -57,10 +58,12 @@ final class SavedSessions {
     }
   }
 
+  /// The content of a session file.
+  ///
   /// @param token signs in without a password
-  /// @param conversation the one that was open; empty: none
-  /// @param drafts input lines by conversation
-  /// @param unsent messages without an answer
+  /// @param conversation the conversation that was open, or an empty string
+  /// @param drafts partly typed lines by conversation
+  /// @param unsent unacknowledged messages
   record Saved(
       String username,
       String token,
@@ -76,7 +79,7 @@ final class SavedSessions {
       return new Saved(username, "", "", Map.of(), List.of());
     }
 
-    /// Returns this content with the changes from `before` to `now`.
+    /// Returns this content with the changes from `before` to `now` applied.
     private Saved changed(Saved before, Saved now) {
       Map<String, String> allDrafts = new HashMap<>(drafts);
       before.drafts.keySet().stream()
@@ -95,7 +98,7 @@ final class SavedSessions {
     }
   }
 
-  /// @param servers the servers that the console was told of; they stand for the cluster
+  /// @param servers the configured servers, which identify the cluster
   SavedSessions(Path folder, List<HostPort> servers) {
     this.folder = folder;
     this.servers = servers.stream().map(HostPort::toString).sorted().toList();
@@ -104,8 +107,8 @@ final class SavedSessions {
             .orElseGet(() -> Integer.toHexString(String.join(" ", this.servers).hashCode()));
   }
 
-  /// Returns the name of the cluster that had one of these servers when its file was last written:
-  /// servers are added and replaced one by one.
+  /// Returns the file name prefix of a saved cluster that shares a server with this one. One shared
+  /// server is enough, because servers are added and replaced one at a time.
   private Optional<String> knownCluster() {
     if (!Files.isDirectory(folder)) {
       return Optional.empty();
@@ -130,8 +133,8 @@ final class SavedSessions {
     }
   }
 
-  /// The sessions of the user who runs this: in `$XDG_STATE_HOME/holdfast`, by default below
-  /// `~/.local/state`.
+  /// Returns the sessions of the current user, in `$XDG_STATE_HOME/holdfast` (by default under
+  /// `~/.local/state`).
   static SavedSessions ofUser(Map<String, String> environment, List<HostPort> servers) {
     return new SavedSessions(UserDirectories.state(environment), servers);
   }
@@ -140,7 +143,7 @@ final class SavedSessions {
     return folder.resolve(cluster + "-" + username + SUFFIX);
   }
 
-  /// Returns the session of an account, or without a name the one used last.
+  /// Returns the session of an account, or the most recently used session if `username` is empty.
   Optional<Saved> find(String username) {
     try {
       return username.isEmpty() ? newest() : read(file(username));
@@ -194,7 +197,7 @@ final class SavedSessions {
     }
   }
 
-  /// Writes the session, so that a reader sees the old file or the new one.
+  /// Writes the session atomically.
   private void write(Saved session) throws IOException {
     Path next = folder.resolve(cluster + "-" + session.username() + ".new");
     write(file(session.username()), next, JSON.writeValueAsBytes(session));

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jline.utils.AttributedString;
 
-/// A terminal or a pipe. Printing is safe for any thread, also while a line is being typed.
+/// A terminal or a pipe. Any thread may print, even while a line is being typed.
 interface Screen extends AutoCloseable {
   /// Reads a line. Returns empty at the end of the input (Ctrl-D).
   Optional<String> readLine(String prompt);
@@ -19,7 +19,7 @@ interface Screen extends AutoCloseable {
   /// Prints a line that has been sanitized (`TerminalSanitizer`).
   void print(AttributedString line);
 
-  /// Returns the width for wrapping; 0: do not wrap.
+  /// Returns the width for wrapping, or 0 to disable wrapping.
   int columns();
 
   /// Returns true if a user sees what is typed, so that it need not be printed again.
@@ -28,15 +28,15 @@ interface Screen extends AutoCloseable {
   @Override
   void close();
 
-  /// A pipe, a file or a terminal that can only print lines, without colours. There are prompts
-  /// only for a user at a terminal.
+  /// A pipe, a file or a dumb terminal: plain lines without colours. Prompts are shown only to a
+  /// user at a terminal.
   final class Plain implements Screen {
     private final BufferedReader in;
     private final PrintWriter out;
     private final Optional<Function<String, Optional<String>>> secrets;
 
-    /// @param secrets reads a secret without echo; present if a user types at a terminal, which
-    ///   also enables prompts
+    /// @param secrets reads a secret without echo. It is present only for a user at a terminal, and
+    ///   also enables prompts.
     Plain(
         BufferedReader in, PrintWriter out, Optional<Function<String, Optional<String>>> secrets) {
       this.in = in;

@@ -32,7 +32,7 @@ record Script(
     PrintWriter err,
     boolean json,
     boolean follows) {
-  /// Errors that say that this name and password cannot log in.
+  /// The error codes that mean that this name and password cannot sign in.
   private static final Set<ErrorCode> LOGIN_REFUSALS =
       Set.of(ErrorCode.BAD_CREDENTIALS, ErrorCode.PASSWORD_EXPIRED, ErrorCode.FORBIDDEN);
 
@@ -69,8 +69,8 @@ record Script(
     }
   }
 
-  /// Output for scripts. As text, it prints results to standard output and errors to standard
-  /// error. As JSON lines, it prints all events and replies in the protocol's frames.
+  /// Output for scripts. In text mode, it prints results to standard output and errors to standard
+  /// error. In JSON mode, it prints all events and responses as protocol frames.
   private static final class ScriptOutput implements Output {
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -80,8 +80,8 @@ record Script(
     private final boolean json;
     private volatile boolean failed;
 
-    /// @param in the script's input, whose line numbers errors name
-    /// @param json prints all events and replies as JSON lines
+    /// @param in the script's input, whose line numbers appear in errors
+    /// @param json whether to print all events and responses as JSON lines
     ScriptOutput(LineNumberReader in, PrintWriter out, PrintWriter err, boolean json) {
       this.in = in;
       this.out = out;
@@ -89,7 +89,7 @@ record Script(
       this.json = json;
     }
 
-    /// Returns true if at least one line was invalid, refused or timed out.
+    /// Returns true if at least one line was invalid, was rejected or timed out.
     boolean failed() {
       return failed;
     }

@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The last search, whose results have numbers for `/show`. A server answers early with what it has
-/// found; then the search goes on by itself until there are enough results or all was searched.
+/// The most recent search, with results numbered for `/show`. A server may respond early with
+/// partial results. The search then continues automatically until it has enough results or has
+/// covered all messages.
 final class Search {
-  /// Results of `/search`, and of each `/more` after it.
+  /// Number of results shown by `/search` and by each following `/more`.
   static final int RESULTS = 20;
 
-  /// Messages shown before a result, and altogether.
+  /// Number of messages that `/show` prints before a result, and in total.
   private static final int BEFORE = 20;
 
   private static final int AROUND = 100;
@@ -36,7 +37,7 @@ final class Search {
     return next.isPresent();
   }
 
-  /// From now on `/more` means earlier messages.
+  /// Ends the search, so that `/more` shows earlier messages again.
   void leave() {
     next = Optional.empty();
   }
@@ -68,8 +69,8 @@ final class Search {
 
   /// Lists all pages of pinned or saved messages as results.
   ///
-  /// @param request the request for the page that begins at a place
-  /// @param none what to say if there is no message
+  /// @param request builds the request for the page at a cursor
+  /// @param none the text to print if there are no messages
   void list(Function<Optional<String>, ClientRequest> request, Optional<String> from, String none) {
     chat.ask(
         chat.client.ask(request.apply(from), OkPayload.SearchResults.class),

@@ -6,19 +6,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Keeps the file of the present session up to date. If it cannot be written, the next start asks
-/// for the password.
+/// Keeps the current session's file up to date. If the file cannot be written, the next start
+/// prompts for the password.
 final class SessionSaver {
   private final Optional<SavedSessions> sessions;
   private final Supplier<String> token;
 
-  /// What this console has found in the file or written there.
+  /// The content that this console last read from the file or wrote to it.
   private SavedSessions.Saved last;
 
   private boolean written;
 
-  /// @param sessions empty: nothing is kept
-  /// @param found the content of the file at the start
+  /// @param sessions where to save, or empty to save nothing
+  /// @param found the content of the file at startup
   SessionSaver(
       Optional<SavedSessions> sessions, Supplier<String> token, SavedSessions.Saved found) {
     this.sessions = sessions;
@@ -26,18 +26,17 @@ final class SessionSaver {
     this.last = found;
   }
 
-  /// A saver that keeps nothing.
+  /// Returns a saver that saves nothing.
   static SessionSaver none() {
     return new SessionSaver(Optional.empty(), () -> "", SavedSessions.Saved.nothing(""));
   }
 
-  /// Returns true if the next console finds what was not sent here.
+  /// Returns true if unsent messages are saved for the next start.
   boolean keeps() {
     return sessions.isPresent();
   }
 
-  /// Writes what has changed: the open conversation, the input lines, and the messages that may not
-  /// have been sent.
+  /// Saves any changes to the open conversation, the drafts and the unsent messages.
   synchronized void save(
       String conversation, Map<String, String> drafts, List<SavedSessions.Unsent> unsent) {
     if (sessions.isEmpty()) {

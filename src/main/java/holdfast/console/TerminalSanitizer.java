@@ -6,10 +6,11 @@ import java.util.regex.Pattern;
 public final class TerminalSanitizer {
   private static final int REPLACEMENT = 0xFFFD;
 
-  /// Replaces a tab, because a terminal's tab stops ignore the indentation.
+  /// The replacement for a tab, because a terminal's tab stops ignore the indentation.
   private static final String TAB = "    ";
 
-  /// Limits combining marks: many of them cover the neighbouring lines. No language needs eight.
+  /// Limits runs of combining marks, which can spill over neighbouring lines. No language needs
+  /// more than eight.
   private static final Pattern MARKS = Pattern.compile("(\\p{M}{8})\\p{M}+");
 
   private static final Pattern LINE_END = Pattern.compile("\r\n?");
@@ -18,7 +19,7 @@ public final class TerminalSanitizer {
 
   private TerminalSanitizer() {}
 
-  /// Returns the text on one line.
+  /// Sanitizes the text and joins it into one line.
   public static String line(String text) {
     return text(text).replace('\n', ' ');
   }
@@ -51,7 +52,7 @@ public final class TerminalSanitizer {
     }
   }
 
-  /// Whether a character other than newline and tab has an effect instead of a shape.
+  /// Returns true for a control or text direction character, except newline and tab.
   static boolean controlsTerminal(char c) {
     return (Character.isISOControl(c) && c != '\n' && c != '\t') || turnsDirection(c);
   }

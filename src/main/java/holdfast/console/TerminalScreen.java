@@ -28,31 +28,31 @@ import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 
-/// A terminal with line editing. Output appears above the line being typed, a status line below it.
-/// The terminal itself scrolls, searches and selects.
+/// A terminal with line editing. Output appears above the line being typed, and a status line below
+/// it. Scrolling, searching and selection are left to the terminal.
 ///
-/// Output is queued for a thread of its own, so that a slow terminal delays nobody who prints a few
-/// lines.
+/// Output is queued for a separate thread, so that a slow terminal does not block threads that
+/// print a few lines.
 final class TerminalScreen implements Screen {
   /// Maximum number of lines in the input history.
   private static final int HISTORY_LINES = 500;
 
-  /// Maximum number of lines that wait to be printed. Then `print` blocks.
+  /// Maximum number of queued lines. `print` blocks when the queue is full.
   private static final int WAITING_MAX = 4_096;
 
   /// Maximum number of lines printed at once.
   private static final int BATCH = 200;
 
-  /// How long to wait after Escape for the rest of a key sequence, ms.
+  /// How long to wait after Escape for the rest of a key sequence.
   private static final long ESCAPE_MS = 50;
 
-  /// How long `close` waits for the last lines, ms.
+  /// How long `close` waits for queued lines to be printed.
   private static final long CLOSE_MS = 2_000;
 
-  /// Maximum length of a notification, columns.
+  /// Maximum width of a notification, in columns.
   private static final int ALERT_MAX = 200;
 
-  /// The highest of xterm's numbers for function keys, and for combinations of modifier keys.
+  /// The highest numbers that xterm uses for function keys and for modifier combinations.
   private static final int FUNCTION_KEY_MAX = 34;
 
   private static final int MODIFIERS_MAX = 16;
@@ -63,7 +63,7 @@ final class TerminalScreen implements Screen {
 
   /// A line that was entered.
   ///
-  /// @param begun what stays in the input line, if a key stood for the line
+  /// @param draft the partly typed text, if a shortcut key produced `line`
   record Entered(String line, String begun) {}
 
   private final Terminal terminal;
@@ -83,24 +83,25 @@ final class TerminalScreen implements Screen {
     this.colours = colours;
     this.before = terminal.getAttributes();
     Attributes keys = new Attributes(before);
-    // Ctrl-C and Ctrl-Z are ordinary keys here. Ctrl-D always means end of input: a terminal
-    // without this setting has 0, which is Ctrl-Space.
+    // Ctrl-C and Ctrl-Z are ordinary keys here. Set Ctrl-D as end of input explicitly, because an
+    // unset value is 0, which is Ctrl-Space.
     keys.setLocalFlag(Attributes.LocalFlag.ISIG, false);
     keys.setControlChar(Attributes.ControlChar.VEOF, KeyMap.ctrl('D').charAt(0));
     terminal.setAttributes(keys);
-    // What is typed before a prompt may be a password, and must arrive unchanged.
+    // Input typed before a prompt appears may be a password, and must arrive unchanged.
     terminal.enterRawMode();
-    // Measures an emoji of several code points as `Graphemes` and current terminals do. Forcing the
-    // mode skips asking the terminal, which would swallow what is typed meanwhile.
+    // Measure multi-code-point emoji as `Graphemes` and modern terminals do. Forcing the mode skips
+    // probing the terminal, which would swallow any input typed in the meantime.
     terminal.setGraphemeClusterMode(true, true);
     this.editor = new Editor(terminal);
     Runtime.getRuntime().addShutdownHook(restoring);
     printer.start();
   }
 
-  /// Sets what Tab completes, and the line that Arrow up offers in an empty line after the given
-  /// last one; empty: none.
+  /// Configures the line editor.
   ///
+  /// @param offer maps the last entered line to the line that the Up key inserts on an empty line,
+  ///   or to an empty string for none
   /// @param onKey is called for each key, and must not block
   void assist(Completer completer, Function<String, String> offer, Runnable onKey) {
     editor.onKey = onKey;
@@ -126,8 +127,8 @@ final class TerminalScreen implements Screen {
     }
   }
 
-  /// Reads a line that begins with `begun`. It is erased afterwards: the caller prints what should
-  /// remain.
+  /// Reads a line that is prefilled with `draft`. The line is erased afterwards, and the caller
+  /// prints what should remain.
   Optional<Entered> readLine(String prompt, String begun) {
     editor.option(LineReader.Option.ERASE_LINE_ON_FINISH, true);
     return editor.read(prompt, null, begun);
@@ -138,7 +139,7 @@ final class TerminalScreen implements Screen {
     editor.prompt(prompt);
   }
 
-  /// What has been typed in the present line.
+  /// Returns the text typed so far on the current line.
   String typed() {
     return editor.typed;
   }
@@ -148,7 +149,7 @@ final class TerminalScreen implements Screen {
     editor.endInput();
   }
 
-  /// Shows the status line; empty: none.
+  /// Sets the status line. An empty string hides it.
   void status(String line) {
     if (!line.equals(status)) {
       status = line;
@@ -165,7 +166,7 @@ final class TerminalScreen implements Screen {
   @Override
   public void print(AttributedString line) {
     try {
-      // An empty line of text is a blank: the empty string only wakes the printer.
+      // Print an empty line as a space, because the empty string only wakes the printer thread.
       lines.put(line.length() == 0 ? new AttributedString(" ") : line);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -229,21 +230,21 @@ final class TerminalScreen implements Screen {
     }
   }
 
-  /// JLine's line editor: emacs keys, or those of `~/.inputrc`.
+  /// JLine's line editor, with emacs key bindings or those from `~/.inputrc`.
   private final class Editor extends LineReaderImpl {
     private Function<String, String> offer = _ -> "";
     private volatile String typed = "";
     private Runnable onKey = () -> {};
     private volatile boolean ended;
 
-    /// The line that a key stands for; empty: Enter was pressed.
+    /// The command of the shortcut key that ended the line, or an empty string if Enter did.
     private String pressed = "";
 
     private String begun = "";
     private String shownPrompt = "";
     private boolean finishing;
 
-    /// The line that Arrow up has offered for editing; empty: none.
+    /// The line that the Up key inserted for editing, or an empty string.
     private String offered = "";
 
     Editor(Terminal terminal) {
@@ -262,10 +263,10 @@ final class TerminalScreen implements Screen {
       // The history keeps lines as typed, with their indentation.
       option(Option.HISTORY_IGNORE_SPACE, false);
       option(Option.HISTORY_REDUCE_BLANKS, false);
-      // JLine's list of choices asks a question on the screen if it is long. The menu does not.
+      // JLine's completion list asks for confirmation if it is long, but its menu does not.
       widgets.put(LineReader.LIST_CHOICES, widgets.get(LineReader.EXPAND_OR_COMPLETE));
-      // Only Enter sends. JLine's other keys for that, such as Ctrl-O, are too near to harmless
-      // ones; and an external editor would write to the same screen.
+      // Only Enter sends. JLine's other accept keys, such as Ctrl-O, are too easy to hit by
+      // accident, and an external editor would write to the same screen.
       for (String other :
           List.of(
               LineReader.ACCEPT_LINE_AND_DOWN_HISTORY,
@@ -278,7 +279,7 @@ final class TerminalScreen implements Screen {
       for (String map : List.of(LineReader.EMACS, LineReader.VIINS, LineReader.VICMD)) {
         bind(keyMaps.get(map));
       }
-      // In vi mode, Escape and Enter sends the line.
+      // Bind Alt-Enter only in emacs mode: in vi mode, Escape followed by Enter must send the line.
       keyMaps.get(LineReader.EMACS).bind(inserting("\n"), ALT + "\r", ALT + "\n");
     }
 
@@ -288,7 +289,7 @@ final class TerminalScreen implements Screen {
         try {
           InputRC.configure(this, file.toUri().toURL());
         } catch (IOException | RuntimeException e) {
-          // JLine does not know every setting; its own keys are good, too.
+          // JLine does not support every setting, and its default bindings still work.
         }
       }
     }
@@ -319,7 +320,7 @@ final class TerminalScreen implements Screen {
       }
     }
 
-    /// Inserts pasted text. JLine would make two line ends of each CR LF.
+    /// Inserts pasted text. JLine would turn each CR LF into two line breaks.
     @Override
     public boolean beginPaste() {
       buf.write(TerminalSanitizer.typed(doReadStringUntil(BRACKETED_PASTE_END)));
@@ -333,11 +334,11 @@ final class TerminalScreen implements Screen {
       };
     }
 
-    /// Enters a command and keeps the line that was begun.
+    /// Returns a widget that enters `command` and keeps the partly typed line as a draft.
     private Widget entering(String command) {
       return () -> {
         if (!isSet(Option.ERASE_LINE_ON_FINISH)) {
-          // The login dialog, which may be asking for a password.
+          // Ignore shortcuts in the sign-in dialog, which may be prompting for a password.
           return true;
         }
         pressed = command;
@@ -348,8 +349,8 @@ final class TerminalScreen implements Screen {
       };
     }
 
-    /// In an empty line, offers the newest message for editing if that is what the user typed last;
-    /// a second time, goes back in the input history.
+    /// Handles the Up key. On an empty line, inserts an edit command for the newest message if that
+    /// was the last input. A second press moves back through the input history.
     private boolean arrowUp() {
       String line = buf.toString();
       if (!offered.isEmpty() && offered.equals(line)) {
@@ -365,8 +366,10 @@ final class TerminalScreen implements Screen {
       return upLineOrSearch();
     }
 
-    /// Returns empty at the end of the input, and after `endInput`. Ctrl-C returns a blank; in the
-    /// login dialog an empty line, or the end if nothing was typed.
+    /// Reads a line. Returns empty at the end of the input and after `endInput`.
+    ///
+    /// Ctrl-C yields a single space. In the sign-in dialog it yields an empty line, or ends the
+    /// input if nothing was typed.
     Optional<Entered> read(String prompt, Character mask, String begin) {
       pressed = "";
       begun = "";
@@ -419,8 +422,8 @@ final class TerminalScreen implements Screen {
       }
     }
 
-    /// Adds the status line below what is typed. JLine's own status bar reserves the last row of
-    /// the terminal, which it loses when a list of completions or a new size moves the lines.
+    /// Adds the status line below the input. JLine's own status bar is not used: it reserves the
+    /// terminal's last row, and loses it when a completion list or a resize moves the lines.
     @Override
     public AttributedString getDisplayedBufferWithPrompts(List<AttributedString> secondaryPrompts) {
       AttributedString typedLines = super.getDisplayedBufferWithPrompts(secondaryPrompts);
@@ -433,7 +436,8 @@ final class TerminalScreen implements Screen {
               .toAttributedString();
     }
 
-    /// A smaller terminal may have lost the status line, and JLine does not draw it again.
+    /// Redraws after a signal. Shrinking the terminal may remove the status line, and JLine does
+    /// not redraw it.
     @Override
     protected synchronized void handleSignal(Terminal.Signal signal) {
       super.handleSignal(signal);
@@ -454,7 +458,7 @@ final class TerminalScreen implements Screen {
       finishing = false;
     }
 
-    /// Prints lines above the one being typed, and brings the status line up to date.
+    /// Prints lines above the input line, and updates the status line.
     void show(List<AttributedString> above) {
       lock.lock();
       try {
@@ -490,13 +494,15 @@ final class TerminalScreen implements Screen {
     @Override
     protected void redisplay(boolean flush) {
       super.redisplay(flush);
-      // The end of the input erases the line on the screen, and the next console restores it.
+      // Finishing erases the line from the screen, but its text must be kept as a draft for the
+      // next start.
       if (!finishing) {
         typed = maskingCallback == null ? buf.toString() : "";
       }
     }
 
-    /// JLine throws for some keys, such as a repeat count that is too large.
+    /// Guards widgets against exceptions. JLine throws for some input, such as a repeat count that
+    /// is too large.
     @Override
     protected Widget getWidget(Object binding) {
       Widget widget = super.getWidget(binding);

@@ -4,9 +4,9 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.Locale;
 
-/// Prints what a command says, without letting text from servers or other users control the
-/// terminal: control characters and characters that change the writing direction appear as escapes
-/// such as `\u001b`. So JSON stays what it was.
+/// A writer that prevents text from servers or other users from controlling the terminal. Control
+/// characters and text direction characters are printed as escapes such as `\u001b`, which leaves
+/// the meaning of JSON output unchanged.
 public final class TerminalWriter extends PrintWriter {
   private final PrintWriter target;
 
@@ -15,18 +15,18 @@ public final class TerminalWriter extends PrintWriter {
     target = out;
   }
 
-  /// A writer for text from anywhere.
+  /// Returns a writer for untrusted text.
   public static PrintWriter of(PrintWriter out) {
     return out instanceof TerminalWriter ? out : new TerminalWriter(out);
   }
 
-  /// The writer behind `out`, for lines that contain the program's own control characters and
-  /// nothing from elsewhere.
+  /// Returns the writer underlying `out`, for trusted output that contains the program's own
+  /// control characters.
   public static PrintWriter unfiltered(PrintWriter out) {
     return out instanceof TerminalWriter filtered ? filtered.target : out;
   }
 
-  /// Also flushes.
+  /// Flushes, and returns true if this writer or the underlying one has failed.
   @Override
   public boolean checkError() {
     return super.checkError() || target.checkError();

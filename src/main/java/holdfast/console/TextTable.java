@@ -100,7 +100,8 @@ public final class TextTable {
     return listed(rows, conversations.more(), "No conversations yet. @NAME TEXT starts one.");
   }
 
-  /// Formats `3 unread in 2 conversations: @bob 2, #team 1`.
+  /// Formats a summary of the unread messages: their total, followed by the count for each
+  /// conversation.
   public static String unread(OkPayload.LoggedIn login, OkPayload.Conversations conversations) {
     if (login.unread().messages() == 0) {
       return "No unread messages.";

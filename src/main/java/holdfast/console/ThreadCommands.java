@@ -20,13 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The commands that show and mute threads, and list the user's mentions. Also fetches what is
-/// printed about replies and mentions.
+/// The commands that show and mute threads and list the user's mentions. Also fetches the quoted
+/// parents of replies, and reports users that a mention did not reach.
 final class ThreadCommands {
   /// How long a reply, and all output after it, waits for the message that it quotes.
   private static final Duration PARENT_TIMEOUT = Duration.ofSeconds(3);
 
-  /// Fetched parents that are kept per conversation.
+  /// Maximum number of fetched parents cached per conversation.
   private static final int PARENTS_MAX = 200;
 
   private ThreadCommands() {}
@@ -104,10 +104,11 @@ final class ThreadCommands {
                 .exceptionally(_ -> Optional.empty()));
   }
 
-  /// Prints which addressees the user's message has not reached. Servers before 1.2 do not tell.
+  /// Prints the recipients that the user's message did not reach. Servers older than 1.2 do not
+  /// report them.
   static void reportUnreached(Chat chat, Unsent message, long seq) {
     String name = message.conversation();
-    // Of several direct messages in a row, the last one is enough.
+    // For consecutive direct messages, checking the last one is enough.
     boolean mayMiss =
         name.startsWith("#")
             ? message.replyTo() > 0 || message.text().contains("@")
@@ -129,7 +130,8 @@ final class ThreadCommands {
         : "%s was not notified: the account is %s.".formatted(who, account.reason());
   }
 
-  /// `ask` blocks while many reads are outstanding, and their responses need the caller's lock.
+  /// Sends a request from another thread. `ask` blocks while many reads are in flight, and their
+  /// responses need the caller's lock.
   private static <T extends OkPayload> CompletableFuture<T> askAsync(
       Chat chat, ClientRequest request, Class<T> type) {
     return CompletableFuture.completedFuture(request)
@@ -160,7 +162,7 @@ final class ThreadCommands {
     }
   }
 
-  /// Makes a request that servers of version 1.0 do not know.
+  /// Sends a request that version 1.0 servers do not support.
   private static <T extends OkPayload> void ask(
       Chat chat, ClientRequest request, Class<T> type, Consumer<T> done) {
     chat.ask(

@@ -11,13 +11,14 @@ public final class Wrapping {
   /// Minimum width; text is not wrapped below it.
   public static final int COLUMNS_MIN = 10;
 
-  /// A word with a link. It is ASCII, so that its overflow cannot imitate a line of another sender.
+  /// Matches a word that is a link. Only ASCII is allowed, so that an overflowing link cannot
+  /// imitate a line from another sender.
   private static final Pattern LINK = Pattern.compile("[(<]?https?://[!-~]++");
 
   private Wrapping() {}
 
-  /// Splits a text into lines of at most `columns`, except for links. Below `COLUMNS_MIN`, only at
-  /// its own newlines.
+  /// Splits a text into lines of at most `columns`, except that links are never split. If `columns`
+  /// is below `COLUMNS_MIN`, splits only at newlines.
   public static List<String> lines(String text, int columns) {
     List<String> lines = new ArrayList<>();
     for (String paragraph : text.split("\n", -1)) {

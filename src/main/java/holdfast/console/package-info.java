@@ -1,6 +1,6 @@
-/// The console client. A line goes to [Commands], whose actions make requests; answers and events
-/// print when they arrive. [Chat] holds what they share.
+/// The console client. Each input line goes to [Commands], whose actions send requests. Responses
+/// and events are printed as they arrive. [Chat] holds the shared state.
 ///
-/// Start with [ConsoleStart]. [Screen] and [LineRenderer] draw, [Script] runs without a terminal,
-/// and [SavedSessions] keeps logins between runs.
+/// Start with [ConsoleStart]. [Screen] and [LineRenderer] handle display, [Script] runs without a
+/// terminal, and [SavedSessions] keeps users signed in between runs.
 package holdfast.console;

@@ -40,7 +40,7 @@ public final class ClusterDrill implements AutoCloseable {
     return in(Path.of(System.getProperty("java.io.tmpdir")), servers, sets);
   }
 
-  /// Creates a cluster without starting it, with its temporary folder in `parent`.
+  /// Creates a cluster without starting it, with its temporary directory in `parent`.
   public static ClusterDrill in(Path parent, int servers, List<String> sets)
       throws IOException, ConfigException {
     return new ClusterDrill(LocalCluster.create(servers, sets, parent));
@@ -50,7 +50,7 @@ public final class ClusterDrill implements AutoCloseable {
     return cluster;
   }
 
-  /// The acknowledged messages to verify. Other senders than the load's writers may add theirs.
+  /// Returns the record of acknowledged messages. Other senders may add their messages to it.
   public LossCheck acknowledged() {
     return acknowledged;
   }
@@ -81,7 +81,7 @@ public final class ClusterDrill implements AutoCloseable {
     return load.orElseThrow();
   }
 
-  /// @throws DrillException if a write was refused, which ends a writer
+  /// @throws DrillException if a write was rejected, which stops its writer
   void checkLoad() throws DrillException {
     load().checkFailures();
   }
@@ -96,7 +96,7 @@ public final class ClusterDrill implements AutoCloseable {
     return ClusterStatus.ask(cluster.running(), STATUS_TIMEOUT);
   }
 
-  /// The present primary, which may be another one than a moment ago.
+  /// Returns the current primary, waiting for an election if necessary.
   public Member primary() throws InterruptedException, DrillException {
     return awaitPrimary(0, SteadyLoad.RECOVERY_MAX).member();
   }
@@ -203,7 +203,7 @@ public final class ClusterDrill implements AutoCloseable {
       return Collections.max(waits);
     }
 
-    /// Returns the median; of an even number, the upper of the two middle values.
+    /// Returns the median. For an even count, returns the upper of the two middle values.
     public static Duration median(Collection<Duration> durations) {
       List<Duration> sorted = new ArrayList<>(durations);
       Collections.sort(sorted);

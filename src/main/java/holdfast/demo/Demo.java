@@ -21,23 +21,23 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// The `demo` command: five servers, two people chatting, two servers killed, and a check that
-/// nothing was lost. Takes about a minute.
+/// The scripted demo: two users chat on five servers while two servers are killed, and a final
+/// check shows that nothing was lost. Takes about a minute.
 public final class Demo {
   private static final int SERVERS = 5;
   private static final int WRITERS = 4;
 
-  /// Time between two messages of a writer.
+  /// Interval between the messages of one writer.
   private static final Duration PACE = Duration.ofMillis(20);
 
-  /// Pause to read a line.
+  /// Gives the viewer time to read a line.
   private static final Duration PAUSE = Duration.ofMillis(1500);
 
   private final ClusterDrill drill;
   private final Narrator narrator;
   private final Cue cue;
 
-  /// Lets a viewer decide when the story goes on.
+  /// Lets the viewer decide when the demo continues.
   public interface Cue {
     /// Returns when the viewer wants `next` to happen.
     void await(String next) throws IOException;
@@ -52,7 +52,7 @@ public final class Demo {
   /// Runs the demo. Returns true if writes continued after each failure and no message was lost,
   /// duplicated or reordered.
   ///
-  /// @param cue is asked before servers die and before they come back
+  /// @param cue is awaited before servers are killed or restarted
   public static boolean run(List<String> sets, Narrator narrator, Cue cue)
       throws IOException, ConfigException, InterruptedException, SQLException {
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, sets);
@@ -71,12 +71,12 @@ public final class Demo {
 
   private boolean play() throws IOException, InterruptedException, DrillException, SQLException {
     narrator.chapter("1. Five servers");
-    narrator.say("Each is a process of its own with a database of its own, on this machine only.");
+    narrator.say("Each server is a separate process with its own database, all on this machine.");
     drill.startAll();
     drill.awaitAllUp();
     Member primary = drill.primary();
     narrator.say(
-        "They elected server %s primary. It gives every message its place; the other four keep"
+        "They elected server %s primary. It puts all messages in order; the other four keep"
             .formatted(primary.id()));
     narrator.say("copies. A message counts once three of the five have it on disk.");
     printPage();
@@ -92,11 +92,11 @@ public final class Demo {
         DemoUser bob = new DemoUser("bob", other)) {
       drill.startLoad(WRITERS, PACE);
       narrator.say(
-          "In the background %d writers send a numbered message every %d ms each, without end."
+          "In the background, %d writers each send a numbered message every %d ms."
               .formatted(WRITERS, PACE.toMillis()));
       alice.send(bob, "Hi Bob! I'm on server " + place(alice) + ". You?");
       pause();
-      bob.send(alice, "On server " + place(bob) + ". We read the same all the same.");
+      bob.send(alice, "On server " + place(bob) + ". We still see the same messages.");
       pause();
 
       narrator.chapter("3. The primary dies");
@@ -107,7 +107,7 @@ public final class Demo {
       alice.send(
           bob,
           before.equals(alice.server())
-              ? "Still on server " + before + ": it was another one that died."
+              ? "Still on server " + before + ": a different one died."
               : "On server " + alice.server() + ". I just kept typing.");
       pause();
 
@@ -120,11 +120,11 @@ public final class Demo {
       pause();
 
       narrator.chapter("5. Both come back");
-      cue.await("starts both again");
+      cue.await("restarts both");
       drill.restart(List.of(first.killed(), second.killed()));
       drill.awaitAllUp();
       narrator.say(
-          "Servers %s and %s run again and fetch what they missed, while the traffic goes on."
+          "Servers %s and %s are back, and catch up while the traffic continues."
               .formatted(first.killed(), second.killed()));
       pause();
       alice.send(bob, "Welcome back, you two.");
@@ -132,7 +132,7 @@ public final class Demo {
     }
   }
 
-  /// The server that a user is connected to, and its present role, which may have moved.
+  /// Describes the server that `user` is connected to, with its current role.
   private String place(DemoUser user) throws InterruptedException, DrillException {
     boolean isPrimary = drill.primary().id().toString().equals(user.server());
     return user.server() + (isPrimary ? ", the primary" : ", a backup");
@@ -147,7 +147,7 @@ public final class Demo {
   private Failover kill(DemoUser speaker, DemoUser listener, String words)
       throws IOException, InterruptedException, DrillException {
     cue.await("kills the primary, server " + drill.primary().id());
-    narrator.say("In the middle of the traffic: kill -9 for the primary.");
+    narrator.say("Killing the primary with kill -9 in the middle of the traffic.");
     ClusterDrill.Death death = drill.killPrimary();
     narrator.say("Server " + death.id() + " is dead.");
     speaker.send(listener, words);
@@ -155,8 +155,7 @@ public final class Demo {
     narrator.good(
         String.format(
             Locale.ROOT,
-            "Server %s took over. The writers were without an answer for %d ms (median of %d;"
-                + " longest %d ms).",
+            "Server %s took over. The writers waited %d ms (median of %d;" + " longest %d ms).",
             failover.successor(),
             failover.median().toMillis(),
             WRITERS,
@@ -186,7 +185,7 @@ public final class Demo {
                         .collect(Collectors.joining(", "))
                     + ", primary "
                     + primary.member().id()
-                    + ". Three of five is a majority: everything works, and no more may die."));
+                    + ". Three of five is a majority: everything still works, but another failure would stop writes."));
   }
 
   private boolean verify(List<Failover> failovers)
@@ -210,9 +209,9 @@ public final class Demo {
       drill.cluster().keepFiles();
       narrator.say("Logs and databases are kept in " + drill.cluster().folder());
     }
-    narrator.chapter("7. How long did each death hurt?");
+    narrator.chapter("7. How long did each failover take?");
     narrator.say(
-        "Without writes after kill -9, as the writers saw it (target: median %d ms, none over %d ms):"
+        "Time without writes after kill -9, as seen by the writers (target: median %d ms, none over %d ms):"
             .formatted(Failover.MEDIAN_TARGET.toMillis(), Failover.LONGEST_TARGET.toMillis()));
     for (Failover failover : failovers) {
       narrator.say(
@@ -227,7 +226,7 @@ public final class Demo {
     return held;
   }
 
-  /// One of the two people chatting.
+  /// One of the two chatting users.
   private final class DemoUser implements ChatClient.Listener, AutoCloseable {
     private static final Duration HEARD_MAX = Duration.ofSeconds(30);
     private static final int HEARD_KEPT_MAX = 1_024;
@@ -245,7 +244,7 @@ public final class Demo {
       this.client = SteadyLoad.signUp(name, name + " likes dolphins", server, this);
     }
 
-    /// Id of the server that this client is connected to.
+    /// Returns the ID of the server that this client is connected to.
     String server() {
       return client.server().map(ServerAddress::serverId).orElse("?");
     }

@@ -23,23 +23,23 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves the demonstration's page and its buttons, on this machine only. The random key in its
-/// address authorises the buttons.
+/// Serves the web demo's page and handles its actions, on loopback only. A random key in the URL
+/// authorises the actions.
 final class DemoSite implements AutoCloseable {
-  /// What the page can ask for.
+  /// The operations that the page can request.
   interface Actions {
-    /// The state of the cluster, as JSON.
+    /// Returns the state of the cluster as JSON.
     ///
-    /// @param sinceMs writes acknowledged after this time are in it
+    /// @param sinceMs only writes acknowledged after this time are included
     String state(long sinceMs);
 
-    /// Does something to a server. Returns false if there is no such server or action.
+    /// Performs an action on a server. Returns false if there is no such server or action.
     boolean act(String server, String action) throws IOException, InterruptedException;
   }
 
   private static final Logger log = LoggerFactory.getLogger(DemoSite.class);
 
-  /// Where the page's files are, in this order.
+  /// The resource directories of the page's files, in lookup order.
   private static final List<String> FOLDERS = List.of("holdfast/demo/", "holdfast/web/");
 
   private static final Map<String, String> TYPES =
@@ -75,7 +75,7 @@ final class DemoSite implements AutoCloseable {
     server.createContext("/", this::handle);
   }
 
-  /// Serves at a free port.
+  /// Starts serving on a free port.
   static DemoSite open(Actions actions) throws IOException {
     DemoSite site = new DemoSite(actions);
     site.server.start();
@@ -86,14 +86,14 @@ final class DemoSite implements AutoCloseable {
     return "127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /// The page's address with the key, which browsers do not send along.
+  /// Returns the page's URL. The key is in the fragment, which browsers do not send to servers.
   URI address() {
     return URI.create("http://" + host() + "/#" + key);
   }
 
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
-      // Another name for this machine may be one that a stranger's page has made up.
+      // Reject other host names to prevent DNS rebinding.
       if (!host().equals(exchange.getRequestHeaders().getFirst("Host"))) {
         reply(exchange, HttpURLConnection.HTTP_FORBIDDEN, "txt", "use http://" + host());
         return;
@@ -110,7 +110,7 @@ final class DemoSite implements AutoCloseable {
     }
   }
 
-  /// Answers a request of the page's script.
+  /// Handles a state or action request from the page's script.
   private void answer(HttpExchange exchange, Matcher action)
       throws IOException, InterruptedException {
     if (!isKey(Optional.ofNullable(exchange.getRequestHeaders().getFirst("X-Key")))) {
@@ -118,7 +118,7 @@ final class DemoSite implements AutoCloseable {
           exchange,
           HttpURLConnection.HTTP_FORBIDDEN,
           "txt",
-          "open the address that the demonstration has printed");
+          "open the address that the demo printed");
     } else if (!action.matches()) {
       Matcher since =
           SINCE.matcher(Optional.ofNullable(exchange.getRequestURI().getQuery()).orElse(""));

@@ -1,6 +1,7 @@
 package holdfast.demo;
 
-/// A failed drill: no recovery in time, or an unexpected refusal.
+/// Thrown if a drill fails: the cluster did not recover in time, or rejected a request
+/// unexpectedly.
 public final class DrillException extends Exception {
   private static final long serialVersionUID = 1L;
 

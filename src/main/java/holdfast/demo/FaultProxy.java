@@ -16,18 +16,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// A TCP proxy that simulates network faults. It can hold data back in each direction without
-/// closing connections (like a cut cable), delay data, send it over a narrow line, or close
-/// connections. Data that was held back is lost together with its connection, never within one.
+/// A TCP proxy that simulates network faults. It can block each direction without closing
+/// connections (like a cut cable), add latency, limit bandwidth, or close connections. Blocked data
+/// is only ever lost together with its connection, so a connection never has gaps.
 public final class FaultProxy implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int CONNECT_MS = 5_000;
   private static final long POLL_MS = 5;
 
-  /// Pieces of data between the two threads of a connection's direction.
+  /// Maximum number of chunks queued between the two threads that serve one direction of a
+  /// connection.
   private static final int PIECES_MAX = 4_096;
 
-  /// A piece on a line: a narrow one sends it in some milliseconds.
+  /// Chunk size on a simulated link. Even a slow link transmits a chunk within a few milliseconds.
   private static final int LINE_BYTES = 4 << 10;
 
   private static final byte[] END = {};
@@ -43,7 +44,7 @@ public final class FaultProxy implements AutoCloseable {
 
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-  /// Those whose data is held back for good.
+  /// Sockets whose data is blocked permanently.
   private final Set<Socket> stalled = ConcurrentHashMap.newKeySet();
 
   private volatile boolean silentThere;
@@ -85,9 +86,9 @@ public final class FaultProxy implements AutoCloseable {
     Thread.ofVirtual().name("proxy-" + target).start(() -> accept(open));
   }
 
-  /// A line for scripts: listens at the first address and forwards to the second, both HOST:PORT,
-  /// until it is killed. Then come the rate in Mbit/s, the round trip in ms, and the loss in
-  /// percent.
+  /// Runs a simulated link for scripts, until the process is killed. The arguments are the listen
+  /// address and the target address (both HOST:PORT), the bandwidth in Mbit/s, the round-trip time
+  /// in ms, and the loss in percent.
   public static void main(String[] arguments) throws IOException, InterruptedException {
     long rate = (long) (Double.parseDouble(arguments[2]) * BYTES_PER_MEGABIT);
     long delayMs = Long.parseLong(arguments[3]) / 2;
@@ -103,19 +104,19 @@ public final class FaultProxy implements AutoCloseable {
         hostAndPort.substring(0, colon), Integer.parseInt(hostAndPort.substring(colon + 1)));
   }
 
-  /// Sends what the client says over `there`, and what the server says over `back`. For connections
-  /// made from now on.
+  /// Routes client data over `upstream` and server data over `downstream`. Applies to new
+  /// connections only.
   public void over(Line there, Line back) {
     lineThere = Optional.of(there);
     lineBack = Optional.of(back);
   }
 
-  /// The port of the proxy.
+  /// Returns the port that the proxy listens on.
   public int port() {
     return address.getPort();
   }
 
-  /// Refuses new connections, as a machine does on which the target does not run, or ends that.
+  /// Starts or stops refusing new connections, as a machine does when the target is not running.
   public synchronized void refuse(boolean refuses) throws IOException {
     if (refuses) {
       listener.close();
@@ -125,14 +126,14 @@ public final class FaultProxy implements AutoCloseable {
     }
   }
 
-  /// Holds back data sent by the client (`there`), by the server (`back`), or both.
+  /// Blocks or unblocks data from the client (`upstream`) and from the server (`downstream`).
   public void silence(boolean there, boolean back) {
     silentThere = there;
     silentBack = back;
   }
 
-  /// Holds back all data of the present connections for good, but not that of new ones: as after an
-  /// outage, while TCP waits before it sends again.
+  /// Blocks all existing connections permanently, but not new ones. This simulates TCP's
+  /// retransmission back-off after an outage.
   public void stall() {
     stalled.addAll(sockets);
   }
@@ -152,7 +153,7 @@ public final class FaultProxy implements AutoCloseable {
     sockets.forEach(FaultProxy::closeQuietly);
   }
 
-  /// Ends all faults. Connections whose data was held back, or went over a line, are closed.
+  /// Clears all faults. Closes the connections that were blocked or used a simulated link.
   public void heal() {
     boolean mustConnectAgain = silentThere || silentBack || lineThere.isPresent();
     silence(false, false);
@@ -171,7 +172,7 @@ public final class FaultProxy implements AutoCloseable {
         sockets.add(near);
         Thread.ofVirtual().name("proxy-" + target + "-link").start(() -> link(near));
       } catch (IOException e) {
-        // It is closed, or that connection has failed.
+        // The listener is closed, or this connection has failed.
       }
     }
   }
@@ -186,7 +187,7 @@ public final class FaultProxy implements AutoCloseable {
           return;
         }
       }
-      // Nothing of it was lost: only its beginning had to wait.
+      // No data was lost, because only the connection setup was delayed.
       stalled.remove(near);
       near.setTcpNoDelay(true);
       far.setTcpNoDelay(true);
@@ -243,7 +244,8 @@ public final class FaultProxy implements AutoCloseable {
     }
   }
 
-  /// One thread puts pieces on the line, another takes them off.
+  /// Copies over a simulated link. This thread sends the chunks, and a second thread delivers them
+  /// at their arrival time.
   private void copyOver(Line line, Socket from, Socket to, boolean there) {
     BlockingQueue<Piece> pieces = new ArrayBlockingQueue<>(PIECES_MAX);
     Thread arrivals = Thread.ofVirtual().start(() -> deliver(pieces, from, to, there));
@@ -254,7 +256,7 @@ public final class FaultProxy implements AutoCloseable {
         put(new Piece(Arrays.copyOf(buffer, length), line.send(length)), pieces, arrivals);
       }
     } catch (IOException e) {
-      // What is on the line still arrives.
+      // Chunks in flight are still delivered.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -302,10 +304,11 @@ public final class FaultProxy implements AutoCloseable {
     breakConnections();
   }
 
-  /// One direction of a line between places: a rate, a distance, and loss. Any number of
-  /// connections share it. Thread-safe.
+  /// One direction of a simulated network link, with bandwidth, latency and loss. Any number of
+  /// connections can share it. Thread-safe.
   public static final class Line {
-    /// What the line holds before it lets senders wait, like the buffer of a router.
+    /// How much data the link queues before it blocks senders, like a router's buffer, expressed as
+    /// transmission time.
     private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final double PERCENT = 100;
@@ -315,16 +318,16 @@ public final class FaultProxy implements AutoCloseable {
     private final double lossPercent;
     private long freeNanos = System.nanoTime();
 
-    /// @param delayMs what a byte takes to the other end
-    /// @param lossPercent how many pieces of data arrive a round trip later, with all that follows
-    ///   them on their connection, as when TCP sends them again
+    /// @param delayMs the one-way latency
+    /// @param lossPercent the percentage of chunks that arrive one round trip late, delaying the
+    ///   rest of their connection, as with a TCP retransmission
     public Line(long bytesPerSecond, long delayMs, double lossPercent) {
       this.bytesPerSecond = bytesPerSecond;
       this.delayNanos = TimeUnit.MILLISECONDS.toNanos(delayMs);
       this.lossPercent = lossPercent;
     }
 
-    /// Waits until the line takes `bytes`. Returns when they arrive.
+    /// Waits until the link accepts `bytes`, and returns their arrival time as System.nanoTime.
     long send(int bytes) throws InterruptedException {
       long sent;
       synchronized (this) {

@@ -23,11 +23,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// A cluster of real server processes on this machine, with a temporary folder and free ports.
-/// Closing it kills all servers and deletes the folder.
+/// A cluster of real server processes on this machine, with a temporary directory and free ports.
+/// Closing it kills all servers and deletes the directory.
 public final class LocalCluster implements AutoCloseable {
-  /// Range of the ports, below the range for outgoing connections: within that range, a connection
-  /// attempt to a dead server can connect to itself.
+  /// Ports are chosen below the ephemeral range, in which an attempt to connect to a dead server
+  /// can connect to itself.
   private static final int PORT_MIN = 20_000;
 
   private static final int PORT_MAX = 30_000;
@@ -49,13 +49,13 @@ public final class LocalCluster implements AutoCloseable {
     this.sets = List.copyOf(sets);
   }
 
-  /// Creates the configuration of `servers` servers without starting them. `sets` overrides
-  /// settings. The temporary folder is created in `parent`, which is created if it is missing.
+  /// Creates the configuration for `servers` servers without starting them. `sets` overrides
+  /// settings. The temporary directory is created in `parent`, which is created if necessary.
   public static LocalCluster create(int servers, List<String> sets, Path parent)
       throws IOException, ConfigException {
     Path folder = Files.createTempDirectory(Files.createDirectories(parent), "holdfast-");
     List<Integer> ports = freePorts(2 * servers);
-    // Their default ports could be another server's.
+    // The default HTTP and web ports could collide with another server's ports.
     StringBuilder text = new StringBuilder("http.address=off\nweb.address=off\n");
     for (int i = 0; i < servers; i++) {
       text.append(
@@ -109,7 +109,7 @@ public final class LocalCluster implements AutoCloseable {
         .toList();
   }
 
-  /// Starts server `id`. Its output goes to `server-N.log` in the folder.
+  /// Starts server `id`. Its output goes to `server-N.log` in the cluster's directory.
   public void start(ServerId id) throws IOException {
     start(id, config.file(), List.of());
   }
@@ -135,22 +135,22 @@ public final class LocalCluster implements AutoCloseable {
     processes.put(id, process);
   }
 
-  /// Kills server `id` (SIGKILL). Returns the time just before, as System.nanoTime.
+  /// Kills server `id` with SIGKILL. Returns the System.nanoTime just before the signal.
   public synchronized long kill(ServerId id) {
     long instant = System.nanoTime();
     processes.get(id).destroyForcibly();
     return instant;
   }
 
-  /// Freezes server `id` (SIGSTOP): it stops answering, but its sockets stay open. Returns the time
-  /// just before, as System.nanoTime.
+  /// Freezes server `id` with SIGSTOP: it stops responding, but its sockets stay open. Returns the
+  /// System.nanoTime just before the signal.
   public synchronized long pause(ServerId id) throws IOException, InterruptedException {
     long instant = System.nanoTime();
     signal("STOP", processes.get(id));
     return instant;
   }
 
-  /// Continues a frozen server.
+  /// Resumes a frozen server.
   public synchronized void resume(ServerId id) throws IOException, InterruptedException {
     signal("CONT", processes.get(id));
   }
@@ -178,7 +178,8 @@ public final class LocalCluster implements AutoCloseable {
     return files;
   }
 
-  /// Closes the cluster when this process gets Ctrl-C or SIGTERM, until the result is closed.
+  /// Registers a hook that closes the cluster on Ctrl-C or SIGTERM. Closing the result removes the
+  /// hook.
   public ProcessEnd.Hook closeOnSignal(Narrator narrator) {
     return ProcessEnd.onShutdown(
         "interruption",
@@ -188,12 +189,12 @@ public final class LocalCluster implements AutoCloseable {
           try {
             close();
           } catch (IOException e) {
-            // The servers have ended. A folder that remains does no harm.
+            // The servers have exited, and a leftover directory is harmless.
           }
         });
   }
 
-  /// Keeps the folder when the cluster is closed.
+  /// Keeps the directory when the cluster is closed.
   public synchronized void keepFiles() {
     keepsFiles = true;
   }
@@ -217,7 +218,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// Deletes a folder with all its contents.
+  /// Deletes a directory recursively.
   static void remove(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -33,10 +33,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import org.sqlite.SQLiteConfig;
 
-/// Records acknowledged messages, and checks that none is lost: while the load runs by reading them
-/// back from the cluster, and at the end in the servers' databases. There all copies must be equal,
+/// Records acknowledged messages and verifies that none is lost. While the load runs, it reads them
+/// back from the cluster. At the end, it checks the servers' databases: all copies must be equal,
 /// every conversation must have consecutive seqs, and every acknowledged message must exist exactly
-/// once and in its sender's order. Safe for any thread.
+/// once and in its sender's order. Thread-safe.
 public final class LossCheck {
   /// Maximum number of messages that are read back at once.
   private static final int PAGE_MAX = 200;
@@ -55,18 +55,17 @@ public final class LossCheck {
   /// An acknowledged message. Each sender uses a text only once.
   public record Acknowledged(String sender, String text, long seq) {}
 
-  /// The state of reading back.
+  /// The progress of reading messages back.
   ///
-  /// @param checked number of messages looked for since the last change of the primary
-  /// @param lost number of acknowledged messages that the cluster does not have
+  /// @param checked the number of messages checked since the primary last changed
+  /// @param lost the number of acknowledged messages that the cluster does not have
   record ReadBack(int checked, int lost) {}
 
-  /// Result of a comparison.
+  /// The result of a comparison.
   ///
-  /// @param messages number of messages on each server
-  /// @param digests digest of all messages by server The result of a comparison.
-  ///
-  /// @param faults descriptions of the faults; empty if there are none
+  /// @param messages the number of messages on each server
+  /// @param digests the digest of all messages, by server
+  /// @param faults descriptions of the faults found
   public record Report(long messages, Map<ServerId, String> digests, List<String> faults) {}
 
   private record Message(long low, long high, long seq, String sender, String text) {}
@@ -95,8 +94,8 @@ public final class LossCheck {
     return readBack;
   }
 
-  /// Reads the messages back as their receiver, and all of them again in each new term. Runs until
-  /// the thread is interrupted.
+  /// Reads the messages back as their recipient, and starts over in each new term. Runs until the
+  /// thread is interrupted.
   void keepReadingBack(ChatClient receiver, LongSupplier term) {
     Set<Acknowledged> missing = new HashSet<>();
     try {
@@ -115,7 +114,7 @@ public final class LossCheck {
         }
       }
     } catch (InterruptedException e) {
-      // The demonstration ends.
+      // The demo is shutting down.
     } catch (ExecutionException e) {
       throw new IllegalStateException("reading messages back", e);
     }
@@ -125,8 +124,8 @@ public final class LossCheck {
     return List.copyOf(entries.subList(from, Math.min(entries.size(), from + PAGE_MAX)));
   }
 
-  /// Reads a page of each sender's conversation, from its first message in `batch` on. The read is
-  /// linearizable, so it must show what was acknowledged before.
+  /// Reads one page of each sender's conversation, starting at that sender's first message in
+  /// `batch`. The read is linearizable, so it must include every message acknowledged earlier.
   private static Set<Acknowledged> fetch(ChatClient receiver, List<Acknowledged> batch)
       throws InterruptedException, ExecutionException {
     RequestHeader header =
@@ -175,9 +174,11 @@ public final class LossCheck {
     return applied;
   }
 
-  /// Compares the databases repeatedly until there are no faults, for at most `patience`. No writer
-  /// may be active. Servers may still be catching up, and a database file shows applied entries
-  /// with a delay; lost messages stay lost.
+  /// Compares the databases repeatedly until there are no faults or `timeout` expires. No writer
+  /// may be active.
+  ///
+  /// Retrying is needed because servers may still be catching up, and a database file shows applied
+  /// entries with a delay. It cannot hide a lost message.
   public static Report compareSettled(
       SortedMap<ServerId, Path> files, List<Acknowledged> acknowledged, Duration patience)
       throws SQLException, InterruptedException {
@@ -218,9 +219,9 @@ public final class LossCheck {
     return new Report(first.size(), digests, faults);
   }
 
-  /// Opens a server's database for reading. On some file systems a running server keeps the index
-  /// of its write-ahead log to itself (`Sqlite`): then a copy is read, which may be torn, as long
-  /// as the server writes.
+  /// Opens a server's database for reading. On some file systems, a running server does not share
+  /// the index of its write-ahead log (see `Sqlite`). A copy is then read instead, which may be
+  /// inconsistent while the server is writing.
   public static Connection open(Path file) throws SQLException {
     Path log = file.resolveSibling(file.getFileName() + "-wal");
     boolean isShared = Files.exists(file.resolveSibling(file.getFileName() + "-shm"));
@@ -235,7 +236,7 @@ public final class LossCheck {
         Files.copy(file, copy);
         Connection connection = connect(copy);
         try (Statement first = connection.createStatement()) {
-          // Opens the files, which then need no name.
+          // Forces SQLite to open the files, so that they can be unlinked.
           first.execute("SELECT count(*) FROM sqlite_schema");
         }
         return connection;

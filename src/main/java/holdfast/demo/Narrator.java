@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
 
-/// Prints the story of a drill, coloured on a terminal. Safe for any thread.
+/// Prints the commentary of a drill, in colour on a terminal. Thread-safe.
 public final class Narrator {
   private static final String RESET = "\u001b[0m";
   private static final String BOLD = "\u001b[1m";

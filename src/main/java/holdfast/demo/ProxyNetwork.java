@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Proxies between all pairs of servers, one for each direction. Each server has its own
-/// configuration file, and is told the proxies by JVM flags.
+/// A network of proxies, one for each ordered pair of servers. Each server has its own config file,
+/// and learns the proxies' ports from JVM flags.
 public final class ProxyNetwork implements AutoCloseable {
   private final LocalCluster cluster;
 
-  /// Proxy that the first server uses to connect to the second.
+  /// Maps a pair of servers to the proxy through which the first connects to the second.
   private final Map<List<ServerId>, FaultProxy> proxies = new HashMap<>();
 
   private final Set<ServerId> cutOff = new TreeSet<>();
@@ -28,7 +28,7 @@ public final class ProxyNetwork implements AutoCloseable {
     this.cluster = cluster;
   }
 
-  /// Puts proxies between the servers of `cluster`, which serve no page.
+  /// Puts proxies between the servers of `cluster`, with the web client disabled.
   public static ProxyNetwork create(LocalCluster cluster) throws IOException {
     return create(cluster, cluster.members().stream().map(_ -> "off").toList());
   }
@@ -70,8 +70,8 @@ public final class ProxyNetwork implements AutoCloseable {
     cluster.start(id, file(id), routes);
   }
 
-  /// Kills a server. Its port refuses connections, which tells the others that its process has
-  /// ended. Returns the time just before, as System.nanoTime.
+  /// Kills a server, and makes its proxies refuse connections so that the other servers detect the
+  /// crash. Returns the System.nanoTime just before the kill.
   public long kill(ServerId id) throws IOException {
     refuse(id, true);
     return cluster.kill(id);
@@ -91,7 +91,7 @@ public final class ProxyNetwork implements AutoCloseable {
     proxies.get(List.of(other, one)).silence(true, true);
   }
 
-  /// Drops all data between a server and the others, or ends that.
+  /// Starts or stops dropping all data between a server and the other servers.
   void cutOff(ServerId server, boolean isCut) {
     if (isCut) {
       cutOff.add(server);

@@ -28,7 +28,7 @@ public final class SteadyLoad implements AutoCloseable {
   /// Maximum time without an acknowledgement.
   static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
 
-  /// Clients outlast any outage that a viewer of `demo --web` may cause.
+  /// Clients keep retrying through any outage that a viewer of `demo --web` may cause.
   private static final ClientTimeouts TIMEOUTS =
       ClientTimeouts.STANDARD.withRequestTimeout(Duration.ofDays(1));
 
@@ -43,7 +43,7 @@ public final class SteadyLoad implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
 
   // Guarded by `this`.
-  /// In the order of their acknowledgements.
+  /// Ordered by time of acknowledgement.
   private final List<Write> writes = new ArrayList<>();
 
   private int unanswered;
@@ -55,9 +55,9 @@ public final class SteadyLoad implements AutoCloseable {
     this.check = check;
   }
 
-  /// Registers the accounts, spread over the servers. The writers wait for `resume`.
+  /// Registers the accounts, spread across the servers. The writers wait for `resume`.
   ///
-  /// @param pace minimum time between the starts of two messages of a writer
+  /// @param interval the minimum time between the starts of two messages from one writer
   public static SteadyLoad start(int writers, Duration pace, LossCheck check, List<Member> servers)
       throws InterruptedException, DrillException {
     signUp(READER, servers.getFirst()).close();
@@ -86,8 +86,8 @@ public final class SteadyLoad implements AutoCloseable {
     return signUp(name, "password of " + name, server, new ChatClient.Listener() {});
   }
 
-  /// Opens a client that starts on `server`, registers an account and logs in. A second call with
-  /// the same name repeats the same registration, and so only logs in.
+  /// Opens a client connected to `server`, registers an account and signs in. The registration is
+  /// idempotent, so a second call with the same name only signs in.
   public static ChatClient signUp(
       String name, String password, Member server, ChatClient.Listener listener)
       throws InterruptedException, DrillException {
@@ -100,7 +100,7 @@ public final class SteadyLoad implements AutoCloseable {
               new ClientRequest.Register(header, name, password, Optional.empty()),
               OkPayload.Registered.class),
           name + " cannot register");
-      await(client.login(name, password), name + " cannot log in");
+      await(client.login(name, password), name + " cannot sign in");
       return client;
     } catch (DrillException | InterruptedException e) {
       client.close();
@@ -108,9 +108,9 @@ public final class SteadyLoad implements AutoCloseable {
     }
   }
 
-  /// Waits for a reply for at most `RECOVERY_MAX`.
+  /// Waits up to `RECOVERY_TIMEOUT` for a response.
   ///
-  /// @param failure begins the message if there is none
+  /// @param failure the prefix of the exception's message if the request fails
   public static <T> T await(Future<T> reply, String failure)
       throws InterruptedException, DrillException {
     try {
@@ -193,10 +193,10 @@ public final class SteadyLoad implements AutoCloseable {
     }
   }
 
-  /// @throws DrillException if a write was refused, which ends a writer
+  /// @throws DrillException if a write was rejected, which stops its writer
   synchronized void checkFailures() throws DrillException {
     if (failure.isPresent()) {
-      throw new DrillException("unexpected refusal: " + failure.get());
+      throw new DrillException("unexpected rejection: " + failure.get());
     }
   }
 

@@ -25,21 +25,21 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// `demo --web`: five servers under load, and a page with buttons that kill, pause, cut off and
-/// start them.
+/// The `demo --web` mode: five servers under load, and a web page with buttons that kill, pause,
+/// disconnect and start them.
 public final class WebDemo implements AutoCloseable {
   private static final int SERVERS = 5;
   private static final int WRITERS = 4;
 
-  /// Time between two messages of a writer.
+  /// Interval between the messages of one writer.
   private static final Duration PACE = Duration.ofMillis(40);
 
-  /// Actions that the page is told of.
+  /// Maximum number of past actions reported to the page.
   private static final int ACTIONS_MAX = 100;
 
   private static final Duration CHECK_PAUSE = Duration.ofSeconds(1);
 
-  /// What was done to a server, and with its process since.
+  /// The state in which the viewer's last action left a server.
   private enum Condition {
     RUNNING,
     DEAD,
@@ -56,7 +56,7 @@ public final class WebDemo implements AutoCloseable {
   private final List<ServerWatch> watches;
   private Optional<ChatClient> reader = Optional.empty();
 
-  /// Wall clock minus System.nanoTime, ms.
+  /// Wall-clock time minus System.nanoTime, in milliseconds.
   private final long clockMs =
       System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
 
@@ -73,10 +73,10 @@ public final class WebDemo implements AutoCloseable {
     site = DemoSite.open(new Buttons());
   }
 
-  /// Runs the demonstration until this process is interrupted.
+  /// Runs the demo until this process is interrupted.
   ///
-  /// @param onReady gets the page's address
-  /// @return false if the load failed, which is a bug
+  /// @param onReady receives the page's URL
+  /// @return false if the load failed, which indicates a bug
   public static boolean run(List<String> sets, Narrator narrator, Consumer<URI> onReady)
       throws IOException, ConfigException, InterruptedException {
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, sets);
@@ -93,7 +93,7 @@ public final class WebDemo implements AutoCloseable {
     }
   }
 
-  /// Starts servers, load and page.
+  /// Starts the servers, the load and the web page.
   static WebDemo start(ClusterDrill drill)
       throws IOException, InterruptedException, DrillException {
     LocalCluster cluster = drill.cluster();
@@ -132,7 +132,7 @@ public final class WebDemo implements AutoCloseable {
     return site.address();
   }
 
-  /// What the page asks for.
+  /// Handles the page's requests.
   private final class Buttons implements DemoSite.Actions {
     @Override
     public String state(long sinceMs) {
@@ -172,7 +172,7 @@ public final class WebDemo implements AutoCloseable {
     return next.isPresent();
   }
 
-  /// Returns the time just before, as System.nanoTime.
+  /// Puts a server into the state `next`. Returns the System.nanoTime just before the change.
   private long change(ServerId id, Condition next) throws IOException, InterruptedException {
     Condition before = conditions.put(id, next);
     if (before == Condition.DEAD) {
@@ -235,7 +235,8 @@ public final class WebDemo implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  /// Pairs of the time of an acknowledgement and how long the write took, both in ms.
+  /// Formats each write as a pair of its acknowledgement time and its latency, both in
+  /// milliseconds.
   private String writes(long sinceMs) {
     long instant = TimeUnit.MILLISECONDS.toNanos(sinceMs - clockMs);
     return drill.writesSince(instant).stream()
@@ -255,17 +256,17 @@ public final class WebDemo implements AutoCloseable {
     cables.close();
   }
 
-  /// Asks one server for STATUS several times a second, and for ELECTIONS after each change of the
-  /// primary. Runs until its thread is interrupted; any thread may read the last answers.
+  /// Polls one server for STATUS several times per second, and for ELECTIONS after each change of
+  /// primary. Runs until its thread is interrupted. Any thread may read the latest responses.
   private static final class ServerWatch implements Runnable {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /// Beyond this time the server counts as silent.
+    /// A server that takes longer to respond counts as unreachable.
     private static final Duration ANSWER_MAX = Duration.ofMillis(800);
 
-    /// A reply as it was received.
+    /// A response as it was received.
     ///
-    /// @param timeMs when, ms since the epoch
+    /// @param timeMs the time of receipt, in milliseconds since the epoch
     /// @param json the payload
     record Reply(long timeMs, String json) {}
 
@@ -273,7 +274,7 @@ public final class WebDemo implements AutoCloseable {
     private volatile Optional<Reply> status = Optional.empty();
     private volatile Optional<Reply> elections = Optional.empty();
 
-    /// The term of the last answer; 0 before the first.
+    /// The term in the latest response, or 0 before the first one.
     private volatile long term;
 
     ServerWatch(Member server) {
@@ -288,12 +289,12 @@ public final class WebDemo implements AutoCloseable {
               DirectClient.open(server.host(), server.clientPort(), ANSWER_MAX)) {
             watch(socket);
           } catch (ChatException | IOException | FrameException e) {
-            // It is down, paused or starting: try again.
+            // The server is down, paused or starting, so retry.
           }
           Thread.sleep(PAUSE);
         }
       } catch (InterruptedException e) {
-        // The demonstration ends.
+        // The demo is shutting down.
       }
     }
 

@@ -43,18 +43,20 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The files of an export, in a zip or a directory. They are listed once, without following
-/// symbolic links, and only listed files can be opened. So no path in an export leads outside it.
+/// symbolic links, and only listed files can be opened. No path in an export can therefore lead
+/// outside it.
 final class Archive implements Closeable {
-  /// The longest JSON string. Slack's messages have 40,000 characters, Mattermost's 65,535.
+  /// Maximum length of a JSON string. Slack's messages have up to 40,000 characters, and
+  /// Mattermost's up to 65,535.
   private static final int STRING_CHARACTERS_MAX = 4 << 20;
 
-  /// The heap that a listed file takes, besides its name.
+  /// Estimated heap usage of one listed file, excluding its name.
   private static final int ENTRY_BYTES = 160;
 
-  /// The part of a file by which its format is recognized.
+  /// Number of leading bytes used to detect a file's format.
   private static final int HEAD_BYTES = 1_024;
 
-  /// Files that mark the root of an export, the most certain first. Repacking often adds an outer
+  /// Files that mark the root of an export, most reliable first. Repacking often adds an outer
   /// directory.
   private static final List<Pattern> ROOT_FILES =
       List.of(
@@ -64,7 +66,7 @@ final class Archive implements Closeable {
   private static final Pattern MAC_METADATA =
       Pattern.compile("^__MACOSX/|(^|/)\\.(_[^/]*|DS_Store)$");
 
-  /// The longest path on macOS, whose file names are the ones that need normalization.
+  /// Maximum path length on macOS, the only system whose file names need normalization.
   private static final int PATH_CHARACTERS_MAX = 1_024;
 
   private static final JsonMapper JSON =
@@ -74,7 +76,7 @@ final class Archive implements Closeable {
                       .streamReadConstraints(
                           StreamReadConstraints.builder()
                               .maxStringLength(STRING_CHARACTERS_MAX)
-                              // Any limit makes the parser count its tokens.
+                              // The parser counts its tokens only if a limit is set.
                               .maxTokenCount(Long.MAX_VALUE)
                               .build())))
           .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -86,7 +88,7 @@ final class Archive implements Closeable {
 
   private final HeapBudget budget;
 
-  /// The files by their names in NFC, with the `root`.
+  /// The files by their NFC-normalized names, including the `root` prefix.
   private final NavigableMap<String, Entry> files = new TreeMap<>();
 
   /// The directory of the export within the archive: empty, or a name that ends with a slash.
@@ -95,7 +97,7 @@ final class Archive implements Closeable {
   private static final class Entry {
     final String storedName;
 
-    /// Whether it was read, or something refers to it.
+    /// Whether the file was read or is referenced by a record.
     boolean isUsed;
 
     boolean isVerified;
@@ -105,7 +107,7 @@ final class Archive implements Closeable {
     }
   }
 
-  /// Takes a record and its place, such as `users.json, line 7`.
+  /// Receives a record and its location, such as `users.json, line 7`.
   interface RecordVisitor {
     void visit(JsonNode record, String place) throws IOException;
   }
@@ -116,7 +118,7 @@ final class Archive implements Closeable {
     this.budget = budget;
   }
 
-  /// Opens a zip, a directory, or a file of JSON lines with the directory `data` beside it.
+  /// Opens a zip, a directory, or a JSON lines file with a `data` directory next to it.
   static Archive open(Path given, HeapBudget budget) throws IOException {
     Path path = given.toRealPath();
     if (Files.isDirectory(path)) {
@@ -133,7 +135,7 @@ final class Archive implements Closeable {
       }
       return archive;
     }
-    // The directory itself, and up to a quarter as much for its hash table.
+    // Charge for the central directory, plus a quarter for its hash table.
     budget.charge("files", ZipDirectory.bytes(path) * 5 / 4);
     ZipFile zip = openZip(given);
     try {
@@ -190,7 +192,8 @@ final class Archive implements Closeable {
     return this;
   }
 
-  /// Slack writes names in UTF-8 without the flag for it. Windows uses code page 437.
+  /// Opens a zip with the right name encoding. Slack writes UTF-8 without setting the flag for it,
+  /// and Windows uses code page 437.
   private static ZipFile openZip(Path path) throws IOException {
     try {
       return new ZipFile(path.toFile(), StandardCharsets.UTF_8);
@@ -204,8 +207,8 @@ final class Archive implements Closeable {
     }
   }
 
-  /// Returns the name of a file in NFC. One that is too long for a file stays as it is, because
-  /// normalization takes quadratic time for a run of combining marks.
+  /// Normalizes a file name to NFC. An overlong name is returned unchanged, because normalization
+  /// takes quadratic time on a run of combining marks.
   static String normal(String name) {
     return name.length() > PATH_CHARACTERS_MAX
         ? name
@@ -233,13 +236,13 @@ final class Archive implements Closeable {
     return Objects.requireNonNull(files.get(root + name), name);
   }
 
-  /// Records that something refers to a file, and returns its name.
+  /// Marks a file as referenced, and returns its name.
   String use(String name) {
     entry(name).isUsed = true;
     return name;
   }
 
-  /// Passes on the files that were not read and to which nothing refers.
+  /// Calls `action` for each file that was neither read nor referenced.
   void forEachUnused(Consumer<String> action) {
     files.forEach((name, entry) -> {
       if (!entry.isUsed) {
@@ -255,7 +258,7 @@ final class Archive implements Closeable {
         : Files.newInputStream(path.resolve(stored), LinkOption.NOFOLLOW_LINKS);
   }
 
-  /// Returns the first bytes of a file, one character each.
+  /// Returns the first bytes of a file, decoded as Latin-1.
   String head(String name) throws IOException {
     try {
       return head(read(name));
@@ -264,7 +267,7 @@ final class Archive implements Closeable {
     }
   }
 
-  /// Returns the first bytes of a stream, one character each, and closes it.
+  /// Returns the first bytes of a stream, decoded as Latin-1, and closes the stream.
   static String head(InputStream in) throws IOException {
     try (in) {
       return new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1);
@@ -278,7 +281,7 @@ final class Archive implements Closeable {
         : Files.size(path.resolve(stored));
   }
 
-  /// Reads a file to its end, so that corruption shows before the first write.
+  /// Reads a file completely, so that corruption is detected before the import writes anything.
   void verify(String name) throws IOException {
     if (entry(name).isVerified) {
       return;
@@ -292,7 +295,7 @@ final class Archive implements Closeable {
     entry(name).isVerified = true;
   }
 
-  /// `ZipFile` does not compare checksums.
+  /// Verifies the length and checksum of a zip entry, which `ZipFile` does not do.
   private void checkEnd(String name, CheckedInputStream in) throws IOException {
     if (zip.isPresent()
         && (in.read() >= 0
@@ -302,7 +305,7 @@ final class Archive implements Closeable {
     }
   }
 
-  /// Passes on the objects of a JSON array or of JSON lines, one at a time.
+  /// Streams the objects of a JSON array or a JSON lines file to `visitor`.
   void records(String name, RecordVisitor visitor) throws IOException {
     String place = name;
     try (RecordStream in = new RecordStream(read(use(name)));
@@ -319,14 +322,14 @@ final class Archive implements Closeable {
           && !(isArray ? token == JsonToken.END_ARRAY : token == JsonToken.VALUE_NULL)) {
         place = name + ", line " + parser.currentTokenLocation().getLineNr();
         if (token != JsonToken.START_OBJECT) {
-          throw damaged(place, "a JSON object is expected");
+          throw damaged(place, "expected a JSON object");
         }
         visitor.visit(JSON.readTree(parser), place);
         in.startRecord();
         token = parser.nextToken();
       }
       if (parser.nextToken() != null) {
-        throw damaged(place, "more follows the end of the list");
+        throw damaged(place, "unexpected content after the end of the list");
       }
       checkEnd(name, in);
     } catch (RecordTooLarge e) {
@@ -347,10 +350,11 @@ final class Archive implements Closeable {
 
   private ImportException damaged(String place, String why) {
     return new ImportException(
-        "%s: %s is damaged or cut short (%s): export it again", path, place, why);
+        "%s: %s is corrupt or truncated (%s): export it again", path, place, why);
   }
 
-  /// Returns the value at a path of field names as text; empty if it is missing or a container.
+  /// Returns the value at a path of field names as text, or an empty string if it is missing or a
+  /// container.
   static String text(JsonNode node, String... path) {
     JsonNode found = node;
     for (String field : path) {
@@ -359,12 +363,12 @@ final class Archive implements Closeable {
     return found.isValueNode() && !found.isNull() ? found.asString() : "";
   }
 
-  /// Returns the first text that is not blank, or else an empty one.
+  /// Returns the first text that is not blank, or an empty string if there is none.
   static String first(String... texts) {
     return Stream.of(texts).filter(text -> !text.isBlank()).findFirst().orElse("");
   }
 
-  /// Returns the number of characters in all values of a node, except in fields with these names.
+  /// Returns the total number of characters in a node's values, skipping the `ignored` fields.
   static long characters(JsonNode node, Set<String> ignored) {
     long count = text(node).length();
     for (Map.Entry<String, JsonNode> field : node.properties()) {
@@ -387,12 +391,12 @@ final class Archive implements Closeable {
     }
   }
 
-  /// Unchecked, so that the parser passes it on as it is.
+  /// Unchecked, so that the parser propagates it unwrapped.
   private static final class RecordTooLarge extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
-  /// Limits the bytes and tokens of each record, however well they are compressed.
+  /// Limits the uncompressed bytes and the tokens of each record.
   private final class RecordStream extends CheckedInputStream {
     /// The number of tokens that the parser has read from the whole file.
     private LongSupplier tokens = () -> 0;

@@ -23,18 +23,18 @@ import javax.imageio.stream.ImageOutputStream;
 import javax.imageio.stream.MemoryCacheImageInputStream;
 import javax.imageio.stream.MemoryCacheImageOutputStream;
 
-/// Converts a profile image to an avatar, as the web client does: the square in its middle, as a
-/// small JPEG.
+/// Converts a profile image to an avatar, as the web client does: a centred square crop, encoded as
+/// a small JPEG.
 final class Avatars {
   /// The largest image file that is converted.
   static final int FILE_BYTES_MAX = 8 << 20;
 
-  /// The longest side of an image. A small file can declare a huge one.
+  /// Maximum width and height of an image. A small file can declare huge dimensions.
   private static final int IMAGE_PIXELS_MAX = 4_096;
 
   private static final int AVATAR_PIXELS = 128;
 
-  /// An image is decoded with less than twice this side, by skipping pixels.
+  /// Large images are subsampled while decoding, to less than twice this size.
   private static final int DECODED_PIXELS = 4 * AVATAR_PIXELS;
 
   private static final Set<String> FORMATS = Set.of("png", "jpeg", "gif");
@@ -46,7 +46,7 @@ final class Avatars {
 
   private Avatars() {}
 
-  /// Returns the avatar in base64; empty if the file is no PNG, JPEG or GIF of a usable size.
+  /// Returns the avatar in base64, or empty if the file is not a PNG, JPEG or GIF of a usable size.
   static Optional<String> convert(byte[] file) {
     try (ImageInputStream in = new MemoryCacheImageInputStream(new ByteArrayInputStream(file))) {
       Iterator<ImageReader> readers = ImageIO.getImageReaders(in);
@@ -83,7 +83,7 @@ final class Avatars {
     BufferedImage small = scale(reader.read(0, middle));
     String original = Base64.getEncoder().encodeToString(file);
     if (width == height && ImportAdmin.isAvatar(original)) {
-      // Encoding it again would only make it worse.
+      // Re-encoding would only lose quality.
       return Optional.of(original);
     }
     for (float quality : QUALITIES) {
@@ -112,7 +112,7 @@ final class Avatars {
     return scaled;
   }
 
-  /// Returns the average of ARGB pixels on white, since a JPEG has no transparency.
+  /// Returns the average of ARGB pixels over a white background, because JPEG has no transparency.
   private static int average(int[] pixels) {
     int rgb = 0;
     for (int shift = 0; shift < 3 * Byte.SIZE; shift += Byte.SIZE) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Issues the links with which imported people choose their passwords.
+/// Issues the links with which imported users choose their passwords.
 public final class ClaimLinks {
   private static final int CODE_BYTES = 16;
 
@@ -28,15 +28,15 @@ public final class ClaimLinks {
             .orElse("");
   }
 
-  /// Issues a link in place of the account's earlier one, and returns it.
+  /// Issues and returns a link, which replaces the account's previous one.
   public String issue(String username) throws IOException, InterruptedException {
     String link = newLink(username);
     activate(username, link);
     return link;
   }
 
-  /// Issues links for `usernames`, and adds them to `file`. The file is written first: a link that
-  /// is valid must not be lost if the process dies.
+  /// Issues links for `usernames`, and adds them to `file`. The file is written before the links
+  /// are activated, so that a crash cannot lose a valid link.
   void issueAll(List<String> usernames, Path file) throws IOException, InterruptedException {
     Map<String, String> links = new TreeMap<>();
     if (Files.exists(file)) {

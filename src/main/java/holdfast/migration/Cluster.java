@@ -16,13 +16,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The cluster as an import sees it. Every request is repeated at another server if one fails.
+/// The cluster operations that an import needs. Each request is retried on another server after a
+/// failure.
 public final class Cluster {
   private final OperatorClient client;
 
-  /// The items of one export and the locked ones of all, by their ids, and the free space.
+  /// The import state of the cluster.
   ///
-  /// @param sources of all imports; empty if the server has version 1.1.0, as is `registration`
+  /// @param items the items of one export and the locked items of all exports, by ID
+  /// @param fileBytes the space left under `files.limit`
+  /// @param diskBytes the usable disk space
+  /// @param sources the sources of all imports; empty if the server runs version 1.1.0
+  /// @param registration the registration mode; empty if the server runs version 1.1.0
   /// @param isUpgraded whether all servers can store avatars and broadcast replies
   record Status(
       Map<Long, ImportItem> items,

@@ -23,9 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/// Downloads the files that an export links. Links are untrusted input, so requests go only to
-/// Slack and to the origins that the operator names, also after a redirect. A link may contain a
-/// token, and is never shown.
+/// Downloads the files that an export links to. Links are untrusted input, so requests, including
+/// redirects, go only to Slack and to origins that the operator allows. A link may contain a token,
+/// so it is never printed.
 final class Downloader implements AutoCloseable {
   private static final TrustedHosts SLACK =
       new TrustedHosts(Pattern.compile("([a-z0-9-]+\\.)*slack(-edge|-files|-gov)?\\.com"));
@@ -48,7 +48,7 @@ final class Downloader implements AutoCloseable {
           .followRedirects(HttpClient.Redirect.NEVER)
           .build();
 
-  /// @param origins allowed besides Slack's, such as `https://files.example.org`
+  /// @param origins allowed origins in addition to Slack's, such as `https://files.example.org`
   Downloader(List<URI> origins) {
     this.origins = origins.stream().map(Downloader::origin).toList();
   }
@@ -57,12 +57,13 @@ final class Downloader implements AutoCloseable {
     return url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort());
   }
 
-  /// The first origins that links or redirects have named, and that are not allowed.
+  /// Returns the first few origins that were not contacted because they are not allowed.
   Set<String> refusedOrigins() {
     return refusedOrigins;
   }
 
-  /// Downloads a link into `target`. Returns false if that failed; `target` may then hold anything.
+  /// Downloads a link to `target`. Returns false on failure, which leaves `target` in an undefined
+  /// state.
   boolean download(String link, Path target) throws IOException, InterruptedException {
     for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
       int status;
@@ -80,8 +81,8 @@ final class Downloader implements AutoCloseable {
     return false;
   }
 
-  /// Follows redirects, and returns the last status: 403 if a URL is not allowed, or after too
-  /// many.
+  /// Follows redirects, and returns the final status. Returns 403 if a URL is not allowed or there
+  /// are too many redirects.
   private int follow(URI first, Path target)
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
     URI url = first;

@@ -14,14 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What other exports of the same workspace have left in the cluster.
+/// The results of importing other exports of the same workspace.
 ///
-/// An item's id is a hash of its export's `source` and its key: Slack's channel id, or Mattermost's
-/// team and channel name. So hashing this export's keys with each source in the cluster finds the
-/// channels that were imported before, also by version 1.1.0 and under other names.
+/// An item's ID is a hash of its export's `source` and its key, which is Slack's channel ID or
+/// Mattermost's team and channel name. Hashing this export's keys with each source in the cluster
+/// therefore finds the channels that were already imported, even by version 1.1.0 or under other
+/// names.
 ///
-/// @param conversations the names of those that another export has brought already
-/// @param usernames of the accounts that an abandoned import has created, by the person's key
+/// @param conversations the names of the conversations already imported from another export
+/// @param usernames the accounts that an abandoned import created, by the person's key
 record EarlierImports(List<String> conversations, Map<String, String> usernames) {
   static EarlierImports find(Workspace workspace, Cluster cluster, long source, Cluster.Status own)
       throws IOException, InterruptedException {
@@ -49,8 +50,8 @@ record EarlierImports(List<String> conversations, Map<String, String> usernames)
     return Optional.ofNullable(items.get(ImportPlan.item(source, kind, key))).map(ImportItem::name);
   }
 
-  /// Returns the accounts of an import that has left nothing but accounts, if every one of them is
-  /// in this export. A few equal usernames would not show that the workspace is the same.
+  /// Returns the accounts of an import that left only accounts behind, if all of them are in this
+  /// export. A few matching usernames would not prove that it is the same workspace.
   private static Map<String, String> abandonedAccounts(
       Workspace workspace, long source, Map<Long, ImportItem> items) {
     Map<String, String> usernames = new HashMap<>();
@@ -61,8 +62,8 @@ record EarlierImports(List<String> conversations, Map<String, String> usernames)
     return usernames.size() == items.size() ? usernames : Map.of();
   }
 
-  /// A server of version 1.1.0 does not list its sources. Returns the rooms that are named like
-  /// channels, if they are most of the channels.
+  /// Returns the rooms that are named like this export's channels, if most channels have such a
+  /// room. This is the fallback for version 1.1.0 servers, which do not list their sources.
   private static List<String> roomsWithSameNames(Workspace workspace, Cluster cluster)
       throws IOException, InterruptedException {
     List<String> taken = new ArrayList<>();

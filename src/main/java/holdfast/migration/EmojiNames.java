@@ -36,7 +36,8 @@ final class EmojiNames {
 
   private EmojiNames() {}
 
-  /// Slack's names take precedence over GitHub's, which Mattermost also knows.
+  /// Registers the names of one emoji. Slack's names take precedence over GitHub's, which
+  /// Mattermost also accepts.
   private static void learn(JsonNode item) {
     String emoji = item.path("emoji").asString();
     for (JsonNode alias : item.path("slackAliases")) {

@@ -10,7 +10,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The contents of attached files and avatars: from the export, or downloaded into a directory.
+/// Provides the content of attached files and avatars, from the export or from a download
+/// directory.
 final class ExportFiles {
   private static final Pattern HTML_PAGE =
       Pattern.compile(
@@ -21,9 +22,9 @@ final class ExportFiles {
   /// Why a file cannot be imported.
   enum Fault {
     MISSING("files that the export does not contain"),
-    NOT_DOWNLOADED("files that the export only links, and that were not downloaded"),
+    NOT_DOWNLOADED("linked files that were not downloaded"),
     BAD_SIZE("files that are empty or larger than " + (StoredFile.BYTES_MAX >> 20) + " MiB"),
-    SIGN_IN_PAGE("files that are a sign-in page instead of their content");
+    SIGN_IN_PAGE("files that contain a sign-in page instead of their content");
 
     final String description;
 
@@ -56,7 +57,7 @@ final class ExportFiles {
     return isDownloaded(file) ? Files.size(download(file)) : archive.size(file.entry());
   }
 
-  /// Returns why a file cannot be imported, or empty.
+  /// Returns why a file cannot be imported, or empty if it can.
   Optional<Fault> fault(FileRef file) throws IOException {
     if (file.entry().isEmpty() && !isDownloaded(file)) {
       if (file.url().isEmpty()) {
@@ -71,8 +72,9 @@ final class ExportFiles {
     return isSignInPage(file) ? Optional.of(Fault.SIGN_IN_PAGE) : Optional.empty();
   }
 
-  /// Slack responds to a link without a valid token with its sign-in page. The stated size tells
-  /// that page from a user's own; without a size, only the file's name can.
+  /// Detects Slack's sign-in page, which Slack returns for a link without a valid token. The stated
+  /// size distinguishes it from an HTML file that a user uploaded. Without a size, the file name
+  /// decides.
   private boolean isSignInPage(FileRef file) throws IOException {
     boolean isSuspect =
         file.statedSize() > 0
@@ -91,7 +93,7 @@ final class ExportFiles {
     }
   }
 
-  /// Returns an image as an avatar in base64; empty if it is not available or not usable.
+  /// Returns an image as a base64 avatar, or empty if it is unavailable or unusable.
   Optional<String> avatar(FileRef image) throws IOException {
     if (fault(image).isPresent() || size(image) > Avatars.FILE_BYTES_MAX) {
       return Optional.empty();
@@ -102,7 +104,8 @@ final class ExportFiles {
     }
   }
 
-  /// Downloads the linked files and avatars that are not available. One that fails stays missing.
+  /// Downloads the linked files and avatars that are not available yet. Failed downloads are
+  /// skipped.
   void fetchAll(Workspace workspace, Downloader downloader)
       throws IOException, InterruptedException {
     OwnerOnly.createDirectories(downloads);
@@ -126,7 +129,7 @@ final class ExportFiles {
             .isPresent();
     if (isWanted && !isDownloaded(file) && downloader.download(file.url(), part)) {
       Files.move(part, download(file));
-      // The next run tries again.
+      // Delete a bad download, so that the next run retries it.
       if (isSignInPage(file) || (size(file) == 0 && file.statedSize() > 0)) {
         Files.delete(download(file));
       }

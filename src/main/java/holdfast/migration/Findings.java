@@ -8,10 +8,10 @@ import java.util.TreeMap;
 
 /// One section of a report: counts what was skipped or changed, by kind.
 final class Findings {
-  /// Examples that are reported for one kind.
+  /// Maximum number of examples reported per kind.
   private static final int EXAMPLES_MAX = 3;
 
-  /// Names that are reported for a kind whose cases the operator needs one by one.
+  /// Maximum number of names reported for a kind whose cases are listed individually.
   private static final int NAMES_MAX = 1_000;
 
   private static final int NAME_CHARACTERS_MAX = 160;
@@ -23,7 +23,8 @@ final class Findings {
     long count;
   }
 
-  /// Counts one case. `kind` must not contain input, since the number of kinds has no limit.
+  /// Counts one case. `kind` must not contain input data, because the number of kinds is not
+  /// limited.
   void add(String kind) {
     add(kind, 1);
   }

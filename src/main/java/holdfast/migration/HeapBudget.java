@@ -1,15 +1,16 @@
 package holdfast.migration;
 
-/// Keeps an import within the heap, so that a huge or hostile export gets an error message instead
-/// of an `OutOfMemoryError`. Whatever stays in memory is charged before it is stored, with an
-/// estimate that includes its copies in later steps. The rest of the heap holds one JSON record.
+/// Keeps an import within the heap, so that a huge or hostile export causes an error message
+/// instead of an `OutOfMemoryError`. Everything that stays in memory is charged before it is
+/// stored, with an estimate that includes its copies in later steps. The rest of the heap is
+/// reserved for parsing one JSON record.
 final class HeapBudget {
   private static final int RETAINED_PERCENT = 40;
 
-  /// Heap for each byte of a record, whose text may double in size and is copied while it is read.
+  /// Heap needed per byte of a record. Its text may double in size, and is copied while it is read.
   private static final int HEAP_BYTES_PER_RECORD_BYTE = 14;
 
-  /// Heap for each token of a record. A token takes up to 100 bytes in a tree.
+  /// Heap needed per token of a record. A token takes up to 100 bytes in a tree.
   private static final int HEAP_BYTES_PER_RECORD_TOKEN = 450;
 
   private final long heapBytes;
@@ -19,9 +20,9 @@ final class HeapBudget {
     this.heapBytes = heapBytes;
   }
 
-  /// Charges objects of `bytes`, and their texts.
+  /// Charges `bytes` plus the size of `texts` to the budget.
   ///
-  /// @param what names the objects in the error message, in the plural
+  /// @param what a plural noun for the objects, used in the error message
   void charge(String what, long bytes, String... texts) throws ImportException {
     chargedBytes += bytes;
     for (String text : texts) {
@@ -32,16 +33,16 @@ final class HeapBudget {
     }
   }
 
-  /// Whether a JSON record of this size can be parsed.
+  /// Returns true if a JSON record of this size can be parsed.
   boolean fitsRecord(long bytes, long tokens) {
     return bytes <= heapBytes / HEAP_BYTES_PER_RECORD_BYTE
         && tokens <= heapBytes / HEAP_BYTES_PER_RECORD_TOKEN;
   }
 
-  /// Returns the error for something that needs a larger heap.
+  /// Returns an exception that says that `problem` needs a larger heap.
   ImportException exceeded(String problem) {
     return new ImportException(
-        "%s for a heap of %d MiB: if you trust the export, repeat the command with HOLDFAST_JAVA_OPTS=-Xmx%dg",
+        "%s for a heap of %d MiB: if you trust the export, run the command again with HOLDFAST_JAVA_OPTS=-Xmx%dg",
         problem, heapBytes >> 20, 2 * Math.ceilDiv(heapBytes, 1L << 30));
   }
 }

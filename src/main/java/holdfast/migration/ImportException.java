@@ -4,7 +4,8 @@ import com.google.errorprone.annotations.FormatMethod;
 import java.io.IOException;
 import java.util.Locale;
 
-/// An export or a table of names cannot be imported. The message names the file and the place.
+/// Thrown if an export or a table of names cannot be imported. The message names the file and the
+/// position in it.
 public final class ImportException extends IOException {
   private static final long serialVersionUID = 1L;
 

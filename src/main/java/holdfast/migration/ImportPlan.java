@@ -31,8 +31,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides what each person and channel of an export becomes. What an earlier run has created keeps
-/// its name; otherwise the operator's table decides, and then the export.
+/// Maps each person and channel of an export to an account or a conversation. Anything that an
+/// earlier run created keeps its name. Otherwise the name comes from the operator's table, or else
+/// from the export.
 final class ImportPlan {
   private static final int REAL_NAME_CHARACTERS_MAX = 48;
   private static final int TITLE_CHARACTERS_MAX = 80;
@@ -40,13 +41,13 @@ final class ImportPlan {
 
   final long source;
 
-  /// By the key of the person.
+  /// The planned accounts, by person key.
   final Map<String, ImportAccount> accounts = new LinkedHashMap<>();
 
-  /// By the key of the channel.
+  /// The planned conversations, by channel key.
   final Map<String, Conversation> conversations = new LinkedHashMap<>();
 
-  /// The cluster before this run.
+  /// The state of the cluster before this run.
   final Cluster.Status before;
 
   final Findings skipped = new Findings();
@@ -60,13 +61,13 @@ final class ImportPlan {
   /// Usernames, `#rooms` and pairs of usernames that this plan has assigned.
   private final Set<String> assigned = new HashSet<>();
 
-  /// The highest suffix that was tried for a name, so that equal names take linear time.
+  /// The highest suffix tried for each name, so that many equal names take only linear time.
   private final Map<String, Integer> suffixes = new HashMap<>();
 
   private final Map<String, String> roomNames = new HashMap<>();
 
   /// @param creation an `ImportRoom` or an `ImportDirect`
-  /// @param members without the owners
+  /// @param members the members who are not owners
   record Conversation(
       long item, String name, ImportAdmin creation, List<String> owners, List<String> members) {}
 
@@ -90,7 +91,7 @@ final class ImportPlan {
     if (accounts.values().stream().noneMatch(it -> it.username().equals(owner) && !it.disabled())
         && !(NameSyntax.account(owner).isPresent() && cluster.lookUp(owner).person())) {
       throw new ImportException(
-          "--owner %s is neither an active person of the export nor an account of the cluster",
+          "--owner %s is neither an active user in the export nor an account in the cluster",
           owner);
     }
     planConversations();
@@ -148,7 +149,7 @@ final class ImportPlan {
         }
       }
     }
-    // Those who can keep their names come before those who need a suffix.
+    // Assign unchanged names first, so that a suffixed name cannot take one of them.
     for (Person person : people) {
       Optional<String> same = NameSyntax.account(person.handle());
       if (!names.containsKey(person) && same.isPresent() && take(same.get())) {
@@ -196,7 +197,7 @@ final class ImportPlan {
     }
   }
 
-  /// Cuts a text, and reports it under the name of its account or room.
+  /// Truncates a text, and reports any truncation under `of`, the name of its account or room.
   private String shortened(String text, int max, String of) {
     String kept = Texts.cut(text, max);
     if (!kept.equals(text)) {
@@ -254,7 +255,8 @@ final class ImportPlan {
     }
   }
 
-  /// Plans a direct conversation of one or two people, unless they have one already.
+  /// Plans a direct conversation between one or two users. Returns false if the channel must become
+  /// a room instead, for example because those users already have a direct conversation.
   private boolean planDirect(Channel channel) throws IOException, InterruptedException {
     List<String> pair = usernames(channel.members);
     if (!channel.name.isEmpty()
@@ -354,7 +356,7 @@ final class ImportPlan {
     return accounts.get(workspace.people.get(person).key()).username();
   }
 
-  /// Returns a text of the channel `in` with the new names in its mentions.
+  /// Resolves the mentions in a text from the channel `in` to their new names.
   String resolve(String text, Channel in, Findings findings) {
     return Texts.resolve(
         text,
@@ -377,7 +379,7 @@ final class ImportPlan {
         });
   }
 
-  /// Whether everybody who can read the channel `in` could see the channel `mentioned`.
+  /// Returns true if everyone who can read the channel `in` could see the channel `mentioned`.
   private static boolean isKnownToReaders(Channel mentioned, Channel in) {
     if (mentioned.access == Access.EVERYBODY) {
       return true;

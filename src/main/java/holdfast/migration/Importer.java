@@ -35,11 +35,11 @@ import java.util.function.LongConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// One run of an import. `read`, `compare` and `plan` check the whole export and change nothing;
-/// `write` imports what the cluster lacks. All progress is in the cluster, so any run can continue
-/// another.
+/// One run of an import. `read`, `compare` and `plan` validate the whole export without changing
+/// the cluster, and `write` imports what the cluster lacks. All progress is stored in the cluster,
+/// so any run can resume another.
 public final class Importer implements Closeable {
-  /// What a message takes in the database and its indexes, besides twice its text.
+  /// Estimated size of a message in the database and its indexes, in addition to twice its text.
   private static final int MESSAGE_BYTES = 160;
 
   private final Cluster cluster;
@@ -49,7 +49,7 @@ public final class Importer implements Closeable {
   private final Workspace workspace;
   private final ExportFiles files;
 
-  /// What each item must contain.
+  /// The expected totals of each item.
   private final Map<Long, Tally> expected = new HashMap<>();
 
   /// The keys of the people whose avatars can be imported.
@@ -67,11 +67,11 @@ public final class Importer implements Closeable {
 
   /// The result of an import.
   ///
-  /// @param counts what the cluster has now, as in `Importer.counts`
-  /// @param differing conversations that this run has finished and that differ from the export
+  /// @param counts the totals now in the cluster, as in `Importer.counts`
+  /// @param differing the conversations that this run finished but that differ from the export
   public record Result(Map<String, Long> counts, List<String> differing) {}
 
-  /// @param folder for the table of names, the claim links and temporary files
+  /// @param directory holds the table of names, the claim links and temporary files
   public Importer(Path export, Path folder, Cluster cluster) throws IOException {
     this.cluster = cluster;
     this.folder = folder;
@@ -82,18 +82,18 @@ public final class Importer implements Closeable {
         FileChannel.open(
             folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     if (lock.tryLock() == null) {
-      throw new ImportException("another import is using %s: wait for its end", folder);
+      throw new ImportException("another import is using %s: wait for it to finish", folder);
     }
     workspace = new Workspace(folder.resolve("sorted.db"), budget);
     files = new ExportFiles(archive, folder.resolve("downloads"));
   }
 
-  /// The table of names.
+  /// Returns the path of the table of names.
   public Path names() {
     return folder.resolve("names.tsv");
   }
 
-  /// The claim links.
+  /// Returns the path of the file with the claim links.
   public Path links() {
     return folder.resolve("links.tsv");
   }
@@ -112,7 +112,7 @@ public final class Importer implements Closeable {
           MattermostReader.find(archive)
               .orElseThrow(() ->
                   new ImportException(
-                      "%s has no users.json or org_users.json (Slack), and no JSON lines that begin with a version (Mattermost): give the complete export",
+                      "%s has no users.json or org_users.json (Slack), and no JSON lines that begin with a version (Mattermost): specify the complete export",
                       archive.path()));
       new MattermostReader(archive, workspace).read(lines);
     }
@@ -120,19 +120,19 @@ public final class Importer implements Closeable {
         workspace.skipped.add(
             name.endsWith(".json") || name.endsWith(".jsonl")
                 ? "JSON files that were not read, such as canvases and lists"
-                : "files to which no message refers",
+                : "files that no message refers to",
             name));
     return isSlack ? "Slack" : "Mattermost";
   }
 
-  /// Compares the export with the cluster's earlier imports. Returns the conversations that another
-  /// export of this workspace has brought; none if this export's own import has begun.
+  /// Compares the export with the cluster's earlier imports. Returns the conversations already
+  /// imported from another export of this workspace, or none if this run resumes an import.
   public List<String> compare() throws IOException, InterruptedException {
     long source = workspace.source();
     before = cluster.status(source);
     if (before.items().values().stream().anyMatch(item -> item.source() != source)) {
       throw new ImportException(
-          "the import of another export is unfinished: repeat its command, or run `import --abandon`");
+          "the import of another export is unfinished: run its command again, or run `import --abandon`");
     }
     boolean hasBegun =
         workspace.channels.keySet().stream()
@@ -146,7 +146,7 @@ public final class Importer implements Closeable {
     return earlier.conversations();
   }
 
-  /// Returns the cluster's registration mode if it lets everybody sign up.
+  /// Returns the cluster's registration mode if it lets anyone sign up.
   public Optional<String> openRegistration() throws IOException, InterruptedException {
     // Downloads may have taken hours since `compare`.
     Optional<String> current = cluster.status(0).registration();
@@ -157,10 +157,10 @@ public final class Importer implements Closeable {
         : Optional.empty();
   }
 
-  /// Downloads the files of which the export has only links. Returns origins that it did not
-  /// contact because they are not allowed.
+  /// Downloads the files that the export only links to. Returns the origins that were skipped
+  /// because they are not allowed.
   ///
-  /// @param origins allowed besides Slack's
+  /// @param origins allowed origins in addition to Slack's
   public Set<String> fetchFiles(List<URI> origins) throws IOException, InterruptedException {
     try (Downloader downloader = new Downloader(origins)) {
       files.fetchAll(workspace, downloader);
@@ -168,7 +168,8 @@ public final class Importer implements Closeable {
     }
   }
 
-  /// Names everything, converts every message once, and writes the table of names if there is none.
+  /// Assigns all names, does a dry run over all messages, and writes the table of names if it does
+  /// not exist.
   public void plan(String owner) throws IOException, InterruptedException {
     NameTable table = new NameTable(names(), workspace);
     plan = new ImportPlan(workspace, cluster, before, abandoned, table, NameSyntax.fold(owner));
@@ -206,13 +207,13 @@ public final class Importer implements Closeable {
   private static final class StoredPart {
     long messages;
 
-    /// Their files in the export, whether they are available or only linked.
+    /// The number of their files in the export, whether included or only linked.
     long files;
 
     boolean hasLinks;
   }
 
-  /// Converts each avatar on trial. They are not kept, since they may be many.
+  /// Test-converts each avatar. The results are not kept in memory, because there may be many.
   private void planAvatars() throws IOException {
     for (Map.Entry<String, ImportAccount> account : plan.accounts.entrySet()) {
       Optional<FileRef> image = workspace.people.get(account.getKey()).avatar();
@@ -223,17 +224,16 @@ public final class Importer implements Closeable {
       if (!before.isUpgraded()) {
         plan.skipped.add("avatars, since not all servers are upgraded", username);
       } else if (files.fault(image.get()).equals(Optional.of(Fault.NOT_DOWNLOADED))) {
-        plan.skipped.add(
-            "avatars that the export only links, and that were not downloaded", username);
+        plan.skipped.add("linked avatars that were not downloaded", username);
       } else if (files.avatar(image.get()).isEmpty()) {
-        plan.skipped.add("avatars that are missing, too large, or no PNG, JPEG or GIF", username);
+        plan.skipped.add("avatars that are missing, too large, or not PNG, JPEG or GIF", username);
       } else {
         withAvatar.add(account.getKey());
       }
     }
   }
 
-  /// The numbers of things in the export, by their labels.
+  /// Returns the export's totals, by label.
   public Map<String, Long> counts() {
     return counts(
         plan.accounts.values().stream().map(ImportAccount::username).toList(),
@@ -264,12 +264,12 @@ public final class Importer implements Closeable {
     return counts;
   }
 
-  /// What is left out and why, one line per reason.
+  /// Returns what is skipped, with one line per reason.
   public List<String> skipped() {
     return lines(workspace.skipped, plan.skipped, planned.skipped);
   }
 
-  /// What is imported in another form, one line per kind.
+  /// Returns what is imported with changes, with one line per kind.
   public List<String> changed() {
     return lines(workspace.changed, plan.changed, planned.changed);
   }
@@ -280,35 +280,36 @@ public final class Importer implements Closeable {
     return all.lines();
   }
 
-  /// The number of linked files that `write` would replace by placeholders.
+  /// Returns the number of linked files that `write` would replace with placeholders.
   public long filesNotDownloaded() {
     return filesNotDownloaded;
   }
 
-  /// The number of linked files whose messages an earlier run has imported without them.
+  /// Returns the number of linked files whose messages an earlier run imported without them.
   public long filesTooLate() {
     return filesTooLate;
   }
 
-  /// The number of messages that the cluster lacks.
+  /// Returns the number of messages that remain to be imported.
   public long messagesLeft() {
     return messagesLeft;
   }
 
-  /// The space that these messages need on each server, without their files.
+  /// Returns the space that the remaining messages need on each server, excluding their files.
   public long databaseBytes() {
     return databaseBytes;
   }
 
-  /// The space that their files need on each server.
+  /// Returns the space that the remaining files need on each server.
   public long fileBytes() {
     return fileBytes;
   }
 
-  /// Returns why the import does not fit into the cluster, or empty.
+  /// Returns why the import does not fit into the cluster, or empty if it fits.
   public Optional<String> lackOfSpace() {
     if (fileBytes > before.fileBytes()) {
-      return Optional.of("the files exceed what files.limit leaves: raise it on all servers");
+      return Optional.of(
+          "the files exceed the space left under files.limit: raise it on all servers");
     }
     return fileBytes + databaseBytes > before.diskBytes()
         ? Optional.of(
@@ -316,9 +317,9 @@ public final class Importer implements Closeable {
         : Optional.empty();
   }
 
-  /// Imports what the cluster lacks, reads everything back, and opens the conversations.
+  /// Imports what the cluster lacks, verifies it by reading it back, and unlocks the conversations.
   ///
-  /// @param onSent takes the number of messages in each batch
+  /// @param onSent receives the number of messages in each batch
   public Result write(LongConsumer onSent) throws IOException, InterruptedException {
     for (Map.Entry<String, ImportAccount> account : plan.accounts.entrySet()) {
       if (!before.items().containsKey(account.getValue().item())) {
@@ -357,7 +358,7 @@ public final class Importer implements Closeable {
         : Optional.empty();
   }
 
-  /// Whether a conversation was left for this run to finish.
+  /// Returns true if this run has to finish the conversation.
   private boolean isUnfinished(Conversation conversation) {
     ImportItem item = before.items().get(conversation.item());
     return item == null || item.locked();
@@ -376,7 +377,8 @@ public final class Importer implements Closeable {
     return all;
   }
 
-  /// Members join last, so that nothing is unread.
+  /// Adds the members and unlocks the conversation. Members join last, so that no imported message
+  /// is unread.
   private void open(Conversation conversation) throws IOException, InterruptedException {
     for (boolean owners : List.of(true, false)) {
       List<String> usernames = owners ? conversation.owners() : conversation.members();
@@ -403,7 +405,7 @@ public final class Importer implements Closeable {
             .map(it -> now.get(it.item()))
             .filter(Objects::nonNull)
             .toList();
-    // The cluster skips a member who, or whose room, is at a limit.
+    // The cluster skips a member if the account or the room has reached its membership limit.
     for (Conversation conversation : plan.conversations.values()) {
       int wanted = conversation.owners().size() + conversation.members().size();
       ImportItem item = now.get(conversation.item());

@@ -38,17 +38,17 @@ final class MattermostReader {
 
   private static final Pattern VERSION_LINE = Pattern.compile("\"type\"\\s*+:\\s*+\"version\"");
 
-  /// Fields of a user or bot for which an account has no place.
+  /// Fields of a user or bot that Holdfast accounts cannot store.
   private static final List<String> PROFILE_DETAILS =
       List.of("email", "nickname", "position", "description");
 
   private final Archive archive;
   private final Workspace workspace;
 
-  /// Whether anybody may join a team, by its name.
+  /// Maps each team's name to whether anyone may join it.
   private final Map<String, Boolean> teams = new HashMap<>();
 
-  /// Whether `MattermostWriter` wrote the file. Its texts need no conversion.
+  /// Whether `MattermostWriter` wrote the file, in which case its texts need no conversion.
   private boolean isOwn;
 
   /// Whether an active user is in none of the `teams`.
@@ -83,8 +83,8 @@ final class MattermostReader {
     workspace.channels.values().stream()
         .filter(channel -> channel.hasStableKey)
         .forEach(channel -> teamsInUse.add(channel.team));
-    // A single team of all users is the whole workspace. The cluster's registration limits access
-    // to it.
+    // A single team that contains all users is the whole workspace. The cluster's registration mode
+    // then controls access to it.
     boolean isWholeWorkspace = teamsInUse.size() <= 1 && !hasUserWithoutTeam;
     for (Channel channel : workspace.channels.values()) {
       if (teamsInUse.size() > 1 && !channel.name.isEmpty()) {
@@ -102,7 +102,7 @@ final class MattermostReader {
     JsonNode record = line.path(type);
     if (!hasVersion && !(type.equals("version") && text(record).equals("1"))) {
       throw new ImportException(
-          "%s: %s does not begin a Mattermost bulk export of version 1", archive.path(), place);
+          "%s: %s is not the start of a Mattermost bulk export, version 1", archive.path(), place);
     }
     String required =
         switch (type) {
@@ -136,8 +136,9 @@ final class MattermostReader {
     }
   }
 
-  /// Mattermost gives the type `O` to every team that is created in its web client. What admits
-  /// uninvited users is `allow_open_invite`, which only hand-written files lack.
+  /// Reads a team. Type `O` alone does not mean open, because Mattermost gives it to every team
+  /// created in its web client. `allow_open_invite` decides, and is missing only in hand-written
+  /// files.
   private void team(JsonNode team) throws ImportException {
     boolean isOpen =
         text(team, "type").equals("O")
@@ -242,8 +243,8 @@ final class MattermostReader {
     }
   }
 
-  /// Mattermost writes no members if they were removed from its database. Only the authors are then
-  /// known to have had access.
+  /// Reads a direct post and its replies. The member list is empty if the members were deleted from
+  /// Mattermost's database. Only the authors are then known to have had access.
   private void directThread(JsonNode root, String place) throws IOException {
     Set<String> members = usernames(root.path("channel_members"));
     if (members.isEmpty()) {
@@ -256,7 +257,7 @@ final class MattermostReader {
     thread(direct(members), root, place);
   }
 
-  /// @param members usernames, or in newer exports objects with a username
+  /// @param members usernames or, in newer exports, objects with a username
   private Set<String> usernames(JsonNode members) throws ImportException {
     Set<String> usernames = new TreeSet<>();
     for (JsonNode member : members) {
@@ -370,7 +371,7 @@ final class MattermostReader {
         0);
   }
 
-  /// Returns the name of a file in the archive; empty if it is not there.
+  /// Returns the name of a file in the archive, or an empty string if it is missing.
   private String entry(String path) {
     String name = Archive.normal(path);
     return Stream.of("data/" + name, name)
@@ -388,7 +389,7 @@ final class MattermostReader {
                 MENTION, prose, it -> mention(channel.team, it.group(1).charAt(0), it.group(2))));
   }
 
-  /// Replaces Markdown's links by `label (address)`, which every client can show.
+  /// Replaces Markdown links with `label (address)`, which every client can display.
   private static String withPlainLinks(String text) {
     if (!text.contains("](")) {
       return text;
@@ -405,7 +406,8 @@ final class MattermostReader {
                         : link.group(1) + " (" + link.group(2) + ")"));
   }
 
-  /// A name may be followed by punctuation that names can contain, as in `thanks @anna.`.
+  /// Converts a possible mention. `word` may end with punctuation that is also legal in names, as
+  /// in `thanks @anna.`, so shorter prefixes are tried too.
   private String mention(String team, char sigil, String word) {
     for (int end = word.length(); end > 0; end--) {
       String label = word.substring(0, end);
@@ -419,7 +421,8 @@ final class MattermostReader {
         return Texts.reference('@', name, sigil + label) + word.substring(end);
       }
       if (sigil == (isOwn ? '#' : '~') && workspace.channels.containsKey(team + "/" + name)) {
-        // A private channel's name stays as it was typed, which every reader could see.
+        // For a private channel, the fallback is the name as typed, which every reader could
+        // already see.
         return Texts.reference('#', name, sigil + label) + word.substring(end);
       }
       if (Character.isLetterOrDigit(word.charAt(end - 1))) {

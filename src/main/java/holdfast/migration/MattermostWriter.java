@@ -37,11 +37,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Writes a backup in Mattermost's bulk format: `import.jsonl`, and the files in `data`. Fields
-/// that begin with `holdfast_` keep what that format cannot express; Mattermost ignores them.
+/// Writes a backup in Mattermost's bulk format: `import.jsonl`, with the files in `data`. Fields
+/// that start with `holdfast_` preserve what that format cannot express; Mattermost ignores them.
 ///
-/// Mattermost stops at the first line that breaks one of its rules, so such values are changed and
-/// reported.
+/// Mattermost aborts its import at the first invalid line, so values that it would reject are
+/// changed and reported.
 public final class MattermostWriter {
   static final String GENERATOR = "holdfast";
   static final String OWN_NAME = "holdfast_name";
@@ -61,19 +61,20 @@ public final class MattermostWriter {
   /// Mattermost's limit for usernames, and for the names and display names of channels.
   private static final int NAME_CHARACTERS_MAX = 64;
 
-  /// A thread is one line, which Mattermost limits to 16 MiB. `import` accepts this size with its
-  /// default heap.
+  /// Maximum size of a thread. A thread is one line, which Mattermost limits to 16 MiB. This lower
+  /// limit lets `import` read it with the default heap.
   private static final int THREAD_BYTES_MAX = 3 << 20;
 
   private static final Set<String> RESERVED_USERNAMES =
       Set.of("all", "channel", "matterbot", "system");
 
-  /// Channels that Mattermost makes every new member of a team join.
+  /// Channels that every new member of a Mattermost team joins automatically.
   private static final Set<String> DEFAULT_CHANNELS = Set.of("town-square", "off-topic");
 
   private static final Pattern EMOJI_NAME = Pattern.compile("[A-Za-z0-9_+-]{1,64}");
 
-  /// What a username cannot contain. It is also a part of an e-mail address, which restricts dots.
+  /// Matches what a username must not contain. Dots are restricted because the name is also used in
+  /// an e-mail address.
   private static final Pattern NOT_IN_USERNAME = Pattern.compile("[^a-z0-9_.-]|\\.(?=\\.|$)");
 
   private static final Pattern MENTION =
@@ -86,7 +87,7 @@ public final class MattermostWriter {
   private final Map<Long, String> usernames = new HashMap<>();
   private final Map<Long, String> channels = new HashMap<>();
 
-  /// The new usernames of renamed people, by their old ones.
+  /// Maps the old usernames of renamed users to their new ones.
   private final Map<String, String> renamed = new HashMap<>();
 
   private final Findings changed = new Findings();
@@ -98,7 +99,7 @@ public final class MattermostWriter {
   private long files;
   private long missingFiles;
 
-  /// What was written, and the number of files that the backup lacks.
+  /// Totals of what was written, and the number of files that the backup lacks.
   ///
   /// @param changes what was changed for Mattermost, one line per kind
   public record Summary(
@@ -117,7 +118,8 @@ public final class MattermostWriter {
     this.out = out;
   }
 
-  /// Writes `backupFile` into an empty folder. `import.jsonl` appears when everything is there.
+  /// Exports `backupFile` to an empty directory. `import.jsonl` appears only when the export is
+  /// complete.
   public static Summary write(Path backupFile, Path folder) throws IOException, StoreException {
     Path part = folder.resolve("import.part");
     Summary summary;
@@ -169,7 +171,7 @@ public final class MattermostWriter {
         usernames.size(), rooms.size(), messages, files, missingFiles, changed.lines());
   }
 
-  /// Rooms that can keep their names come first.
+  /// Assigns channel names, starting with the rooms that can keep theirs.
   private void nameChannels(List<Room> rooms) {
     Set<String> taken = new HashSet<>();
     for (Room room : rooms) {
@@ -249,7 +251,7 @@ public final class MattermostWriter {
     return person.isDeleted() || person.isDisabled();
   }
 
-  /// Accounts that can keep their names come first.
+  /// Assigns usernames, starting with the accounts that can keep theirs.
   private void nameAccounts(List<Account> accounts, Set<String> taken) {
     for (Account account : accounts) {
       if (!NOT_IN_USERNAME.matcher(ownName(account)).find() && taken.add(ownName(account))) {
@@ -268,7 +270,8 @@ public final class MattermostWriter {
     }
   }
 
-  /// Mattermost requires an e-mail address, and Holdfast has none.
+  /// Returns a user record with a placeholder e-mail address: Mattermost requires one, and Holdfast
+  /// stores none.
   private static ObjectNode user(String username, boolean isGone) {
     return object()
         .put("username", username)
@@ -336,10 +339,10 @@ public final class MattermostWriter {
     return usernames.getOrDefault(account, unknownUser);
   }
 
-  /// Writes a root with its replies. A deleted message is kept only as the root of others. A thread
-  /// that is too long for a line continues in a new one.
+  /// Writes a root message with its replies. A deleted root is written only if it has replies. A
+  /// thread that is too long for one line is split into several threads.
   ///
-  /// @param place the fields that name the conversation
+  /// @param conversationFields the fields that identify the conversation
   private void thread(String type, ObjectNode place, long id, List<Long> pins) throws IOException {
     Message root = backup.message(id);
     List<Long> replies = backup.replies(id);
@@ -363,7 +366,8 @@ public final class MattermostWriter {
     line(type, post);
   }
 
-  /// @param earliest the time that Mattermost requires at least, ms since the epoch
+  /// @param earliest the earliest time that Mattermost accepts for this post, in milliseconds since
+  ///   the epoch
   private ObjectNode post(Message message, long earliest, List<Long> pins) throws IOException {
     messages++;
     long time = Math.max(message.sentAt(), earliest);

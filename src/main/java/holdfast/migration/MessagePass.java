@@ -23,14 +23,15 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 
-/// Turns the posts of all channels into numbered messages, oldest first. Every pass over an export
-/// assigns the same seqs, whichever files are available, so an import can continue at any seq.
+/// One pass that converts the posts of all channels into numbered messages, oldest first. Every
+/// pass over an export assigns the same seqs, regardless of which files are available, so an import
+/// can resume at any seq.
 final class MessagePass {
   private static final int FILE_NAME_CHARACTERS_MAX = 128;
   private static final int EMOJI_CHARACTERS_MAX = 16;
   private static final int EMOJI_KINDS_MAX = 20;
 
-  /// Left free in a message with files, for their placeholders.
+  /// Characters reserved for placeholders in a message with files.
   private static final int PLACEHOLDERS_CHARACTERS_MAX = 1_600;
 
   private static final long TIME_MS_MAX = 1L << 52;
@@ -46,8 +47,8 @@ final class MessagePass {
   private final ExportFiles files;
   private final Map<Long, Long> lastSeqs = new HashMap<>();
 
-  /// Takes a message, the origin of each of its files, and the number of its placeholders for files
-  /// that were not downloaded.
+  /// Receives a message, the source of each of its files, and the number of its files that were not
+  /// downloaded.
   interface Visitor {
     void visit(ImportedMessage message, List<FileRef> origins, int notDownloaded)
         throws IOException, InterruptedException;
@@ -63,7 +64,7 @@ final class MessagePass {
     workspace.forEachPost(post -> convert(post, visitor));
   }
 
-  /// A post with too much text or too many files becomes several messages.
+  /// Converts a post. One with too much text or too many files becomes several messages.
   private void convert(Post post, Visitor visitor) throws IOException, InterruptedException {
     long item = plan.conversations.get(post.channel()).item();
     boolean isDeleted = post.flags().contains(Flag.DELETED);
@@ -133,7 +134,7 @@ final class MessagePass {
     }
   }
 
-  /// Adds each file to `available`, or a placeholder for it to `lines`. Returns the number of those
+  /// Adds each file to `available`, or a placeholder for it to `lines`. Returns the number of files
   /// that were not downloaded.
   private int attach(List<FileRef> group, List<FileRef> available, List<String> lines)
       throws IOException {
@@ -167,7 +168,8 @@ final class MessagePass {
     return Texts.fileName(file.name(), FILE_NAME_CHARACTERS_MAX);
   }
 
-  /// The id is new in every run, since an abandoned import has used up its ids.
+  /// Describes a file for upload. The ID is new in every run, because the IDs of an abandoned
+  /// import cannot be reused.
   private static ClientRequest.SentFile sent(FileRef file) {
     return new ClientRequest.SentFile(
         UUID.randomUUID().toString().replace("-", ""), name(file), Optional.empty(), 0, 0);

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The table of names that an operator corrects before an import: lines of tab-separated values.
+/// The table of names, a tab-separated file that the operator can edit before an import.
 final class NameTable {
   static final String PERSON = "person";
   static final String ROOM = "room";
@@ -28,7 +28,7 @@ final class NameTable {
   private static final int CELL_CHARACTERS_MAX = 400;
   private static final String HEAD =
       """
-      # Correct the last two columns, then import with --yes. Tabs separate the columns.
+      # Edit the last two columns, then import with --yes. Tabs separate the columns.
       # A person is a `new` account, or an `existing` one, which gets that person's direct messages.
       # A room is `public`, `private`, or `private+owner`, which the --owner joins.
       # kind\tid\tin the export\tname\tsetting
@@ -38,7 +38,7 @@ final class NameTable {
   private final Map<String, Row> rows = new HashMap<>();
   private final StringBuilder proposal = new StringBuilder(HEAD);
 
-  /// @param place the file and the line
+  /// @param location the file and line number
   record Row(String name, String setting, String place) {}
 
   /// Reads the table, if it exists.
@@ -102,7 +102,7 @@ final class NameTable {
     }
   }
 
-  /// Writes a file completely or not at all, readable only by its owner.
+  /// Replaces a file atomically, and makes it readable only by its owner.
   static void replace(Path file, String content) throws IOException {
     Path part = file.resolveSibling(file.getFileName() + ".part");
     OwnerOnly.createFile(part);

@@ -35,16 +35,16 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/// Reads an export by Slack or by slackdump: lists of users and channels, and for each channel a
-/// directory with one file per day. An Enterprise Grid has the same again for each of its
-/// workspaces, in `teams/NAME/`.
+/// Reads an export from Slack or slackdump: lists of users and channels, and one directory per
+/// channel with one file per day. An Enterprise Grid export repeats this layout for each workspace
+/// under `teams/NAME/`.
 final class SlackReader {
   private static final Pattern DAY =
       Pattern.compile("((?:teams/[^/]+/)?[^/]+)/\\d{4}-\\d\\d-\\d\\d\\.json");
   private static final Pattern TIME = Pattern.compile("(\\d{1,11})(?:\\.(\\d{0,6})\\d*)?");
   private static final Pattern MARKUP = Pattern.compile("<([^<>|]++)(?:\\|([^<>]*+))?+>");
 
-  /// An id with its sigil, unless it is in a reference already.
+  /// Matches an ID with its sigil, unless it is already part of a reference.
   private static final Pattern BARE_ID = Pattern.compile("(?<!\\x02)([@#])([UWCG][A-Z0-9]{6,})\\b");
 
   private static final Pattern LINK_TOKEN = Pattern.compile("[?&]t=xox[a-z]-[\\w-]++");
@@ -58,10 +58,10 @@ final class SlackReader {
   /// Replaces the mention of a channel that not all readers could see, as in Slack.
   private static final String HIDDEN_CHANNEL = "[private channel]";
 
-  /// Precedes the comment in the text that announced a file until 2018.
+  /// Precedes the comment in the file announcements that Slack generated until 2018.
   private static final String COMMENT_PREFIX = " and commented: ";
 
-  /// Fields of a profile for which an account has no place.
+  /// Profile fields that Holdfast accounts cannot store.
   private static final List<String> PROFILE_DETAILS =
       List.of("email", "display_name", "title", "phone", "skype", "status_text", "pronouns");
 
@@ -89,7 +89,7 @@ final class SlackReader {
     this.workspace = workspace;
   }
 
-  /// Whether the archive is an export of Slack.
+  /// Returns true if the archive is a Slack export.
   static boolean recognizes(Archive archive) {
     return archive.has("users.json") || archive.has("org_users.json");
   }
@@ -112,7 +112,8 @@ final class SlackReader {
     for (String directory : directories) {
       readList(directory + "users.json", (user, _) -> user(user));
     }
-    // It comes last, since only the organization knows whether a user has left all workspaces.
+    // Read this list last, because only the organization knows whether a user has left all
+    // workspaces.
     readList("org_users.json", (user, _) -> user(user));
     // Private lists come last, so that they win if two lists name one channel.
     for (String list : List.of("channels.json", "groups.json", "mpims.json", "dms.json")) {
@@ -165,7 +166,8 @@ final class SlackReader {
     workspace.putPerson(id, handle, name, status, avatar(id, profile));
   }
 
-  /// Slack also links a generated image for users who have not chosen one.
+  /// Returns the avatar that a user chose. The generated image that Slack links for other users is
+  /// ignored.
   private Optional<FileRef> avatar(String user, JsonNode profile) {
     boolean isChosen = is(profile, "is_custom_image") || profile.has("image_original");
     String url = isChosen ? first(text(profile, "image_192"), text(profile, "image_original")) : "";
@@ -179,7 +181,7 @@ final class SlackReader {
     return storedFiles.containsKey(id) ? archive.use(storedFiles.get(id)) : "";
   }
 
-  /// @param directory of the list: empty, or `teams/NAME/`
+  /// @param directory the list's directory: an empty string, or `teams/NAME/`
   private void channel(String directory, String list, boolean hasSeveralTeams, JsonNode record)
       throws ImportException {
     Channel channel = workspace.channel(shortKey(text(record, "id")));
@@ -216,7 +218,7 @@ final class SlackReader {
     byFolder.put(workspace.retainKey(directory + name), channel);
   }
 
-  /// Returns the channel whose messages are in `directory`. No list needs to name it.
+  /// Returns the channel whose messages are in `directory`, creating it if no list mentions it.
   private Channel channelIn(String directory) throws ImportException {
     if (!byFolder.containsKey(directory)) {
       Channel channel = workspace.channel(directory);
@@ -294,7 +296,8 @@ final class SlackReader {
     return reactions;
   }
 
-  /// Parses seconds with six decimals exactly, which a `double` cannot. Returns 0 if invalid.
+  /// Parses a timestamp in seconds with six decimals, which a `double` cannot represent exactly.
+  /// Returns 0 if it is invalid.
   private static long micros(String ts) {
     Matcher time = TIME.matcher(ts);
     return time.matches()
@@ -314,7 +317,7 @@ final class SlackReader {
                 && known.name().isEmpty());
     String handle = first(text(profile, "name"), id);
     if (profile.isObject() && !id.isEmpty() && isUnexplained) {
-      // A person of another workspace, in a shared channel.
+      // A user from another workspace, in a shared channel.
       if (known == null || !handle.equals(id) || !text(profile, "real_name").isEmpty()) {
         workspace.putPerson(
             id, handle, text(profile, "real_name"), Status.DISABLED, avatar(id, profile));
@@ -345,7 +348,7 @@ final class SlackReader {
               text(message, "file", "initial_comment", "comment"),
               comment < 0 ? "" : text.substring(comment + COMMENT_PREFIX.length()));
     }
-    // `text` repeats rich text, and only summarizes any other block.
+    // `text` duplicates rich text blocks, but only summarizes other kinds of blocks.
     boolean needsBlocks =
         text.isBlank()
             || message
@@ -383,8 +386,8 @@ final class SlackReader {
         && !is(attachment, "is_share");
   }
 
-  /// Replaces the channel mentions in a field by references, since `SlackFormat` would show their
-  /// labels. Returns `message`, which it changes.
+  /// Replaces the channel mentions in a field with references, because `SlackFormat` would show
+  /// their labels. Modifies and returns `message`.
   private static JsonNode withChannelReferences(JsonNode message, String field) {
     return message.has(field)
         ? message.asObject().set(field, withChannelReferences(message.get(field)))
@@ -406,12 +409,14 @@ final class SlackReader {
     return node;
   }
 
-  /// The label is not kept: an export without private channels still has their names there.
+  /// Returns a reference without the label, which reveals a private channel's name even if the
+  /// export omits that channel.
   private static String channelReference(String id) {
     return Texts.reference('#', id, HIDDEN_CHANNEL);
   }
 
-  /// Converts the ids in the output of `SlackFormat`. A word like `#CHANGELOG` may look like one.
+  /// Converts the IDs in the output of `SlackFormat` to references. A word like `#CHANGELOG` only
+  /// looks like an ID, and keeps its text.
   private String withReferences(String text) {
     return Texts.withEmoji(
         Texts.replace(
@@ -423,7 +428,7 @@ final class SlackReader {
                     : Texts.reference(id.group(1).charAt(0), id.group(2), id.group())));
   }
 
-  /// Converts markup before it unescapes, so that an escaped `<` stays text.
+  /// Converts Slack's markup. Unescaping comes last, so that an escaped `<` stays text.
   private static String markup(String text) {
     BitSet code = text.indexOf('<') < 0 ? new BitSet() : Texts.codePositions(text);
     String converted =
@@ -435,7 +440,7 @@ final class SlackReader {
               String label = Objects.toString(found.group(2), "");
               boolean isCode = code.get(found.start());
               String shown = linkOrMention(target, label, isCode);
-              // A word that follows directly would become a part of the address or name.
+              // Without a space, the next word would become part of the address or name.
               int next = found.end() < text.length() ? text.codePointAt(found.end()) : ' ';
               boolean wouldJoin =
                   Character.isLetterOrDigit(next) && (next <= 'z' || shown.equals(target));
@@ -460,8 +465,9 @@ final class SlackReader {
     };
   }
 
-  /// Slack links what a user types as `example.org`, even in code, and keeps that as the label. It
-  /// also abbreviates long addresses. Here a web address is a link only with its scheme.
+  /// Converts a link. Slack turns a typed `example.org` into a link, even in code, with the typed
+  /// text as its label. It also abbreviates long addresses. Holdfast recognizes a web address as a
+  /// link only if it has a scheme.
   private static String link(String target, String label, boolean isCode) {
     String address = SCHEME.matcher(target).replaceFirst("");
     if (label.equals(address) || label.equals(target) || (label + "/").equals(address)) {
@@ -488,7 +494,7 @@ final class SlackReader {
             .toList());
   }
 
-  /// Whether a file is only a link to another service, such as Google Drive.
+  /// Returns true if a file is only a link to another service, such as Google Drive.
   private boolean isExternal(JsonNode file) {
     return is(file, "is_external")
         && !externalUrl(file).isEmpty()

@@ -35,16 +35,16 @@ final class Texts {
 
   private Texts() {}
 
-  /// Returns a reference to a person (`@`) or channel (`#`).
+  /// Returns a reference to a user (`@`) or a channel (`#`).
   ///
-  /// @param fallback the whole text to show if the name is unknown, or must not be shown
+  /// @param fallback the text to show if the name is unknown or must stay hidden
   static String reference(char sigil, String key, String fallback) {
     return "\u0002" + sigil + key + "\u001f" + fallback + "\u0003";
   }
 
-  /// Replaces references, and removes what a message must not contain.
+  /// Resolves references, and removes characters that a message must not contain.
   ///
-  /// @param names returns the name for a sigil and a key, with the sigil
+  /// @param names returns the name, including its sigil, for a sigil and a key
   static String resolve(String text, BiFunction<Character, String, Optional<String>> names) {
     String resolved =
         text.indexOf('\u0002') < 0
@@ -114,18 +114,18 @@ final class Texts {
         && Character.isLetterOrDigit(text.charAt(at));
   }
 
-  /// Joins the parts that are not blank, each once.
+  /// Joins the distinct, non-blank parts with newlines.
   static String lines(Stream<String> parts) {
     return parts.filter(part -> !part.isBlank()).distinct().collect(Collectors.joining("\n"));
   }
 
   /// Splits a text into parts of at most `max` code points, at line breaks where possible. Parts
-  /// that show nothing are dropped.
+  /// without visible characters are dropped.
   static List<String> split(String text, int max) {
     List<String> parts = new ArrayList<>();
     int start = 0;
     while (start < text.length()) {
-      // Has more than `max` code points, unless the text ends in it.
+      // This window has more than `max` code points, unless it reaches the end of the text.
       String rest = text.substring(start, Math.min(text.length(), start + 2 * max + 2));
       String part = cut(rest, max);
       int lineEnd = part.length() == rest.length() ? -1 : rest.lastIndexOf('\n', part.length());
@@ -138,14 +138,14 @@ final class Texts {
     return parts;
   }
 
-  /// Returns the first `max` code points or fewer, cut at a grapheme border if there is one.
+  /// Truncates a text to at most `max` code points, at a grapheme boundary if there is one.
   static String cut(String text, int max) {
     if (text.length() <= max || text.codePointCount(0, text.length()) <= max) {
       return text;
     }
     int end = text.offsetByCodePoints(0, max);
     BreakIterator graphemes = BreakIterator.getCharacterInstance(Locale.ROOT);
-    // A border depends on the text before it, and on one code point after it.
+    // A boundary depends on the text before it and on one code point after it.
     graphemes.setText(text.substring(0, text.offsetByCodePoints(end, 1)));
     int border = graphemes.isBoundary(end) ? end : graphemes.preceding(end);
     return text.substring(0, border > 0 ? border : end);
@@ -156,7 +156,8 @@ final class Texts {
     return cut(SPACES.matcher(text).replaceAll(" ").strip(), max);
   }
 
-  /// Returns a file name that a message may have: no path, and nothing that reverses text.
+  /// Returns a file name that is valid in a message: without path separators or text direction
+  /// overrides.
   static String fileName(String name, int max) {
     String safe = line(NOT_IN_FILE_NAME.matcher(name).replaceAll("_"), Integer.MAX_VALUE);
     Matcher found = FILE_ENDING.matcher(safe);
@@ -165,7 +166,8 @@ final class Texts {
     return safe.replace(".", "").isEmpty() ? "file" : cut(stem, max - ending.length()) + ending;
   }
 
-  /// Returns a name in the letters of usernames and rooms, which may be empty or too long.
+  /// Reduces a name to the characters allowed in usernames and room names. The result may be empty
+  /// or too long.
   static String slug(String name) {
     String folded = NameSyntax.foldForSearch(name);
     return NameSyntax.account(name)
@@ -173,7 +175,8 @@ final class Texts {
             () -> folded.replaceAll("[^a-z0-9_.-]+", "-").replaceAll("^[_.-]+|(?<!-)-++$", ""));
   }
 
-  /// Returns `slug` with a suffix like `-2`, none for the `number` 1, within `max` characters.
+  /// Appends a suffix like `-2` to `slug`, truncating it to fit into `max` characters. Number 1
+  /// gets no suffix.
   static String numbered(String slug, int max, int number) {
     String suffix = number == 1 ? "" : "-" + number;
     return cut(slug, max - suffix.length()) + suffix;

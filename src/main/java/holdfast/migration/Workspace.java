@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class Workspace implements Closeable {
   // Kinds of findings that several steps report.
   static final String SKIPPED_EVENTS = "events, such as joins and changes of a topic";
-  static final String SKIPPED_EMPTY = "messages with nothing in them";
+  static final String SKIPPED_EMPTY = "empty messages";
   static final String SKIPPED_PROFILES =
       "profiles' e-mail addresses, nicknames, positions, statuses and similar details";
   static final String SKIPPED_REACTIONS =
@@ -38,7 +38,7 @@ final class Workspace implements Closeable {
   private static final int CACHE_KIB = 32 << 10;
   private static final int PAGE_POSTS = 200;
 
-  /// A page of posts ends with the one that exceeds this size.
+  /// A page of posts ends once it exceeds this size.
   private static final int PAGE_BYTES_MAX = 1 << 20;
 
   private static final int BOT_NAME_CHARACTERS_MAX = 24;
@@ -49,14 +49,15 @@ final class Workspace implements Closeable {
   /// Slack's and Mattermost's identifiers have at most 80 characters.
   private static final int KEY_CHARACTERS_MAX = 128;
 
-  /// A group conversation of Mattermost has at most 8 members, with names of 64 characters.
+  /// A Mattermost group conversation has at most 8 members, with names of up to 64 characters.
   private static final int MEMBERS_KEY_CHARACTERS_MAX = 1_024;
 
   /// Names, titles and topics are cut to this length when they are read. The cluster's limits are
   /// lower.
   private static final int NAME_CHARACTERS_MAX = 2_048;
 
-  /// The text of one post with its attachments. Converting it makes copies many times its size.
+  /// Maximum text length of one post with its attachments. Conversion makes copies that total many
+  /// times this size.
   private static final int POST_CHARACTERS_MAX = 512 << 10;
 
   /// Fields of a post that hold other posts, or the content of a file.
@@ -65,20 +66,20 @@ final class Workspace implements Closeable {
 
   private static final int POST_FILES_MAX = 1_000;
 
-  // The heap that each of these takes in all steps of an import, besides its texts.
+  // Estimated heap usage of each kind of object across all steps of an import, excluding its texts.
   private static final int PERSON_BYTES = 2_000;
   private static final int CHANNEL_BYTES = 2_500;
   private static final int MEMBER_BYTES = 72;
   private static final int KEY_BYTES = 120;
 
-  /// How often the plan, the table of names and the requests copy a name.
+  /// Number of copies of a name in the plan, the table of names and the requests.
   private static final int NAME_COPIES = 8;
 
-  /// Left free on the disk, which servers may share. It is checked whenever an eighth as much has
-  /// been written.
+  /// Disk space to keep free, because servers may share the disk. It is checked each time an eighth
+  /// of this amount has been written.
   private static final long DISK_RESERVE_BYTES = 64L << 20;
 
-  /// People by the keys that the export uses. Several keys may lead to one bot.
+  /// The people by their keys in the export. Several keys may map to one bot.
   final Map<String, Person> people = new LinkedHashMap<>();
 
   final Map<String, Channel> channels = new LinkedHashMap<>();
@@ -103,7 +104,7 @@ final class Workspace implements Closeable {
 
   enum Status {
     ACTIVE,
-    /// Could read only the channels that it was invited to.
+    /// A user who could read only the channels to which they were invited.
     GUEST,
     DISABLED,
     BOT
@@ -112,7 +113,7 @@ final class Workspace implements Closeable {
   /// Who could read a channel besides its members.
   enum Access {
     EVERYBODY,
-    /// The members of its team, which not everybody could join.
+    /// The members of its team, which was not open to everyone.
     TEAM,
     NOBODY
   }
@@ -124,19 +125,20 @@ final class Workspace implements Closeable {
     final Set<String> owners = new LinkedHashSet<>();
     final Set<String> pins = new HashSet<>();
 
-    /// Empty for a conversation that is known by its members.
+    /// Empty for a conversation that is identified by its members.
     String name = "";
 
     String title = "";
     String topic = "";
 
-    /// Its team in Mattermost, or its workspace in Slack's Enterprise Grid; empty: none.
+    /// Its Mattermost team or Enterprise Grid workspace, or an empty string if it has none.
     String team = "";
 
     Access access = Access.NOBODY;
     boolean isArchived;
 
-    /// Whether a list of the export names it. If not, those who wrote in it are its members.
+    /// Whether it appears in one of the export's channel lists. If not, its authors become its
+    /// members.
     boolean isListed;
 
     /// Whether its key identifies it in every export of this workspace.
@@ -160,9 +162,10 @@ final class Workspace implements Closeable {
   /// A message.
   ///
   /// @param key unique within its channel
-  /// @param micros its time since the epoch
-  /// @param parent the key of its thread's root; empty: none
-  /// @param edited ms since the epoch; 0: never
+  /// @param micros its time, in microseconds since the epoch
+  /// @param parent the key of its thread's root, or an empty string if it is not a reply
+  /// @param edited the time of the last edit in milliseconds since the epoch, or 0 if it was never
+  ///   edited
   record Post(
       String channel,
       String key,
@@ -177,17 +180,19 @@ final class Workspace implements Closeable {
 
   record Reaction(String emoji, String person) {}
 
-  /// @param entry its name in the archive; empty: it is not there
-  /// @param url where it can be downloaded; empty: nowhere. May contain a token
-  /// @param statedSize in bytes, according to the export; 0: unknown
+  /// A file that a post or profile refers to.
+  ///
+  /// @param entry its name in the archive, or an empty string if it is not included
+  /// @param url its download URL, which may contain a token, or an empty string if there is none
+  /// @param statedSize its size in bytes according to the export, or 0 if unknown
   record FileRef(String name, String entry, String url, long statedSize) {}
 
-  /// Takes posts in the order of their times.
+  /// Receives posts in chronological order.
   interface PostVisitor {
     void visit(Post post) throws IOException, InterruptedException;
   }
 
-  /// @param file is replaced, and deleted by `close`
+  /// @param file the temporary SQLite file, which is overwritten now and deleted by `close`
   Workspace(Path file, HeapBudget budget) throws IOException {
     this.budget = budget;
     this.file = file;
@@ -199,7 +204,8 @@ final class Workspace implements Closeable {
     sorted.run("CREATE TABLE root(channel, key, seq, PRIMARY KEY (channel, key)) WITHOUT ROWID");
   }
 
-  /// Returns a channel, which is private until a list says otherwise.
+  /// Returns the channel with this key, creating it if necessary. A new channel is private until a
+  /// list says otherwise.
   Channel channel(String key) throws ImportException {
     if (!channels.containsKey(key)) {
       budget.charge("channels", CHANNEL_BYTES + (long) NAME_COPIES * key.length());
@@ -208,21 +214,22 @@ final class Workspace implements Closeable {
     return channels.get(key);
   }
 
-  /// Returns a name, title or topic in a length that may be kept in memory, and charges for it.
+  /// Truncates a name, title or topic for keeping in memory, and charges it to the heap budget.
   String retain(String text) throws ImportException {
     String kept = Texts.cut(text, NAME_CHARACTERS_MAX);
     budget.charge("names", (long) NAME_COPIES * kept.length());
     return kept;
   }
 
-  /// Returns an identifier for a reader's own set or map, and charges for the entry.
+  /// Charges the heap budget for an identifier that a reader keeps in its own set or map, and
+  /// returns the identifier.
   String retainKey(String key) throws ImportException {
     budget.charge("identifiers", KEY_BYTES, key);
     return key;
   }
 
-  /// Adds a member to a channel. One that the export does not explain is kept, since a later post
-  /// may explain it.
+  /// Adds a member to a channel. An unknown user is added too, because a later post may identify
+  /// them.
   void addMember(Channel channel, String key, boolean isOwner) throws ImportException {
     Person person = people.get(key);
     // Sharing the key with the person halves the size of a membership.
@@ -247,13 +254,14 @@ final class Workspace implements Closeable {
     people.put(key, new Person(key, retain(handle), retain(name), status, avatar));
   }
 
-  /// Makes `key` lead to the bot with this name.
+  /// Maps `key` to the bot with this name.
   void putBot(String key, String name) throws ImportException {
     people.put(retainKey(key), people.get(bot(name)));
   }
 
-  /// Returns an identifier of the export, or a short substitute if it is longer than any real one.
-  /// For identifiers that are repeated in each element of a list, such as a channel's in its posts.
+  /// Returns `key`, or a short digest of it if it is longer than any real identifier. Used for
+  /// identifiers that are copied into every element of a list, such as a channel's key into its
+  /// posts.
   static String shortKey(String key) {
     return shortKey(key, KEY_CHARACTERS_MAX);
   }
@@ -280,7 +288,7 @@ final class Workspace implements Closeable {
     return key;
   }
 
-  /// Returns the key for an identifier. If the export does not explain it, it becomes a disabled
+  /// Returns the key for a user ID. An ID that the export does not define becomes a disabled
   /// account.
   String known(String id) throws ImportException {
     String key = shortKey(id);
@@ -290,7 +298,8 @@ final class Workspace implements Closeable {
     return key;
   }
 
-  /// Returns whether the record of a post is small enough to be converted, and reports it if not.
+  /// Returns true if a post's record is small enough to convert, and reports it as skipped
+  /// otherwise.
   boolean admits(JsonNode post, String place) {
     boolean fits = Archive.characters(post, NOT_POST_TEXT) <= POST_CHARACTERS_MAX;
     if (!fits) {
@@ -299,7 +308,7 @@ final class Workspace implements Closeable {
     return fits;
   }
 
-  /// Adds a reaction to those of a post, unless they are too many.
+  /// Adds a reaction to a post's list, unless the list is full.
   void addReaction(List<Reaction> reactions, String name, String person) {
     if (reactions.size() < ImportAdmin.REACTIONS_MAX) {
       reactions.add(new Reaction(EmojiNames.reaction(shortKey(name)), person));
@@ -308,14 +317,14 @@ final class Workspace implements Closeable {
     }
   }
 
-  /// Returns the records of a post's files, or the first ones if they are too many.
+  /// Returns the records of a post's files, truncated to `POST_FILES_MAX`.
   List<JsonNode> limitFiles(List<JsonNode> files) {
     skipped.add(
         "files beyond " + POST_FILES_MAX + " in one message", files.size() - POST_FILES_MAX);
     return files.subList(0, Math.min(files.size(), POST_FILES_MAX));
   }
 
-  /// Adds a post. Of two with the same key, the one that was edited last is kept.
+  /// Adds a post. If two posts have the same key, the more recently edited one is kept.
   void add(Post post, String place) throws IOException {
     postsDigest +=
         hash(post.channel() + " " + post.key() + " " + post.micros() + " " + post.sender());
@@ -331,7 +340,7 @@ final class Workspace implements Closeable {
     byte[] json = JsonMapper.shared().writeValueAsBytes(post);
     checkDisk(json.length);
     if (store("INSERT OR IGNORE INTO post VALUES (?1, ?2, ?3, ?4, ?5)", post, json) == 0) {
-      skipped.add("further copies of a message (same channel and time)", place);
+      skipped.add("duplicate messages (same channel and time)", place);
       store(
           "UPDATE post SET edited = ?4, json = ?5 WHERE channel = ?1 AND key = ?2 AND edited < ?4",
           post,
@@ -357,20 +366,20 @@ final class Workspace implements Closeable {
         .update();
   }
 
-  /// Keeps a small zip with a huge content from filling the disk.
+  /// Prevents a zip bomb from filling the disk.
   private void checkDisk(int bytes) throws IOException {
     bytesSinceDiskCheck += bytes;
     if (bytesSinceDiskCheck > DISK_RESERVE_BYTES / 8) {
       bytesSinceDiskCheck = 0;
       if (Files.getFileStore(file).getUsableSpace() < DISK_RESERVE_BYTES) {
         throw new ImportException(
-            "the disk of %s is too full to sort the messages: name another directory with --folder",
+            "the disk of %s is too full to sort the messages: specify another directory with --folder",
             file.getParent());
       }
     }
   }
 
-  /// Identifies the export by its content, however it is packed.
+  /// Returns an ID for the export that depends only on its content, not on how it is packed.
   long source() {
     return hash(
         postsDigest + " " + new TreeSet<>(people.keySet()) + new TreeSet<>(channels.keySet()));
@@ -381,7 +390,7 @@ final class Workspace implements Closeable {
     return (Digest.of(Digest.bytesOf(text)).high() & ((1L << 52) - 1)) + 1;
   }
 
-  /// Passes on all posts, oldest first, and forgets the seqs of an earlier pass.
+  /// Visits all posts, oldest first, after clearing the seqs of any earlier pass.
   void forEachPost(PostVisitor visitor) throws IOException, InterruptedException {
     record Row(long micros, long rowid, byte[] json) {}
     sorted.run("CREATE INDEX IF NOT EXISTS by_time ON post(micros)");
@@ -415,7 +424,7 @@ final class Workspace implements Closeable {
         .update();
   }
 
-  /// Returns the seq of a post's root, if that has been passed on before it.
+  /// Returns the seq of a post's root, if the current pass has already visited the root.
   Optional<Long> parentSeq(Post post) {
     return post.parent().isEmpty()
         ? Optional.empty()

@@ -24,7 +24,8 @@ final class ZipDirectory {
 
   private ZipDirectory() {}
 
-  /// Returns the largest size in bytes that any end record states and that the file can hold.
+  /// Returns the largest central directory size, in bytes, that any end record states and that fits
+  /// into the file.
   static long bytes(Path zip) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(zip.toFile(), "r")) {
       long length = file.length();
@@ -43,7 +44,8 @@ final class ZipDirectory {
     }
   }
 
-  /// Returns the size in the Zip64 end record, or 0 if no locator for one is `at` this place.
+  /// Returns the size in the Zip64 end record, or 0 if there is no Zip64 locator at the offset
+  /// `at`.
   private static long size64(RandomAccessFile file, ByteBuffer tail, int at) throws IOException {
     long position = tail.getLong(at + LOCATOR_POSITION_OFFSET);
     return tail.getInt(at) == LOCATOR_SIGNATURE

@@ -1,7 +1,7 @@
-/// Moves a team in from Slack or Mattermost, and out again. Only the `import` and `export` commands
+/// Imports a team's history from Slack or Mattermost, and exports it again. Only operator commands
 /// use this package; no server loads it.
 ///
-/// A reader turns an `Archive` into a `Workspace`. `EarlierImports` looks for other exports of it,
-/// `ImportPlan` gives everything its name in the cluster, and `Importer` writes it.
+/// A reader turns an `Archive` into a `Workspace`. `EarlierImports` detects earlier imports of that
+/// workspace, `ImportPlan` assigns the names in the cluster, and `Importer` writes the data.
 /// `MattermostWriter` exports a backup.
 package holdfast.migration;

@@ -30,20 +30,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/// Starts servers as background processes, which outlive the command, and stops them: in order, or
-/// by force if that takes too long. Their output goes to `server-N/server.log`.
+/// Starts servers as background processes that outlive the command, and stops them: gracefully, or
+/// by force after a timeout. Their output goes to `server-N/server.log`.
 public final class BackgroundProcess {
-  /// Maximum number of bytes read from the end of a log to explain why a server ended.
+  /// Maximum number of bytes read from the end of a log to explain why a server exited.
   private static final int TAIL_BYTES_MAX = 16 << 10;
 
-  /// Longer than a server takes to hand over and to answer what is open.
+  /// Longer than a server needs to hand over the primary role and complete pending requests.
   private static final Duration STOP_MAX = Duration.ofSeconds(20);
 
   private static final Duration AFTER_KILL = Duration.ofSeconds(5);
 
   /// A server that was just started.
   ///
-  /// @param logStart offset in the log where the output of this run starts, bytes
+  /// @param logStart the byte offset in the log at which the output of this run starts
   public record Started(ServerId id, Process process, Path log, long logStart) {
     /// Returns the last lines written by this run.
     public List<String> lastLines(int count) throws IOException {
@@ -54,10 +54,10 @@ public final class BackgroundProcess {
 
   private BackgroundProcess() {}
 
-  /// Returns the last lines of a log, from the offset `start` at the earliest.
+  /// Returns the last lines of a log, without reading before the offset `start`.
   static List<String> tail(Path log, long start) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-      // A shorter log has been rotated since.
+      // If the log is shorter than `start`, it has been rotated.
       long begin = file.length() < start ? 0 : start;
       long from = Math.max(begin, file.length() - TAIL_BYTES_MAX);
       byte[] tail = new byte[Math.toIntExact(file.length() - from)];
@@ -67,10 +67,10 @@ public final class BackgroundProcess {
     }
   }
 
-  /// Checks that nothing else uses the ports of `member`: a status request there would be answered
-  /// by another cluster.
+  /// Checks that the ports of `member` are free. Otherwise another cluster could respond to the
+  /// status requests meant for it.
   ///
-  /// @throws java.net.BindException with a sentence for the operator
+  /// @throws java.net.BindException with a message for the operator
   public static void checkPorts(Member member) throws IOException {
     ServerSockets.open(member.host(), member.clientPort()).close();
     ServerSockets.open(member.host(), member.peerPort()).close();
@@ -82,7 +82,7 @@ public final class BackgroundProcess {
     return start(config, id, List.of("server", id.toString()), sets);
   }
 
-  /// Starts `member`, which has another address than in the configuration file, or is not in it.
+  /// Starts `member`, which is missing from the config file or has a different address there.
   public static Started join(ServerConfig config, Member member, Member seed, List<String> sets)
       throws IOException {
     List<String> words =
@@ -104,7 +104,8 @@ public final class BackgroundProcess {
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());
     }
-    // Before the log is opened: an old directory is renamed with it.
+    // This must happen before the log is opened, because the log is in the directory that is
+    // renamed.
     NewDirectories.install(config.directory(id), Instant.now());
     Path directory = OwnerOnly.createDirectories(config.directory(id));
     Path log = directory.resolve("server.log");
@@ -146,7 +147,8 @@ public final class BackgroundProcess {
         .findFirst();
   }
 
-  /// Stops those of `members` that run on this machine, whether `up` or systemd has started them.
+  /// Stops those of `members` that run on this machine, whether they were started by `up` or by
+  /// systemd.
   public static void stop(ServerConfig config, List<Member> members, Consumer<String> say)
       throws IOException, InterruptedException, ExecutionException {
     Map<ServerId, ProcessHandle> running = new TreeMap<>();
@@ -162,7 +164,7 @@ public final class BackgroundProcess {
     stop(config, running, say);
   }
 
-  /// Stops all `running` servers at once. Returns whether none had to be killed.
+  /// Stops all `running` servers concurrently. Returns true if none had to be killed.
   public static boolean stop(
       ServerConfig config, Map<ServerId, ProcessHandle> running, Consumer<String> say)
       throws IOException, InterruptedException, ExecutionException {

@@ -34,30 +34,30 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The STATUS replies of the servers that answered.
+/// The STATUS responses of the reachable servers.
 ///
-/// @param answers in the order of the members that were asked
-/// @param strangers servers that run with another secret than the configuration file has, or
-///   another version
-/// @param outdated servers that know only a secret that is being replaced
-/// @param key the fingerprint of the cluster's key; empty if its connections are not encrypted
+/// @param responses in the order of the members that were queried
+/// @param mismatched servers whose secret differs from the one in the config file, or that run an
+///   incompatible version
+/// @param outdated servers that know only the old secret during a secret rotation
+/// @param key the fingerprint of the cluster's key, or empty if connections are not encrypted
 public record ClusterStatus(
     List<Answer> answers, Set<ServerId> strangers, Set<ServerId> outdated, Optional<String> key) {
-  /// The STATUS reply of one server.
+  /// The STATUS response of one server.
   ///
   /// @param json the payload as received
   public record Answer(Member member, OkPayload.Status status, String json) {
-    /// The server's row about itself, if there is one.
+    /// Returns this server's row about itself, if there is one.
     public Optional<ServerStatus> own() {
       return row(member);
     }
 
-    /// The server's row about another server.
+    /// Returns this server's row about another server.
     public Optional<ServerStatus> row(Member about) {
       return status.row(about.id());
     }
 
-    /// The cluster's members and their addresses, as known to this server.
+    /// Returns the cluster's members and their addresses, as known to this server.
     public List<Member> members() {
       return status.servers().stream().map(ServerStatus::member).toList();
     }
@@ -73,7 +73,7 @@ public record ClusterStatus(
 
   private static final int FAR_TIMES = 3;
 
-  /// The part of the time for an answer (1/n) in which a silent server is asked without TLS.
+  /// A server that timed out is retried without TLS, with the timeout divided by this number.
   private static final int PLAIN_FRACTION = 5;
 
   public ClusterStatus {
@@ -94,9 +94,9 @@ public record ClusterStatus(
         access.trust().clusterKey());
   }
 
-  /// How servers are reached.
+  /// How to connect to servers.
   ///
-  /// @param mayBePlain asks servers that do not know TLS without it
+  /// @param mayBePlain whether to fall back to plaintext for servers that do not support TLS
   /// @param dialed see `ServerConfig.dialed`
   private record Access(ServerTrust trust, boolean mayBePlain, UnaryOperator<Member> dialed) {
     HostPort address(Member member) {
@@ -105,16 +105,17 @@ public record ClusterStatus(
     }
   }
 
-  /// What else was learned of the servers that were asked. For any number of threads.
+  /// What was learned from failed queries. Thread-safe.
   private static final class Silence {
-    /// Whether a machine answered that no server runs there.
+    /// Whether a connection was refused, which shows that a machine is reachable but runs no
+    /// server.
     private volatile boolean isRefused;
 
     private final Set<ServerId> strangers = ConcurrentHashMap.newKeySet();
   }
 
-  /// Asks all members in parallel. Servers that do not answer within `timeout` are missing from the
-  /// result.
+  /// Queries all members in parallel. Servers that do not respond within `timeout` are missing from
+  /// the result.
   public static ClusterStatus ask(List<Member> members, Duration timeout)
       throws InterruptedException {
     List<String> addresses =
@@ -125,7 +126,7 @@ public record ClusterStatus(
     return ask(members, access, timeout, new Silence());
   }
 
-  /// Asks all members in parallel, and authenticates them by the secret of `config`.
+  /// Queries all members in parallel, and authenticates them with the secret of `config`.
   public static ClusterStatus ask(ServerConfig config, List<Member> members, Duration timeout)
       throws InterruptedException {
     Access access = new Access(OperatorClient.trust(config), false, config::dialed);
@@ -150,20 +151,20 @@ public record ClusterStatus(
     return of(answers, members, access, silence);
   }
 
-  /// Asks the cluster with the usual timeout.
+  /// Queries the cluster with the default timeout.
   public static ClusterStatus askCluster(ServerConfig config) throws InterruptedException {
     return askCluster(config, ANSWER_MAX);
   }
 
-  /// Asks the servers of the configuration file, and then members that the cluster has at other
-  /// addresses: the file may lack servers that have joined or moved. If no machine says anything
-  /// within `timeout`, asks again with more patience, since the servers may be far away.
+  /// Queries the servers in the config file, and then any members that the cluster reports at other
+  /// addresses: the file may lack servers that have joined or moved. If nothing responds within
+  /// `timeout`, retries with a longer timeout, because the servers may be far away.
   public static ClusterStatus askCluster(ServerConfig config, Duration timeout)
       throws InterruptedException {
     return askCluster(config, config.servers(), timeout);
   }
 
-  /// Asks `members`, and then members that the cluster has at other addresses.
+  /// Queries `members`, and then any members that the cluster reports at other addresses.
   static ClusterStatus askCluster(ServerConfig config, List<Member> members, Duration timeout)
       throws InterruptedException {
     Access access =
@@ -171,7 +172,7 @@ public record ClusterStatus(
             OperatorClient.trust(config), config.encryption().plainClients(), config::dialed);
     Silence silence = new Silence();
     ClusterStatus first = ask(members, access, timeout, silence);
-    // If nobody is near, either all are down or they are far away.
+    // No reaction at all means that the servers are either unreachable or far away.
     ClusterStatus status =
         first.answers().isEmpty() && !silence.isRefused && silence.strangers.isEmpty()
             ? ask(members, access, timeout.multipliedBy(FAR_TIMES), silence)
@@ -214,8 +215,8 @@ public record ClusterStatus(
         // Nothing listens there, or it is not a Holdfast server.
         return Optional.empty();
       }
-      // A server without a configured secret takes a TLS handshake for a line. It is on this
-      // machine, so it answers soon unless it is paused.
+      // A server without a configured secret mistakes a TLS handshake for a request line. Such a
+      // server is on this machine, so it responds quickly unless it is paused.
       Duration patience =
           e instanceof SocketTimeoutException ? timeout.dividedBy(PLAIN_FRACTION) : timeout;
       Access unencrypted = new Access(ServerTrust.unencrypted(), false, access.dialed());
@@ -227,21 +228,21 @@ public record ClusterStatus(
     }
   }
 
-  /// Returns the primary's answer. If several servers report to be primary, the one in the highest
-  /// term is current.
+  /// Returns the primary's response. If several servers claim to be primary, the one with the
+  /// highest term wins.
   public Optional<Answer> primary() {
     return answers.stream()
         .filter(Answer::isPrimary)
         .max(Comparator.comparingLong(answer -> answer.status().term()));
   }
 
-  /// Returns the most reliable answer: the primary's, otherwise the one in the highest term.
+  /// Returns the most reliable response: the primary's, or else the one with the highest term.
   public Optional<Answer> view() {
     return primary()
         .or(() -> answers.stream().max(Comparator.comparingLong(answer -> answer.status().term())));
   }
 
-  /// Returns the answer of `member`.
+  /// Returns the response of `member`.
   public Optional<Answer> of(Member member) {
     return answers.stream().filter(a -> a.member().id().equals(member.id())).findFirst();
   }

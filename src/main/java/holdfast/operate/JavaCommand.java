@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The command line that starts this program again with the same java, JVM flags and jar. So the
-/// launcher (src/main/launcher) is the only place that defines a server's JVM flags.
+/// Builds the command line that starts this program again with the same Java binary, JVM flags and
+/// jar. The launcher (src/main/launcher) is thus the only place that defines a server's JVM flags.
 public final class JavaCommand {
   /// Flags that cannot be used by two JVMs, such as debugger ports.
   private static final List<String> NOT_INHERITED =
@@ -35,7 +35,7 @@ public final class JavaCommand {
     if (Files.isRegularFile(own)) {
       command.addAll(List.of("-jar", own.toString()));
     } else {
-      // Compiled classes in a folder, when started by tests.
+      // Tests run from a directory of compiled classes.
       command.addAll(List.of("-cp", System.getProperty("java.class.path"), "holdfast.Holdfast"));
     }
     command.addAll(arguments);

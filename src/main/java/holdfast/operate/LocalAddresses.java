@@ -18,9 +18,9 @@ public final class LocalAddresses {
     return config.servers().stream().filter(config::isLocal).toList();
   }
 
-  /// Returns the servers `ids` of `config`, or all if `ids` is empty, that run on this machine.
+  /// Returns those of the servers `ids` that run on this machine. An empty `ids` means all servers.
   ///
-  /// @throws ConfigException if there are none, or if an id is not in the file
+  /// @throws ConfigException if there are none, or if an ID is not in the config file
   public static List<Member> here(ServerConfig config, List<ServerId> ids) throws ConfigException {
     List<Member> wanted = wanted(config, ids);
     List<Member> here = wanted.stream().filter(config::isLocal).toList();

@@ -13,14 +13,14 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /// Limits the size of a background server's log: a full `server.log` is copied to `server.log.1`
-/// and emptied. It is emptied in place because the JVM also writes to it, through a descriptor in
-/// append mode.
+/// and truncated. It is truncated in place because the JVM also writes to it, through a descriptor
+/// in append mode.
 public final class LogFile extends OutputStream {
-  /// Maximum size of the log, bytes.
+  /// Maximum size of the log in bytes.
   static final long BYTES_MAX = 64L << 20;
 
-  /// Maximum text kept while the disk takes none, bytes. It begins with the reason, such as a full
-  /// disk; what comes later is dropped.
+  /// Maximum number of bytes buffered while writes fail. The oldest output is kept, because it
+  /// names the cause, such as a full disk. Later output is dropped.
   static final int KEPT_BYTES_MAX = 64 << 10;
 
   private static final String PROPERTY = "holdfast.log.file";

@@ -17,9 +17,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Creates a new cluster from a copied state in the data directories of this machine's servers.
-/// Servers of the original cluster can never join it. `NewDirectories` says what an interruption
-/// leaves.
+/// Creates a new cluster from a copy of a database, in the data directories of this machine's
+/// servers. Servers of the original cluster can never join it. See `NewDirectories` for what
+/// happens after an interruption.
 public final class NewCluster {
   private final ServerConfig config;
   private final List<Member> here;
@@ -31,10 +31,9 @@ public final class NewCluster {
 
   /// The created cluster.
   ///
-  /// @param clusterId id of the new cluster
-  /// @param seeded servers whose directories contain the state
-  /// @param elsewhere servers on other machines, which start empty and receive a snapshot
-  /// @param putAside renamed directories that were in the way
+  /// @param seeded the servers whose directories contain the state
+  /// @param elsewhere the servers on other machines, which start empty and receive a snapshot
+  /// @param renamed the new paths of the old data directories
   public record Made(
       String clusterId, List<Member> seeded, List<Member> elsewhere, List<Path> putAside) {
     public Made {
@@ -46,15 +45,15 @@ public final class NewCluster {
 
   /// Provides the state of the new cluster.
   public interface State {
-    /// Creates the state's file below `work`, a folder for temporary files.
+    /// Creates the state file in the temporary directory `work`.
     StateFile create(Path work) throws IOException, InterruptedException, StoreException;
   }
 
-  /// Selects the servers of `config` on this machine. None of them may be running. Completes an
-  /// earlier call that was interrupted after its decision.
+  /// Selects the servers of `config` on this machine, none of which may be running. Completes an
+  /// earlier restore that was interrupted after its commit point.
   ///
-  /// @throws ConfigException if there are none
-  /// @throws StoreException if one is running
+  /// @throws ConfigException if no server runs on this machine
+  /// @throws StoreException if a server is running
   public static NewCluster here(ServerConfig config)
       throws ConfigException, IOException, StoreException {
     NewCluster cluster = new NewCluster(config, LocalAddresses.here(config, List.of()));
@@ -69,7 +68,7 @@ public final class NewCluster {
     }
   }
 
-  /// Creates databases with the state, and then puts them in the place of existing ones.
+  /// Creates new databases from `state`, and then replaces the existing ones with them.
   public Made begin(State state, Instant now)
       throws IOException, InterruptedException, StoreException {
     NewDirectories directories = NewDirectories.begin(config.dataDir());
@@ -80,7 +79,8 @@ public final class NewCluster {
       for (Member member : here) {
         directories.add(config.directory(member.id()), stateFile, cluster);
       }
-      // Copying takes minutes, and so may an answer of the operator: one may have been started.
+      // Check again: a server may have been started during the copy or the confirmation prompt,
+      // which can take minutes.
       checkAtRest();
       directories.commit();
     } finally {

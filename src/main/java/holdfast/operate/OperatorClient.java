@@ -27,21 +27,22 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/// Sends an operator's requests to a server, and to the next one if that fails. So they have the
-/// same effect however often they are sent: changes of members do nothing the second time, others
-/// have a request_id. For one thread.
+/// Sends an operator's requests to a server, and retries on the next server after a failure.
+/// Requests must therefore be idempotent: membership changes do nothing the second time, and other
+/// requests carry a `request_id`. Not thread-safe.
 public final class OperatorClient implements Closeable {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
   private static final Duration PROOF_MAX = Duration.ofSeconds(5);
 
-  /// The timeout of a second STATUS request if no server answered the first: on a busy machine a
-  /// TLS handshake takes seconds. A stopped server refuses the connection at once.
+  /// Timeout for a second STATUS request if no server responded to the first. On a busy machine, a
+  /// TLS handshake takes seconds. A stopped server causes no delay, because its port refuses the
+  /// connection.
   private static final Duration BUSY_STATUS_MAX = Duration.ofSeconds(8);
 
   /// Longer than a server waits for the result.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
 
-  /// How long a request is repeated: longer than a failover takes.
+  /// How long a request is retried. Longer than a failover takes.
   private static final Duration REPEAT_MAX = Duration.ofSeconds(20);
 
   private static final Duration REPEAT_EVERY = Duration.ofMillis(200);
@@ -49,19 +50,19 @@ public final class OperatorClient implements Closeable {
   private final ServerConfig config;
   private final Consumer<String> notice;
 
-  /// The servers to ask next.
+  /// The servers to try next.
   private final Deque<Member> servers = new ArrayDeque<>();
 
   private Optional<DirectClient> link = Optional.empty();
 
-  /// @param notice is told why a request is repeated
+  /// @param retryListener receives the reason for each retry
   public OperatorClient(ServerConfig config, Consumer<String> notice) {
     this.config = config;
     this.notice = notice;
   }
 
-  /// Trusts the key derived from the configured secret and the salt that a server shows. Without a
-  /// secret, all servers are on this machine and do not encrypt.
+  /// Returns a trust policy for the key derived from the configured secret and the salt that the
+  /// server presents. Without a secret, all servers are on this machine and do not encrypt.
   public static ServerTrust trust(ServerConfig config) {
     return config
         .secret()
@@ -69,7 +70,7 @@ public final class OperatorClient implements Closeable {
         .orElseGet(ServerTrust::unencrypted);
   }
 
-  /// Trusts the servers that have this secret.
+  /// Returns a trust policy for servers that have this secret.
   public static ServerTrust trust(String clusterName, ClusterSecret secret) {
     return ServerTrust.derived(salt ->
         secret.valid().stream()
@@ -83,7 +84,7 @@ public final class OperatorClient implements Closeable {
   /// Connects to one server and authenticates with the operator key.
   ///
   /// @throws ConfigException if the key cannot be read on this machine
-  /// @throws ChatException.Refused if the server refuses the key
+  /// @throws ChatException.Refused if the server rejects the key
   public static DirectClient connect(ServerConfig config, Member member)
       throws ConfigException, IOException {
     ClusterSecret secret = LocalSecret.forCommand(config);
@@ -99,7 +100,8 @@ public final class OperatorClient implements Closeable {
     }
   }
 
-  /// @param secrets if there are two, some servers know only one of them
+  /// Authenticates with each of `secrets` in turn. During a secret rotation there are two, and some
+  /// servers know only one.
   private static void prove(DirectClient link, List<ClusterSecret> secrets, ServerId server)
       throws IOException {
     OkPayload.AdminChallenge challenge =
@@ -122,23 +124,24 @@ public final class OperatorClient implements Closeable {
     }
   }
 
-  /// Returns the reason of a refusal, for an operator.
+  /// Returns the reason for a rejection, worded for an operator.
   public static String reason(ChatException.Rejected refusal) {
-    // A server of an older version knows nothing of the request, not even why it is refused.
+    // An older server does not know the request type, so its message is not helpful.
     return refusal.code() == ErrorCode.UNKNOWN_TYPE
         ? "a server runs an older version; upgrade all servers first (`status` shows their versions)"
         : refusal.getMessage();
   }
 
-  /// The header of a request about people.
+  /// Returns a header with a new request ID, which makes an account management request safe to
+  /// retry.
   public static RequestHeader repeatable() {
     return RequestHeader.of("admin-" + UUID.randomUUID());
   }
 
-  /// Sends a request until a server answers it.
+  /// Sends a request, retrying until a server responds.
   ///
-  /// @throws ChatException.Refused if it is refused
-  /// @throws IOException if no server answers, or the result is unknown
+  /// @throws ChatException.Refused if the request is rejected
+  /// @throws IOException if no server responds, or the outcome is unknown
   public <T extends OkPayload> T ask(ClientRequest request, Class<T> type)
       throws ConfigException, IOException, InterruptedException {
     long deadline = System.nanoTime() + REPEAT_MAX.toNanos();
@@ -167,21 +170,21 @@ public final class OperatorClient implements Closeable {
       close();
       if (servers.isEmpty() && System.nanoTime() - deadline >= 0) {
         throw new IOException(
-            "%s: %s. See `status`, start the servers it names, and repeat the command"
+            "%s: %s. See `status`, start the servers that are down, and run the command again"
                 .formatted(
                     isUnknown ? "no result, the change may or may not take effect" : "not done",
                     why));
       }
       if (!why.equals(said)) {
-        notice.accept("%s; trying for %d s".formatted(why, REPEAT_MAX.toSeconds()));
+        notice.accept("%s; retrying for up to %d s".formatted(why, REPEAT_MAX.toSeconds()));
         said = why;
       }
       Thread.sleep(REPEAT_EVERY);
     }
   }
 
-  /// Takes the servers that answer: the primary first, because it has a quorum, and `leaving` last,
-  /// because it may end before it knows the result.
+  /// Queues the reachable servers. The primary comes first, because it has a quorum. `leaving`
+  /// comes last, because it may exit before it learns the outcome.
   private void find(Optional<ServerId> leaving) throws InterruptedException, IOException {
     ClusterStatus status = ClusterStatus.askCluster(config);
     if (status.answers().isEmpty()) {
@@ -195,7 +198,7 @@ public final class OperatorClient implements Closeable {
         .forEach(answer -> servers.add(answer.member()));
     if (servers.isEmpty()) {
       throw new IOException(
-          "no server answers: start the servers, or repair the network to them; see `status`");
+          "no server answers: start the servers, or check the network connection to them; see `status`");
     }
   }
 
@@ -207,8 +210,9 @@ public final class OperatorClient implements Closeable {
     };
   }
 
-  /// Whether the request may succeed later or on another server. Changes of members that time out
-  /// say what they wait for.
+  /// Returns true if the request may succeed later or on another server. A server administration
+  /// request that timed out is not retried, because its error tells the operator what it is waiting
+  /// for.
   private static boolean mayRepeat(ClientRequest request, ErrorCode code) {
     return code.retry() && !(request instanceof ServerAdmin && code == ErrorCode.TIMEOUT);
   }

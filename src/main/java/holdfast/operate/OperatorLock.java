@@ -31,7 +31,7 @@ public final class OperatorLock implements Closeable {
     FileOwner.inherit(file);
     if (isTaken(channel)) {
       channel.close();
-      throw new IOException("another command is using " + dataDir + ": wait for its end");
+      throw new IOException("another command is using " + dataDir + ": wait for it to finish");
     }
     return new OperatorLock(channel);
   }

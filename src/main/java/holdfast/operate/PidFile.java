@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The process id of a background server, in `server-N/pid`, written by `up` and `supervise`.
-/// Operating systems reuse process ids, so the process is also checked to be this server. Start
-/// times are not compared, because the clock may be changed while servers run.
+/// The process ID of a background server, stored in `server-N/pid` by `up` and `supervise`.
+///
+/// Operating systems reuse process IDs, so this class also verifies that the process is this
+/// server. It does not compare start times, because the clock may be changed while servers run.
 public final class PidFile {
   private final ServerConfig config;
   private final ServerId id;
@@ -50,8 +51,8 @@ public final class PidFile {
     Files.deleteIfExists(path);
   }
 
-  /// Returns the recorded process if it is running and is this server. Only such a process may be
-  /// ended.
+  /// Returns the recorded process if it is alive and is this server. No other process may be
+  /// signalled.
   public Optional<ProcessHandle> running() throws IOException {
     OptionalLong pid = recorded();
     if (pid.isEmpty()) {

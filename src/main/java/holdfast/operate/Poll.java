@@ -3,7 +3,7 @@ package holdfast.operate;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Polls other processes until a condition holds. They cannot notify this one.
+/// Polls until a condition holds. Used to wait for other processes, which cannot notify this one.
 public final class Poll {
   /// Time between two polls of servers on this machine.
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -20,8 +20,8 @@ public final class Poll {
     Optional<T> look() throws E, InterruptedException;
   }
 
-  /// Polls until `look` returns a result. Returns empty after `patience`. Polls at least once, and
-  /// a last time when `patience` has passed.
+  /// Polls until `probe` returns a result, or returns empty after `timeout`. Always polls once more
+  /// after the deadline.
   public static <T, E extends Exception> Optional<T> until(Duration patience, Look<T, E> look)
       throws E, InterruptedException {
     long deadline = System.nanoTime() + patience.toNanos();

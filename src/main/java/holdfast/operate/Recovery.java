@@ -20,12 +20,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Analyses the surviving data directories of a cluster that lost its quorum: which one is the most
-/// advanced, and which writes may be missing from it (docs/DESIGN.md, Members).
+/// up to date, and which writes it may lack (docs/DESIGN.md, Members).
 ///
 /// @param survivors the given directories
-/// @param chosen the directory whose log ends last, by term and index. It contains every write
-///   acknowledged by a majority that includes a surviving voter
-/// @param votersMissing voters of the last membership without a directory here
+/// @param chosen the directory with the highest last log position. It contains every write
+///   acknowledged by a majority that includes a surviving voter.
+/// @param votersMissing the voters of the last membership whose directories were not given
 public record Recovery(
     List<OfflineDirectory> survivors, OfflineDirectory chosen, List<Member> votersMissing) {
   public Recovery {
@@ -35,8 +35,9 @@ public record Recovery(
 
   /// Reads the directories, which must belong to stopped servers of one cluster.
   ///
-  /// @throws StoreException if a directory cannot be used
-  /// @throws ConfigException if the directories do not belong together
+  /// @throws StoreException if a directory is unusable
+  /// @throws ConfigException if the directories belong to different clusters, or two belong to the
+  ///   same server
   public static Recovery look(List<Path> directories)
       throws ConfigException, IOException, StoreException {
     List<OfflineDirectory> survivors = new ArrayList<>();
@@ -46,7 +47,7 @@ public record Recovery(
       survivors.add(survivor);
       if (!survivor.clusterId().equals(survivors.getFirst().clusterId())) {
         throw new ConfigException(
-            "%s belongs to cluster %s, but %s to cluster %s: give directories of one cluster"
+            "%s belongs to cluster %s, but %s to cluster %s: all directories must belong to the same cluster"
                 .formatted(
                     directory,
                     survivor.clusterId(),
@@ -55,7 +56,7 @@ public record Recovery(
       }
       if (!keys.add(survivor.memberKey())) {
         throw new ConfigException(
-            directory + " is a copy of another given directory: give each server once");
+            directory + " is a copy of another given directory: specify each server only once");
       }
     }
     OfflineDirectory chosen =
@@ -82,8 +83,9 @@ public record Recovery(
     return membership.voters().size() - votersMissing.size() >= membership.quorum();
   }
 
-  /// Returns true if acknowledged writes may be missing from all survivors: the voters that are
-  /// missing or in doubt include a majority, or a server that continued alone.
+  /// Returns true if all survivors may lack some acknowledged writes. That is the case if the
+  /// voters that are missing or have a corrupt last log record form a majority, or if one of them
+  /// may have continued alone.
   ///
   /// @param survives whether a server may continue alone (`survivor.takeover`)
   public boolean mayHaveLost(boolean survives) {
@@ -93,7 +95,7 @@ public record Recovery(
         >= enough;
   }
 
-  /// Returns the number of log entries that are kept without knowing whether they were
+  /// Returns the number of log entries that are kept although they may never have been
   /// acknowledged.
   public long unconfirmed() {
     LogPosition last = chosen.last();
@@ -101,7 +103,7 @@ public record Recovery(
   }
 
   /// Creates a new cluster from the chosen directory, with its whole log applied. The given
-  /// directories are not changed, except that those at the place of new ones are renamed.
+  /// directories are not modified, but are renamed if a new directory needs their path.
   public NewCluster.Made begin(ServerConfig config, NewCluster cluster, Instant now)
       throws IOException, InterruptedException, StoreException {
     return cluster.begin(

@@ -10,31 +10,31 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Which server may stop next, so that the cluster goes on without it.
+/// Decides which server can be stopped next without interrupting the cluster.
 public final class RestartOrder {
   /// A cluster with at most this many voters accepts no writes while one of them restarts.
   private static final int ALONE_MAX = 2;
 
-  /// A server that lacks more than this is not in sync.
+  /// A server that lags by more than this is not in sync.
   private static final long LAG_MS_MAX = 1_000;
 
   private RestartOrder() {}
 
-  /// Returns one of `left` that may stop now: at first those that the cluster does without already,
-  /// the primary last.
+  /// Returns a server from `remaining` that can be stopped now. Servers that the cluster does not
+  /// currently depend on come first, and the primary comes last.
   ///
-  /// @param configured the servers of the configuration file
+  /// @param configured the servers in the config file
   public static Optional<Member> next(
       List<Member> left, List<Member> configured, ClusterStatus status) {
     if (configured.size() == 1 && status.answers().isEmpty()) {
-      // Nobody else can be asked, and this one may still be at another address.
+      // There is no other server to query, and this one may still be listening at its old address.
       return Optional.of(left.getFirst());
     }
     Optional<Member> spare = left.stream().filter(member -> isSpare(member, status)).findFirst();
     return spare.or(() -> status.primary().flatMap(primary -> inSync(left, primary)));
   }
 
-  /// Whether the cluster does without `member` already, or stands still because of it.
+  /// Returns true if the cluster already works without `member`, or has no primary because of it.
   private static boolean isSpare(Member member, ClusterStatus status) {
     if (status.primary().isEmpty()) {
       return status.answers().stream()
@@ -51,9 +51,10 @@ public final class RestartOrder {
     return !isNeeded && others >= view.quorum();
   }
 
-  /// Why the next machine must wait after `restarted` was started; empty if it need not.
+  /// Returns why a rolling restart must still wait after `restarted` was started, or empty if it
+  /// can proceed.
   ///
-  /// @param committed log index that `restarted` must have applied
+  /// @param committed the log index that `restarted` must have applied
   public static Optional<String> unfinished(
       Member restarted, long committed, ClusterStatus status) {
     if (status.outdated().contains(restarted.id())) {
@@ -72,19 +73,19 @@ public final class RestartOrder {
     OkPayload.Status view = status.primary().get().status();
     Optional<ServerStatus> row = view.row(restarted.id()).filter(ServerStatus::voter);
     if (row.isEmpty()) {
-      return Optional.of("server %s has no vote".formatted(restarted.id()));
+      return Optional.of("server %s is not a voter".formatted(restarted.id()));
     }
     if (!isInSync(row.get()) || row.get().appliedIndex() < committed) {
-      return Optional.of("server %s is down or lacks data".formatted(restarted.id()));
+      return Optional.of("server %s is down or has not caught up".formatted(restarted.id()));
     }
     long voters = view.servers().stream().filter(ServerStatus::voter).count();
     return voters > ALONE_MAX && view.stopsTolerated() == 0
-        ? Optional.of("the cluster cannot lose another server: " + reason(status))
+        ? Optional.of("the cluster cannot tolerate another failure: " + reason(status))
         : Optional.empty();
   }
 
-  /// Servers that lose their links to each one that restarts with the secret in the file: they know
-  /// only the one that it replaces.
+  /// Returns the servers that know only the old secret while the config file has only the new one.
+  /// They would lose their link to every server that restarts.
   public static Set<ServerId> lockedOut(ClusterStatus status) {
     Set<ServerId> lockedOut = new TreeSet<>(status.outdated());
     lockedOut.retainAll(status.strangers());
@@ -110,7 +111,7 @@ public final class RestartOrder {
         : Optional.empty();
   }
 
-  /// What the next restart waits for.
+  /// Returns what the next restart is waiting for.
   public static String reason(ClusterStatus status) {
     if (status.answers().isEmpty()) {
       return "no server answers";
@@ -124,7 +125,7 @@ public final class RestartOrder {
             .map(ServerStatus::serverId)
             .collect(Collectors.joining(", "));
     return missing.isEmpty()
-        ? "not all servers know the latest members yet"
-        : "server %s is down or lacks data".formatted(missing);
+        ? "not all servers know the latest membership yet"
+        : "server %s is down or has not caught up".formatted(missing);
   }
 }

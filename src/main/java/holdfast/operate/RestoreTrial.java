@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Tries out a backup: a cluster of one server starts with it, in a temporary folder and on free
-/// ports of this machine, and checks its tables. Everything is deleted afterwards.
+/// Test-restores a backup: starts a single-server cluster from it, in a temporary directory and on
+/// free ports, and checks its tables. Everything is deleted afterwards.
 public final class RestoreTrial {
   private static final Duration PRIMARY_MAX = Duration.ofMinutes(1);
 
@@ -33,9 +33,10 @@ public final class RestoreTrial {
 
   private RestoreTrial() {}
 
-  /// Tries `backup`, in a folder below `place`, which needs as much room as the backup takes.
+  /// Restores and checks `backup` in a temporary directory under `parent`, which needs as much free
+  /// space as the backup occupies.
   ///
-  /// @throws StartException if no server starts with it
+  /// @throws StartException if the server cannot start from the backup
   public static OkPayload.Checked run(StateFile backup, Path place)
       throws ConfigException, IOException, InterruptedException, StartException, StoreException {
     Path folder = Files.createTempDirectory(place, "restore-trial-");

@@ -23,33 +23,34 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Says why servers do not answer: those with another secret or version, and those of this machine.
-/// A server opens its client port when its data is ready, which takes minutes after a restore.
+/// Diagnoses why servers are unreachable. It can do so for servers with a different secret or
+/// version, and for servers on this machine. A running server may be unreachable for minutes after
+/// a restore, because it opens its client port only when its data is ready.
 public final class SilentServers {
-  /// After an error that ends a server come two lines about its end, and some about its links.
+  /// Number of final log lines searched for a fatal error. Two shutdown lines follow the error;
+  /// lines about peer links are not counted.
   private static final int LAST_LINES = 3;
 
-  /// Lines of systemd's journal in which the error is looked for: it may have a stack trace.
+  /// Number of systemd journal lines to read. A stack trace may follow the error.
   private static final int JOURNAL_LINES = 100;
 
-  /// A line that is not part of a stack trace.
+  /// Matches a log line that is not part of a stack trace.
   private static final Pattern LINE =
       Pattern.compile("\\S+Z [A-Z]+ +\\[.*|holdfast: .*|Terminating .*");
 
-  /// The sentence that ends a server: at its start, of a thread that it needs, or of Java itself.
+  /// Matches the message of a fatal error: during startup, in a vital thread, or in the JVM itself.
   private static final Pattern FATAL =
       Pattern.compile(
           "(?:\\S+ ERROR \\[[^\\]]*] (?:ProcessEnd|Server): |holdfast: |(?=Terminating ))(.*)");
 
   private SilentServers() {}
 
-  /// Why servers do not answer.
+  /// Why some servers are unreachable.
   ///
-  /// @param runs whether their processes run
+  /// @param runs whether their processes are running
   public record Cause(Collection<ServerId> servers, boolean runs, String sentence) {}
 
-  /// Returns the causes that are known for servers of `members`: of those with another secret or
-  /// version, and of those on this machine.
+  /// Returns the known reasons why servers among `members` are unreachable.
   public static List<Cause> causes(
       ServerConfig config, List<Member> members, ClusterStatus status) {
     List<Cause> causes = new ArrayList<>(strangers(config, status));
@@ -61,7 +62,7 @@ public final class SilentServers {
       Optional<LockHolder> process = process(config, member);
       if (process.isPresent()) {
         String guess =
-            "runs (%s) and does not answer at %s yet: it prepares its data, or waits for its disk%s"
+            "is running (%s) but does not answer at %s yet: it is preparing its data or waiting for its disk%s"
                 .formatted(
                     process.get(),
                     new HostPort(member.host(), member.clientPort()),
@@ -78,13 +79,13 @@ public final class SilentServers {
                     new Cause(
                         List.of(member.id()),
                         false,
-                        "server %s ended by itself: %s".formatted(member.id(), text))));
+                        "server %s exited: %s".formatted(member.id(), text))));
       }
     }
     return causes;
   }
 
-  /// Why the others have no link to a server that runs, if they know.
+  /// Returns why the other servers cannot connect to a running server, if they know.
   private static Optional<String> known(Member member, ClusterStatus status) {
     return status
         .view()
@@ -93,24 +94,24 @@ public final class SilentServers {
         .filter(why -> why.startsWith(ServerStatus.RUNS));
   }
 
-  /// The process of a server of this machine; empty if there is none.
+  /// Returns the process of a server on this machine, or empty if there is none.
   private static Optional<LockHolder> process(ServerConfig config, Member member) {
     try {
       Optional<LockHolder> user = LockHolder.of(config.directory(member.id()));
-      // One that has just begun does not use the directory yet.
+      // A process that has just started has not locked the directory yet.
       return user.isPresent()
           ? user
           : PidFile.of(config, member.id())
               .running()
               .map(begun -> new LockHolder(OptionalLong.of(begun.pid())));
     } catch (IOException e) {
-      // Another user's server.
+      // The server belongs to another user.
       return Optional.empty();
     }
   }
 
-  /// Servers that show a key of another secret. Those of another version derive another key from
-  /// the same secret.
+  /// Explains the servers that present an unexpected key. Either their secret differs, or they run
+  /// a version that derives a different key from the same secret.
   private static List<Cause> strangers(ServerConfig config, ClusterStatus status) {
     Map<String, Collection<ServerId>> causes = new LinkedHashMap<>();
     for (ServerId id : new TreeSet<>(status.strangers())) {
@@ -119,7 +120,7 @@ public final class SilentServers {
               .filter(member -> member.id().equals(id))
               .findFirst()
               .flatMap(member -> JoinClient.difference(config, config.dialed(member)))
-              .map(different -> "runs, but " + different)
+              .map(different -> "is running, but " + different)
               .orElseGet(() -> otherSecret(config, status, id));
       causes.computeIfAbsent(why, _ -> new TreeSet<>()).add(id);
     }
@@ -132,14 +133,16 @@ public final class SilentServers {
   private static String otherSecret(ServerConfig config, ClusterStatus status, ServerId id) {
     String advice =
         status.outdated().contains(id)
-            ? "it knows only the old one. Copy the new one there and restart it; until then keep the line `old:` here"
+            ? "it knows only the old secret. Copy the new secret there and restart it; until then, keep the `old:` line here"
             : status.answers().isEmpty()
-                ? "correct cluster.secret (or cluster.name) in the file, or end them with `down` before you start them with a new one"
-                : "if its own file is right now, restart it";
-    return "runs, but with another secret than %s has: %s".formatted(config.file(), advice);
+                ? "correct cluster.secret (or cluster.name) in the config file, or stop the servers with `down` before starting them with a new secret"
+                : "restart it once its own config file is correct";
+    return "is running, but its secret differs from the one for %s: %s"
+        .formatted(config.file(), advice);
   }
 
-  /// Says which servers know only a secret that is being replaced; empty if there are none.
+  /// Returns a message that lists the servers that know only the old secret, or empty if there are
+  /// none.
   public static Optional<String> withOldSecret(ClusterStatus status) {
     TreeSet<ServerId> servers = new TreeSet<>(status.outdated());
     servers.removeAll(status.strangers());
@@ -148,14 +151,14 @@ public final class SilentServers {
         : Optional.of(
             "only the old secret is known to "
                 + names(servers)
-                + ": copy the new one into the file that its own configuration names, and restart it. Until then keep the line `old:` everywhere");
+                + ": copy the new secret into the secret file there, and restart it. Until then, keep the `old:` line on all machines");
   }
 
   private static String names(Collection<ServerId> servers) {
     return "server " + servers.stream().map(ServerId::toString).collect(Collectors.joining(", "));
   }
 
-  /// The message of the error that ended a server, from its log or systemd's journal.
+  /// Returns the error that made a server exit, from its log or the systemd journal.
   private static Optional<String> lastError(ServerConfig config, Member member, Path log) {
     try {
       List<String> lines =

@@ -26,27 +26,26 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs servers of this machine: starts those that die again, and replaces those that stay dead.
-/// Servers that run already, started by `up` or an earlier supervisor, are watched.
+/// Supervises the servers on this machine: restarts those that crash, and optionally replaces those
+/// that stay down. Servers that are already running, started by `up` or an earlier supervisor, are
+/// adopted.
 public final class Supervisor {
   private static final Duration LOOK_EVERY = Duration.ofMillis(500);
 
-  /// The longest pause before a server starts again. The first one is 1 s, and each further failure
-  /// doubles it.
+  /// Maximum back-off before a restart. The back-off starts at 1 s and doubles with each failure.
   private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 
-  /// Run time after which the next failure counts as the first.
+  /// The back-off is reset once a server has run this long.
   private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
 
-  /// Exit statuses after which another start would fail the same way: the configuration is invalid,
-  /// or the cluster or the data directory refuses the server.
+  /// Exit statuses after which a restart would fail the same way: the configuration is invalid, the
+  /// cluster rejected the server, or its data directory is unusable.
   private static final Set<Integer> REFUSALS = Set.of(2, 4);
 
-  /// Number of log lines printed for a dead server.
+  /// Number of log lines printed for a server that failed.
   private static final int LINES_TOLD = 3;
 
-  /// Maximum number of server numbers tried for a replacement. One may belong to a server that has
-  /// left.
+  /// Maximum number of IDs tried for a replacement server. An ID may be taken by a former member.
   private static final int IDS_TRIED_MAX = 8;
 
   private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
@@ -58,30 +57,30 @@ public final class Supervisor {
   private final CountDownLatch ended = new CountDownLatch(1);
   private final List<Supervised> servers = new ArrayList<>();
 
-  /// Why no server runs yet, as logged.
+  /// The last logged reason why no server is running yet.
   private String reason = "";
 
   /// A server that is kept running.
   private static final class Supervised {
     private final Member member;
 
-    /// A member to join through, for a replacement, which is not in the configuration file.
+    /// The member through which a replacement server joins, because it is not in the config file.
     private final Optional<Member> seed;
 
     private Optional<ProcessHandle> process = Optional.empty();
 
-    /// Absent if the server already ran.
+    /// Empty if the server was already running when it was adopted.
     private Optional<BackgroundProcess.Started> started = Optional.empty();
 
-    /// When the process began, or may begin again.
+    /// When the process was started, or when it may be restarted.
     private long nanos = System.nanoTime();
 
-    /// Failures in a row.
+    /// Number of consecutive failures.
     private int failures;
 
     private boolean isRefused;
 
-    /// Since when the cluster misses the server; empty if it was up after its last failure.
+    /// Since when the server has been down, or empty if it came back after its last failure.
     private Optional<Long> deadNanos = Optional.empty();
 
     private Supervised(Member member, Optional<Member> seed) {
@@ -90,16 +89,17 @@ public final class Supervisor {
     }
   }
 
-  /// @param sets override settings of the file, as `--set` does
-  /// @param replaceAfter how long a server must be dead before it is replaced; empty: never
+  /// @param sets overrides of the config file, as with `--set`
+  /// @param replaceAfter how long a server must be down before it is replaced, or empty to never
+  ///   replace one
   public Supervisor(ServerConfig config, List<String> sets, Optional<Duration> replaceAfter) {
     this.config = config;
     this.sets = List.copyOf(sets);
     this.replaceAfter = replaceAfter;
   }
 
-  /// Keeps those of `members` that belong to this machine running, until all were shut down or
-  /// `stop` is called. Returns whether none was refused.
+  /// Keeps those of `members` that belong to this machine running, until all of them have been shut
+  /// down or `stop` is called. Returns true if none was rejected.
   public boolean run(List<Member> members)
       throws ExecutionException, IOException, InterruptedException {
     List<Member> sought = new ArrayList<>(members);
@@ -131,7 +131,7 @@ public final class Supervisor {
     }
   }
 
-  /// Shuts down all servers, and returns when they have ended.
+  /// Shuts down all servers, and waits until they have exited.
   public void stop() {
     stopping.countDown();
     try {
@@ -141,8 +141,8 @@ public final class Supervisor {
     }
   }
 
-  /// Takes those of `sought` whose address belongs to this machine. At boot, host names may not be
-  /// resolvable yet, and the network may be down.
+  /// Moves the servers whose address belongs to this machine from `pending` to `servers`. This is
+  /// retried, because at boot the network may be down and host names may not resolve yet.
   private void find(List<Member> sought) {
     List<Member> here = sought.stream().filter(config::isLocal).toList();
     here.forEach(member -> servers.add(new Supervised(member, Optional.empty())));
@@ -178,18 +178,19 @@ public final class Supervisor {
       server.process = Optional.of(started.process().toHandle());
     }
     server.nanos = System.nanoTime();
-    log.info("server {} runs: process {}", id, server.process.get().pid());
+    log.info("server {} is running: pid {}", id, server.process.get().pid());
   }
 
   private void onEnd(Supervised server) throws IOException {
     ServerId id = server.member.id();
     PidFile file = PidFile.of(config, id);
-    // The status of a process that another command started is unknown. `down` deletes the file.
+    // The exit status of an adopted process is unknown. A missing pid file means that `down`
+    // stopped it.
     int status =
         server.started.map(one -> one.process().exitValue()).orElseGet(() -> file.exists() ? 1 : 0);
     server.process = Optional.empty();
     if (status == 0) {
-      log.info("server {} was shut down, and is not started again", id);
+      log.info("server {} was shut down and will not be restarted", id);
       file.delete();
       servers.remove(server);
       return;
@@ -201,14 +202,14 @@ public final class Supervisor {
         id,
         status,
         server.isRefused
-            ? "it needs an operator"
-            : "it starts again in " + pause.toSeconds() + " s");
+            ? "it needs operator attention"
+            : "restarting in " + pause.toSeconds() + " s");
     if (server.started.isPresent()) {
       server.started.get().lastLines(LINES_TOLD).forEach(line -> log.warn("  {}", line));
     }
   }
 
-  /// Sets when a server that has failed may start again. Returns the pause until then.
+  /// Records a failure and schedules the restart. Returns the back-off.
   private static Duration fail(Supervised server, Duration ran) {
     server.failures = ran.compareTo(STABLE_AFTER) >= 0 ? 1 : server.failures + 1;
     Duration pause = pause(server.failures);
@@ -222,7 +223,7 @@ public final class Supervisor {
     return Duration.ofSeconds(Math.min(seconds, PAUSE_MAX.toSeconds()));
   }
 
-  /// Replaces servers that the cluster has missed for `after` since they failed.
+  /// Replaces servers that have been down for `after` since they failed.
   private void replaceDead(Duration after) throws InterruptedException {
     for (Supervised server : List.copyOf(servers)) {
       if (server.deadNanos.isEmpty()) {
@@ -232,7 +233,7 @@ public final class Supervisor {
       boolean isUp =
           primary.flatMap(view -> view.row(server.member)).filter(ServerStatus::up).isPresent();
       if (primary.isEmpty() || isUp) {
-        // Without a primary it is unknown whether the cluster misses the server.
+        // Without a primary, it is unknown whether the server is down, so its timer restarts.
         server.deadNanos =
             isUp && !server.isRefused ? Optional.empty() : Optional.of(System.nanoTime());
       } else if (System.nanoTime() - server.deadNanos.get() >= after.toNanos()) {
@@ -242,7 +243,7 @@ public final class Supervisor {
     }
   }
 
-  /// Gives the server's address to a new one with an unused number.
+  /// Replaces `dead` with a new server that has the same address and an unused ID.
   private void replace(Supervised dead, ClusterStatus.Answer primary) throws InterruptedException {
     Member old = dead.member;
     int highest =
@@ -265,7 +266,7 @@ public final class Supervisor {
         client.ask(
             new ServerAdmin.ReplaceServer(RequestHeader.PLAIN, change), OkPayload.Empty.class);
         log.warn(
-            "server {} is dead and was replaced by server {}. Its data directory is kept. Write server.{}={} in place of its line into {}, on all machines{}",
+            "server {} stayed down and was replaced by server {}. Its data directory is kept. Replace its line with server.{}={} in {} on all machines{}",
             old.id(),
             id,
             id,
@@ -279,6 +280,6 @@ public final class Supervisor {
         why = e.getMessage();
       }
     }
-    log.warn("server {} is dead, and replacing it failed: {}", old.id(), why);
+    log.warn("server {} is down, and replacing it failed: {}", old.id(), why);
   }
 }

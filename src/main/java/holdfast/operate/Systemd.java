@@ -15,12 +15,13 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Servers that systemd runs, as the package installs them.
+/// Integration with the systemd units that the package installs.
 public final class Systemd {
-  /// The package's configuration.
+  /// The package's configuration directory.
   private static final Path PACKAGED = Path.of("/etc/holdfast");
 
-  /// A server that has no primary by now waits for others, which may start after it.
+  /// Readiness is reported after this long even without a primary, because the other servers may
+  /// start later.
   private static final Duration SERVING_MAX = Duration.ofSeconds(20);
 
   private static final Duration POLL = Duration.ofMillis(50);
@@ -29,13 +30,13 @@ public final class Systemd {
 
   private Systemd() {}
 
-  /// Whether the package's unit runs the servers of `config`.
+  /// Returns true if the package's systemd unit runs the servers of `config`.
   public static boolean runs(Path config) {
     return config.toAbsolutePath().startsWith(PACKAGED)
         && Files.isDirectory(Path.of("/run/systemd/system"));
   }
 
-  /// The command, in backquotes, that starts these servers of this machine.
+  /// Returns the command, in backquotes, that starts these servers on this machine.
   public static String toStart(ServerConfig config, List<ServerId> servers) {
     return runs(config.file())
         ? "`sudo systemctl start %s`"
@@ -44,27 +45,28 @@ public final class Systemd {
         : "`up`";
   }
 
-  /// The unit for a server of this machine: `holdfast` for the only one.
+  /// Returns the unit of a server on this machine: `holdfast` if it is the only one, and otherwise
+  /// `holdfast@N`.
   private static String unit(ServerConfig config, ServerId id) {
     return LocalAddresses.here(config).size() <= 1 ? "holdfast" : "holdfast@" + id;
   }
 
-  /// Starts a server of this machine, and returns when it serves or waits for others.
+  /// Starts a server on this machine, and returns when it is ready or is waiting for other servers.
   public static void start(ServerConfig config, ServerId id)
       throws IOException, InterruptedException {
     run("start", unit(config, id));
   }
 
-  /// How an operator stops or restarts a server that was not started by `up`.
+  /// Returns instructions for stopping or restarting a server that was not started by `up`.
   ///
-  /// @param verb stop or restart
+  /// @param verb `stop` or `restart`
   public static String way(String verb, LockHolder server) {
     return unit(server)
         .map(unit -> "%s it: `sudo systemctl %1$s %s`".formatted(verb, unit))
         .orElse("%s it the way it was started".formatted(verb));
   }
 
-  /// The unit that runs a server's process; empty if there is none.
+  /// Returns the unit that runs a server's process, or empty if there is none.
   static Optional<String> unit(LockHolder server) {
     try {
       Path groups = Path.of("/proc", Long.toString(server.pid().orElse(0)), "cgroup");
@@ -74,7 +76,7 @@ public final class Systemd {
           .filter(name -> name.startsWith("holdfast") && name.endsWith(".service"))
           .findFirst();
     } catch (IOException e) {
-      // Not Linux, or the process has ended.
+      // This is not Linux, or the process has exited.
       return Optional.empty();
     }
   }
@@ -90,10 +92,11 @@ public final class Systemd {
     }
   }
 
-  /// Tells systemd when the server serves (`Type=notify`), so that `systemctl restart` returns
-  /// then, and a loop over several machines never stops two servers at once. Java cannot send to
-  /// systemd's socket; `systemd-notify` can. Returns at once, and does nothing unless systemd
-  /// started this process and waits for it.
+  /// Notifies systemd in the background once the server is ready (`Type=notify`). `systemctl
+  /// restart` returns only then, so a rolling restart never stops two servers at once. Does nothing
+  /// unless systemd is waiting for the notification.
+  ///
+  /// Uses `systemd-notify`, because Java cannot write to systemd's datagram socket.
   public static void whenServing(Server server) {
     if (System.getenv("NOTIFY_SOCKET") != null) {
       Thread.ofPlatform().name("service-notice").daemon().start(() -> run(server));
@@ -110,10 +113,10 @@ public final class Systemd {
           new ProcessBuilder(List.of("systemd-notify", "--ready")).inheritIO().start();
       if (!program.waitFor(PROGRAM_MAX.toMillis(), TimeUnit.MILLISECONDS)
           || program.exitValue() != 0) {
-        log.warn("systemd-notify failed: systemd goes on waiting for this server");
+        log.warn("systemd-notify failed: systemd is still waiting for this server");
       }
     } catch (IOException e) {
-      log.warn("systemd goes on waiting for this server: {}", e.getMessage());
+      log.warn("cannot notify systemd that this server is ready: {}", e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -1,5 +1,5 @@
-/// What the operator's commands do outside a server: start and stop processes ([BackgroundProcess],
-/// [Supervisor], [Systemd], [RestartOrder]), talk to running servers ([OperatorClient],
-/// [ClusterStatus]), and restore a cluster ([Recovery], [NewCluster], [RestoreTrial]). `command`
-/// parses the arguments and prints the results.
+/// The logic behind the operator commands that runs outside a server: starting and stopping
+/// processes ([BackgroundProcess], [Supervisor], [Systemd], [RestartOrder]), talking to running
+/// servers ([OperatorClient], [ClusterStatus]), and restoring a cluster ([Recovery], [NewCluster],
+/// [RestoreTrial]). The `command` package parses the arguments and prints the results.
 package holdfast.operate;

@@ -60,7 +60,7 @@ final class LifecycleIT {
       Files.writeString(servers.file(1), line + Files.readString(servers.file(1)));
       Commands.Said up = Commands.run(servers, "up", "2");
       assertEquals(4, up.status(), up.text());
-      assertTrue(up.text().contains("server 2 is in the file but not a member"), up.text());
+      assertTrue(up.text().contains("server 2 is in the config file but not a member"), up.text());
       String address = "127.0.0.1:%d:%d".formatted(servers.clientPort(2), servers.peerPort(2));
       assertTrue(up.text().contains("add 2 " + address), up.text());
       assertFalse(Files.exists(servers.directory(2).resolve("pid")));

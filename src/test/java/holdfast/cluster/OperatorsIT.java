@@ -156,7 +156,7 @@ final class OperatorsIT {
             recovered
                 .lines()
                 .anyMatch(line ->
-                    line.contains("most advanced, used")
+                    line.contains("most up to date, will be used")
                         && line.startsWith(servers.directory(primary) + " ")),
             recovered);
         // Two servers of the new cluster start empty, as on new machines.
@@ -230,7 +230,7 @@ final class OperatorsIT {
         assertTrue(supervisor.waitFor(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS));
       }
       String said = Files.readString(log);
-      assertTrue(said.contains("server 3 is dead and was replaced by server 4"), said);
+      assertTrue(said.contains("server 3 stayed down and was replaced by server 4"), said);
       servers.passed();
     }
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// A machine that does not have the address of its server, and cannot reach that address either.
+/// Tests a machine that neither owns its server's public address nor can reach it.
 final class BehindNatTest {
   @TempDir private Path folder;
 
@@ -56,7 +56,7 @@ final class BehindNatTest {
   }
 
   @Test
-  void clientsAreToldThePublicAddressAndCommandsUseTheLocalOne() throws Exception {
+  void clientsGetPublicAddressAndCommandsUseLocalOne() throws Exception {
     List<Integer> ports = FreePorts.take(2);
     Files.writeString(
         folder.resolve("local.properties"),
@@ -75,13 +75,13 @@ final class BehindNatTest {
   }
 
   @Test
-  void aMachineWithoutTheAddressIsToldWhatToWrite() {
+  void machineWithoutTheAddressGetsNatAdvice() {
     assertEquals(2, run("up"));
     assertTrue(printed.toString().contains("local.server=2 and local.address="), printed::toString);
   }
 
   @Test
-  void theServerOfAnotherMachineDoesNotStart() throws Exception {
+  void serverOfAnotherMachineDoesNotStart() throws Exception {
     Files.writeString(
         folder.resolve("local.properties"), "local.server=1\nlocal.address=127.0.0.1\n");
     assertEquals(2, run("up", "2"), printed::toString);

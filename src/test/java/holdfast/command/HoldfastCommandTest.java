@@ -44,7 +44,7 @@ final class HoldfastCommandTest {
   }
 
   @Test
-  void aSecretAmongTheArgumentsIsRefused() {
+  void secretOnCommandLineIsRejected() {
     assertEquals(2, run("status", config, "--set", "cluster.secret=0123456789abcdef"));
     assertTrue(err.toString().contains("the file cluster.secret"), err.toString());
   }
@@ -59,7 +59,7 @@ final class HoldfastCommandTest {
   void serverWithoutNumberNeedsExactlyOneServerOfThisMachine() {
     assertEquals(2, run("server", config, "--set", "server.2=127.0.0.1:3:4"));
     assertTrue(err.toString().contains("2 servers run on this machine"), err::toString);
-    // The address may appear later, when the network is up: not an error in the configuration.
+    // The address may appear once the network is up, so this is not a configuration error.
     assertEquals(3, run("server", config, "--set", "server.1=192.0.2.8:1:2"));
     assertTrue(err.toString().contains("192.0.2.8, 192.0.2.7"), err::toString);
   }
@@ -90,7 +90,7 @@ final class HoldfastCommandTest {
   void serverMissingFromFileIsConfigurationError(String command) {
     assertEquals(2, run(command, config, "3"));
     assertTrue(
-        err.toString().endsWith("there is no server.3; the servers here are 1, 2\n"),
+        err.toString().endsWith("there is no server.3; the configured servers are 1, 2\n"),
         err::toString);
   }
 
@@ -105,7 +105,7 @@ final class HoldfastCommandTest {
   }
 
   @Test
-  void upRefusesServersOfOtherMachines() {
+  void upRejectsServersOfOtherMachines() {
     assertEquals(2, run("up", config, "2"));
     assertTrue(
         err.toString().contains("none of these servers runs on this machine"), err::toString);
@@ -118,19 +118,19 @@ final class HoldfastCommandTest {
   }
 
   @Test
-  void downDoesNotEndAnotherProcess() throws IOException {
+  void downDoesNotStopUnrelatedProcess() throws IOException {
     Path directory = Files.createDirectories(folder.resolve("data/server-1"));
     ProcessHandle self = ProcessHandle.current();
     Files.writeString(directory.resolve("pid"), self.pid() + "\n");
     assertEquals(0, run("down", config));
     assertEquals(
-        "server 1 had already ended\nno server started by up is running\n", out.toString());
+        "server 1 had already stopped\nno server started by up is running\n", out.toString());
     assertTrue(self.isAlive());
     assertTrue(Files.notExists(directory.resolve("pid")));
   }
 
   @Test
-  void downEndsRecordedServer() throws Exception {
+  void downStopsRecordedServer() throws Exception {
     Path directory = Files.createDirectories(folder.resolve("data/server-1"));
     Process process =
         Processes.start(new ProcessBuilder("sh", "-c", "read line", "holdfast.jar", "server", "1"));
@@ -142,7 +142,7 @@ final class HoldfastCommandTest {
   }
 
   @Test
-  void downRefusesInvalidPidFile() throws IOException {
+  void downRejectsInvalidPidFile() throws IOException {
     Path directory = Files.createDirectories(folder.resolve("data/server-1"));
     Files.writeString(directory.resolve("pid"), "many\nthings\n");
     assertEquals(1, run("down", config));
@@ -209,6 +209,15 @@ final class HoldfastCommandTest {
     }
     assertEquals(all, HoldfastCommand.commandLine("--help").getSubcommands().keySet());
     assertEquals(all, HoldfastCommand.commandLine("statsu").getSubcommands().keySet());
+  }
+
+  @Test
+  void foundIsAHiddenAliasOfBootstrap() {
+    assertEquals(1, run("found", config, "--yes"));
+    assertTrue(out.toString().contains("no server answers"), out::toString);
+    Set<String> listed = HoldfastCommand.commandLine().getHelp().subcommands().keySet();
+    assertTrue(listed.contains("bootstrap"), listed::toString);
+    assertFalse(listed.contains("found"), listed::toString);
   }
 
   @Test

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import picocli.CommandLine;
 
-/// The `join` command on a machine that is new, or has run a cluster of its own.
+/// Tests the `join` command on a new machine, and on one that has run its own cluster.
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class JoinCommandTest {
   private static final Enrollment GIVEN =
@@ -82,7 +82,7 @@ final class JoinCommandTest {
     printed.getBuffer().setLength(0);
     assertEquals(0, join(GIVEN.line() + "\n"), printed::toString);
     assertTrue(
-        printed.toString().contains("server 4 is a member already\nstart it: `holdfast up"),
+        printed.toString().contains("server 4 is already a member\nstart it: `holdfast up"),
         printed::toString);
     assertEquals(before, Files.readString(file()));
   }
@@ -105,9 +105,9 @@ final class JoinCommandTest {
     }
   }
 
-  /// The line that `move` prints.
+  /// Uses the line that `move` prints.
   @Test
-  void aMovedServerKeepsTheDataThatCameWithIt() throws Exception {
+  void movedServerKeepsItsData() throws Exception {
     Path data;
     try (TestServers servers = TestServers.start(folder, 1)) {
       servers.primary();
@@ -121,11 +121,11 @@ final class JoinCommandTest {
     assertTrue(Files.readString(file()).contains("server.1=10.0.0.1:8091:8081\n"));
     Enrollment missing = new Enrollment(new ServerId(2), true, "a secret of the others", "");
     assertEquals(4, join(missing.line()), printed::toString);
-    assertTrue(printed.toString().contains("first take the data directory of server 2 to "));
+    assertTrue(printed.toString().contains("first move the data directory of server 2 to "));
   }
 
   @Test
-  void aDamagedLineChangesNothing() throws Exception {
+  void corruptLineChangesNothing() throws Exception {
     String before = "server.1=127.0.0.1:8091:8081\n";
     Files.writeString(file(), before);
     String line = GIVEN.line();
@@ -136,7 +136,7 @@ final class JoinCommandTest {
   }
 
   @Test
-  void anUnusedClusterIsReplacedOnceItIsStoppedButNoneWithAccounts() throws Exception {
+  void onlyStoppedClusterWithoutAccountsIsReplaced() throws Exception {
     Path data;
     try (TestServers servers = TestServers.start(folder, 1)) {
       servers.primary();

@@ -37,11 +37,12 @@ final class MembersCommandTest {
   }
 
   @Test
-  void anAddedServerIsALearnerAndItsMachineIsToldHow() throws Exception {
+  void addedServerIsLearnerAndJoinCommandIsPrinted() throws Exception {
     try (TestServers servers = TestServers.start(folder, 1)) {
       assertEquals(1, servers.primary());
       assertEquals(4, run("add", "2", "10.0.0.2:8091:8081"), printed::toString);
-      assertTrue(printed.toString().contains("only this machine reaches"), printed::toString);
+      assertTrue(
+          printed.toString().contains("reachable only from this machine"), printed::toString);
       List<Integer> ports = FreePorts.take(2);
       String there = "127.0.0.1:%d:%d".formatted(ports.get(0), ports.get(1));
       assertEquals(0, run("add", "2", there), printed::toString);
@@ -57,7 +58,7 @@ final class MembersCommandTest {
   }
 
   @Test
-  void statusSaysThatTheFileHasAnotherSecret() throws Exception {
+  void statusReportsSecretMismatch() throws Exception {
     try (TestServers servers =
         TestServers.start(folder, 1, "cluster.secret=the secret of the servers")) {
       assertEquals(1, servers.primary());
@@ -69,7 +70,7 @@ final class MembersCommandTest {
   }
 
   @Test
-  void aServerThatMovesOnItsMachineIsStartedLikeAnyOther() throws Exception {
+  void serverMovedWithinItsMachineIsStartedWithUp() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       int moving = servers.backup();
       servers.server(moving).close();
@@ -92,7 +93,7 @@ final class MembersCommandTest {
       List<Integer> ports = FreePorts.take(3);
       String there = "127.0.0.1:%d:%d".formatted(ports.get(0), ports.get(1));
       assertEquals(4, run("remove", "9"));
-      assertEquals("holdfast: refused: server 9 is not a member\n", printed.toString());
+      assertEquals("holdfast: rejected: server 9 is not a member\n", printed.toString());
       assertEquals(4, run("replace", primary, "--by", primary, there), printed::toString);
 
       Path file = folder.resolve("servers.properties");
@@ -110,7 +111,7 @@ final class MembersCommandTest {
       assertTrue(lines.contains("server.4=" + there + "\n"), lines);
       assertFalse(lines.contains("server." + gone + "="), lines);
       servers.server(gone).close();
-      // The servers update the status a few times a second.
+      // The servers update their status a few times per second.
       await()
           .pollInterval(Duration.ofMillis(100))
           .until(() -> {
@@ -133,7 +134,7 @@ final class MembersCommandTest {
       assertTrue(lines.contains("server.5=" + elsewhere + "\n"), lines);
       assertFalse(lines.contains("server.4="), "it was removed, and had this address");
 
-      // It hands over first, and may be gone before it answers.
+      // The primary hands over first, and may exit before it responds.
       assertEquals(0, run("remove", primary), printed::toString);
     }
   }

@@ -35,14 +35,15 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import picocli.CommandLine;
 
-/// The `restore` command with a backup, or with a damaged database.
+/// Tests the `restore` command with a backup and with a corrupt database.
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class RestoreCommandTest {
   @TempDir private Path folder;
 
   private final StringWriter printed = new StringWriter();
 
-  /// Runs a command in a machine's folder and returns its exit status. `printed` holds its output.
+  /// Runs a command in a machine's directory and returns its exit status. `printed` holds its
+  /// output.
   private int run(Path machine, String... arguments) {
     printed.getBuffer().setLength(0);
     CommandLine line = HoldfastCommand.commandLine();
@@ -60,7 +61,7 @@ final class RestoreCommandTest {
   }
 
   @Test
-  void filesAreInTheBackupAndRestoreSaysIfTheyAreMissing() throws Exception {
+  void backupIncludesFilesAndRestoreReportsMissingOnes() throws Exception {
     Path machine = Files.createDirectories(folder.resolve("old"));
     String backup = folder.resolve("monday.backup").toString();
     byte[] photo = FileClient.picture(200_000);
@@ -83,7 +84,7 @@ final class RestoreCommandTest {
   }
 
   @Test
-  void checkFailsForABackupWhoseFilesAreMissingOrDamaged() throws Exception {
+  void checkFailsForBackupWithMissingOrCorruptFiles() throws Exception {
     String backup = folder.resolve("monday.backup").toString();
     String id;
     try (TestServers servers = TestServers.start(folder, 1);
@@ -103,7 +104,7 @@ final class RestoreCommandTest {
   }
 
   @Test
-  void whatADamagedDatabaseStillHasIsRestoredAndTheRestIsNamed() throws Exception {
+  void readableRowsOfCorruptDatabaseAreRestoredAndLossesAreListed() throws Exception {
     Path machine = Files.createDirectories(folder.resolve("old"));
     Path database = machine.resolve("data/server-1/holdfast.db");
     int messages = 40;
@@ -144,7 +145,8 @@ final class RestoreCommandTest {
     assertFalse(Salvage.isNeeded(database));
   }
 
-  /// A server discards a database in which it meets such a row, so a restored one must have none.
+  /// A server discards a database that contains such a row, so a restored database must not have
+  /// any.
   @Test
   void rowsThatCannotBeDecodedAreNotRestored() throws Exception {
     Path database = folder.resolve("data/server-1/holdfast.db");
@@ -180,7 +182,7 @@ final class RestoreCommandTest {
   }
 
   @Test
-  void aBackupIsRestoredAtTheFirstAttemptAndLaterMessagesAreNamedBefore() throws Exception {
+  void restoreNeedsOneAttemptAndFirstWarnsAboutNewerMessages() throws Exception {
     Path machine = Files.createDirectories(folder.resolve("old"));
     String backup = folder.resolve("monday.backup").toString();
     try (TestServers servers = TestServers.start(machine, 1)) {

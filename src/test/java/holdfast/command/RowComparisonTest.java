@@ -85,7 +85,7 @@ final class RowComparisonTest {
   }
 
   @Test
-  void aRowThatOneServerHasNotChangedYetIsNoDifference() {
+  void rowWithUnappliedChangeIsNotReported() {
     one.texts.put(7L, "new");
     two.texts.put(7L, "new");
     three.unapplied.put(7L, "new");
@@ -104,7 +104,7 @@ final class RowComparisonTest {
   }
 
   @Test
-  void theOthersAreComparedIfOneFailsAndTheListIsBounded() {
+  void remainingServersAreComparedAfterFailureAndListIsBounded() {
     one.isBroken = true;
     two.texts.replaceAll((_, _) -> "odd");
     assertEquals(RowComparison.ROWS_MAX, differences().size());

@@ -13,11 +13,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// Commands whose output is cut, in processes of their own.
+/// Tests commands whose output fails or is closed, in separate processes.
 final class StandardOutputTest {
   private static final int PATIENCE_SECONDS = 60;
 
-  /// A command that prints `arguments[0]` and waits for ever.
+  /// A command that prints `arguments[0]` and then blocks forever.
   static final class Follower {
     public static void main(String[] arguments) throws InterruptedException {
       StandardOutput.install(System::exit);
@@ -27,7 +27,8 @@ final class StandardOutputTest {
     }
   }
 
-  /// What a shell that runs `script` prints; `$run` starts Java with the class path.
+  /// Runs `script` in a shell and returns its output. In the script, `$run` starts Java with the
+  /// class path.
   private static String shell(String script) throws IOException, InterruptedException {
     ProcessBuilder shell = new ProcessBuilder("bash", "-c", script).redirectErrorStream(true);
     shell
@@ -49,7 +50,7 @@ final class StandardOutputTest {
   }
 
   @Test
-  void aFullDiskIsAFailure() throws Exception {
+  void fullDiskFailsTheCommand() throws Exception {
     assumeTrue(Files.exists(Path.of("/dev/full")));
     assertEquals(
         "holdfast: the output is incomplete: No space left on device\n1\n",
@@ -57,7 +58,7 @@ final class StandardOutputTest {
   }
 
   @Test
-  void aCommandThatFollowsEndsWithItsReader() throws Exception {
+  void followingCommandExitsWhenItsReaderCloses() throws Exception {
     assertEquals(
         "line\n1\n",
         shell(

@@ -22,12 +22,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What `up` says of servers that answer.
+/// Tests what `up` reports about responding servers.
 final class StartWatchTest {
   @TempDir private Path folder;
 
   @Test
-  void aPrimaryThatOnlyTheOthersKnowIsEnough() throws Exception {
+  void primaryReportedOnlyByOtherServersCountsAsReady() throws Exception {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = listener.getLocalPort();
       Path file = folder.resolve("servers.properties");

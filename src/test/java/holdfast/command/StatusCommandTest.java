@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// The `status` command with sockets that answer like servers.
+/// Tests the `status` command against fake servers.
 final class StatusCommandTest {
   /// A start time in the future, which gives an uptime of 0 s whenever the test runs.
   private static final long FUTURE = 1L << 52;
@@ -59,7 +59,7 @@ final class StatusCommandTest {
     return listeners.get(id - 1).getLocalPort();
   }
 
-  /// Answers one connection to server `id` with `status`.
+  /// Responds to one connection to server `id` with `status`.
   private void serve(int id, OkPayload.Status status) {
     ServerSocket listener = listeners.get(id - 1);
     Thread.ofVirtual()
@@ -163,7 +163,7 @@ final class StatusCommandTest {
   }
 
   @Test
-  void distancesAreStatedWithTheTimeoutThatFollowsThem() {
+  void roundTripTimesAreShownWithResultingElectionTimeout() {
     ServerStatus far =
         row(2, "BACKUP", true).withDistance(Optional.of(new ServerStatus.Distance(310, 1_100)));
     serve(
@@ -179,7 +179,7 @@ final class StatusCommandTest {
             Optional.empty()));
     status();
     String line =
-        "round trips from the primary: 310 ms to server 2; a silent one is replaced after 1100 ms";
+        "round trips from the primary: 310 ms to server 2; an unresponsive primary is replaced after 1100 ms";
     assertMentions(unwrapped(), line);
   }
 
@@ -220,7 +220,7 @@ final class StatusCommandTest {
   }
 
   @Test
-  void aServerThatIsDownIsNamedAndItsOldFiguresAreNotShown() throws IOException {
+  void downServerIsListedWithoutItsStaleValues() throws IOException {
     listeners.get(1).close();
     serve(
         1,
@@ -240,7 +240,7 @@ final class StatusCommandTest {
   }
 
   @Test
-  void thePageOfAServerThatRunsIsNamed() throws IOException {
+  void webUrlOfRunningServerIsShown() throws IOException {
     listeners.get(1).close();
     String page = "http://127.0.0.1:8191";
     serve(
@@ -261,7 +261,7 @@ final class StatusCommandTest {
   }
 
   @Test
-  void thePageForEverybodyIsNamedAsOpenNamesIt() throws IOException {
+  void sharedWebUrlMatchesTheOneThatOpenPrints() throws IOException {
     listeners.get(1).close();
     serve(
         1,
@@ -281,7 +281,7 @@ final class StatusCommandTest {
     assertMentions(unwrapped(), "out of date", "no server.2", "not a member");
   }
 
-  /// @param why what the primary knows of server 2, whose process runs here
+  /// @param why the primary's explanation for server 2, whose process runs on this machine
   private String statusWithProcess(String why) throws Exception {
     listeners.get(1).close();
     serve(
@@ -306,7 +306,7 @@ final class StatusCommandTest {
   }
 
   @Test
-  void aServerOfThisMachineThatIsStartingIsNotCalledDown() throws Exception {
+  void startingLocalServerIsNotReportedAsDown() throws Exception {
     String text = statusWithProcess(ServerStatus.DOWN);
     assertFalse(text.contains("start it"), text);
     assertTrue(text.contains("\nserver 2 runs (process "), text);
@@ -319,7 +319,7 @@ final class StatusCommandTest {
   }
 
   @Test
-  void whyTheMembersHaveNoLinkToAServerIsShown() throws IOException {
+  void reasonForMissingLinkIsShown() throws IOException {
     listeners.get(1).close();
     String why = "runs, but is not linked: its secret differs";
     serve(
@@ -352,13 +352,13 @@ final class StatusCommandTest {
             2,
             0,
             false,
-            Optional.of("no cluster yet. To found it: `found`"),
+            Optional.of("no cluster yet. To create it: `bootstrap`"),
             Optional.empty()));
     assertEquals(1, status("--set", "cluster.name=the-den"));
     assertTrue(
         out.toString()
             .contains(
-                "`holdfast found --config %s --set cluster.name=the-den`"
+                "`holdfast bootstrap --config %s --set cluster.name=the-den`"
                     .formatted(folder.resolve("servers.properties"))),
         out::toString);
   }

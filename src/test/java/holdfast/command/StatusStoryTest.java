@@ -20,7 +20,7 @@ final class StatusStoryTest {
 
   private final StatusStory story = new StatusStory();
 
-  /// What the servers `up` answer; the first one is primary, if there is a term.
+  /// Returns the responses of the servers `up`. The first one is primary if there is a term.
   private static ClusterStatus answers(long term, Integer... up) {
     List<ServerStatus> rows = Arrays.stream(up).map(id -> row(id, id.equals(up[0]))).toList();
     Optional<String> primary = term == 0 ? Optional.empty() : Optional.of(up[0].toString());
@@ -59,7 +59,7 @@ final class StatusStoryTest {
   }
 
   @Test
-  void deathsElectionsAndReturnsAreTold() {
+  void failuresElectionsAndRecoveriesAreReported() {
     assertEquals("", story.after(answers(14, 2, 1, 3), START));
     assertEquals("", story.after(answers(14, 2, 1, 3), START.plusSeconds(1)));
     assertEquals(
@@ -75,7 +75,7 @@ final class StatusStoryTest {
   }
 
   @Test
-  void theTimeWithoutAPrimaryIsTold() {
+  void timeWithoutPrimaryIsReported() {
     story.after(answers(14, 2, 1, 3), START);
     story.after(answers(0, 1), START.plusSeconds(1));
     assertEquals(

@@ -28,7 +28,7 @@ final class TableComparisonTest {
   @Test
   void equalServersHaveNoDifferences() {
     assertEquals(
-        List.of("server 1: 8 rows in 2 tables, sound"), found(1, Optional.of("d"), 2_500, "m"));
+        List.of("server 1: 8 rows in 2 tables, intact"), found(1, Optional.of("d"), 2_500, "m"));
     found(2, Optional.of("d"), 2_500, "m");
     assertEquals(List.of(), comparison.differences());
     assertEquals(0, comparison.faults());
@@ -56,7 +56,7 @@ final class TableComparisonTest {
   @Test
   void faultsAreListedAndCounted() {
     assertEquals(
-        List.of("server 1: 8 rows in 2 tables, with faults:", "  the log is torn"),
+        List.of("server 1: 8 rows in 2 tables, with errors:", "  the log is torn"),
         found(1, Optional.of("d"), 2_500, "m", "the log is torn"));
     assertEquals(1, comparison.faults());
   }

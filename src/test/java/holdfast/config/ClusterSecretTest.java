@@ -22,8 +22,8 @@ final class ClusterSecretTest {
     return HexFormat.of().formatHex(new ClusterSecret(text).key(use, salt));
   }
 
-  /// The key of this block of PBKDF2 takes 100,000 rounds, whatever it is used for. Computed with
-  /// Python: hashlib.pbkdf2_hmac, then HKDF-Expand.
+  /// Every derived key costs 100,000 PBKDF2 rounds. The expected value was computed in Python with
+  /// hashlib.pbkdf2_hmac followed by HKDF-Expand.
   @Test
   void eachGuessCostsAHundredThousandHashes() {
     assertEquals(
@@ -34,7 +34,7 @@ final class ClusterSecretTest {
         key(CHOSEN, "home", ClusterSecret.Use.OPERATORS));
   }
 
-  /// A table of guesses that is made for one cluster is of no use for another.
+  /// A precomputed table for one cluster must be useless against another.
   @Test
   void keysDifferByUseAndSaltAndSecret() {
     Set<String> keys = new HashSet<>();
@@ -50,9 +50,9 @@ final class ClusterSecretTest {
     assertEquals(4 * ClusterSecret.Use.values().length, keys.size());
   }
 
-  /// Whoever answers in a server's place may name any number of salts.
+  /// An attacker who impersonates a server can supply any number of salts.
   @Test
-  void keysAreRightHoweverManySaltsWereNamed() {
+  void keysStayCorrectAfterCacheEviction() {
     ClusterSecret secret = new ClusterSecret(ClusterSecret.generate(new byte[32]));
     byte[] first = secret.key(ClusterSecret.Use.PEERS, "0");
     for (int salt = 1; salt < 100; salt++) {
@@ -60,7 +60,8 @@ final class ClusterSecretTest {
     }
   }
 
-  /// Whoever gets the command to prove itself to him must not test guesses with one hash each.
+  /// An attacker who obtains an operator's proof must not be able to test guesses with one hash
+  /// each.
   @Test
   void anOperatorsProofIsNotKeyedWithTheSecretItself() throws Exception {
     Mac mac = Mac.getInstance("HmacSHA256");

@@ -50,7 +50,7 @@ final class LocalSecretTest {
   }
 
   @Test
-  void theFirstServerMakesIt() throws Exception {
+  void firstServerGeneratesTheSecret() throws Exception {
     byte[] made = key(LocalSecret.forServer(config));
     assertEquals(PosixFilePermissions.fromString("rw-------"), Files.getPosixFilePermissions(file));
     assertArrayEquals(made, key(LocalSecret.forServer(config)));
@@ -61,7 +61,7 @@ final class LocalSecretTest {
   }
 
   @Test
-  void serversThatStartAtOnceAgree() throws Exception {
+  void concurrentlyStartingServersAgree() throws Exception {
     CyclicBarrier start = new CyclicBarrier(AT_ONCE);
     Set<String> keys = new HashSet<>();
     try (ExecutorService starting = Executors.newFixedThreadPool(AT_ONCE)) {
@@ -81,7 +81,7 @@ final class LocalSecretTest {
   }
 
   @Test
-  void aConfiguredSecretIsTheOnlyOne() throws Exception {
+  void configuredSecretPreventsGeneration() throws Exception {
     ServerConfig shared =
         load("server.1=127.0.0.1:8091:8081\ncluster.secret=a secret of a person\n");
     assertArrayEquals(key(shared.secret().orElseThrow()), key(LocalSecret.forServer(shared)));
@@ -89,7 +89,7 @@ final class LocalSecretTest {
   }
 
   @Test
-  void aCommandMakesNoneAndSaysWhatIsMissing() {
+  void commandReportsMissingSecretInsteadOfGeneratingIt() {
     String refusal =
         assertThrows(ConfigException.class, () -> LocalSecret.forCommand(config)).getMessage();
     assertTrue(refusal.contains("check data.dir, or start a server once"), refusal);
@@ -97,12 +97,12 @@ final class LocalSecretTest {
   }
 
   @Test
-  void aDamagedFileIsRefused() throws Exception {
+  void corruptFileIsRejected() throws Exception {
     LocalSecret.forServer(config);
     Files.writeString(file, "");
     String refusal =
         assertThrows(IOException.class, () -> LocalSecret.forServer(config)).getMessage();
-    assertTrue(refusal.contains("delete it, and the next start makes another"), refusal);
+    assertTrue(refusal.contains("delete the file"), refusal);
   }
 
   @Test

@@ -41,7 +41,7 @@ final class ServerConfigTest {
     return load(text, Map.of());
   }
 
-  /// The message of the exception, without the folder of the test.
+  /// Returns the exception's message without the test's directory.
   private String refusal(String text, Map<String, String> environment, String... sets) {
     return assertThrows(ConfigException.class, () -> load(text, environment, sets))
         .getMessage()
@@ -197,7 +197,7 @@ final class ServerConfigTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"~/hf", "~", "$HOME/hf", "${HOME}/hf", "\"data\"", "'data'"})
-  void aPathWithShellSyntaxIsRefusedWithAnAlternative(String path) throws Exception {
+  void aPathWithShellSyntaxIsRejectedWithAnAlternative(String path) throws Exception {
     assertMentions(
         refusal(ONE + "data.dir=" + path + "\n"),
         "servers.properties:2: data.dir=" + path,
@@ -207,7 +207,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void aCommentAfterAPathIsRefused() throws Exception {
+  void aCommentAfterAPathIsRejected() throws Exception {
     String line = "data.dir=data  # fast disk";
     String sentence = "servers.properties:2: " + line + ": a comment needs a line of its own";
     assertEquals(sentence, refusal(ONE + line + "\n"));
@@ -215,7 +215,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void everyMachineKnowsWhereThePageOfEachServerIs() throws Exception {
+  void everyMachineKnowsTheWebUrlOfEachServer() throws Exception {
     String two = SECRET + "server.1=10.0.0.1:8091:8081\nserver.2=10.0.0.2:8091:8081\n";
     assertEquals(List.of(), pages(two + "web.address=off\n"));
     assertEquals(List.of(), pages(two), "only their own machines reach them");
@@ -239,7 +239,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void theSecretIsBesideTheFileUnlessNamed() throws Exception {
+  void secretFileDefaultsToConfigDirectory() throws Exception {
     Files.writeString(folder.resolve("cluster.secret"), "a secret beside it\n");
     assertSecret("a secret beside it", load("server.1=10.0.0.1:8091:8081\n"));
     Files.writeString(folder.resolve("other"), "a secret elsewhere\n");
@@ -301,7 +301,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void anUnknownKeyIsRefusedWithItsLineAndASuggestion() {
+  void anUnknownKeyIsRejectedWithItsLineAndASuggestion() {
     assertMentions(
         refusal(ONE + "election.timout=1s\n"),
         "servers.properties:2: election.timout",
@@ -314,7 +314,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void aMachineBehindNatListensWhereItsOwnFileSays() throws Exception {
+  void machineBehindNatListensAtItsLocalAddress() throws Exception {
     String shared = SECRET + "server.1=203.0.113.1:8091:8081\nserver.2=203.0.113.2:8091:8081\n";
     Files.writeString(folder.resolve("local.properties"), "local.server=2\nlocal.address=[::]\n");
     ServerConfig config = load(shared);
@@ -344,7 +344,7 @@ final class ServerConfigTest {
 
   @ParameterizedTest
   @CsvSource({"1,10.0.0.2:8091", "1,::", "1,10.0.0.2:1:1", "1,''", "0,10.0.0.2", "x,10.0.0.2"})
-  void anInvalidLocalServerIsRefused(String number, String address) {
+  void anInvalidLocalServerIsRejected(String number, String address) {
     String refusal =
         refusal(ONE + SECRET, Map.of(), "local.server=" + number, "local.address=" + address);
     assertTrue(refusal.startsWith("--set: local."), refusal);
@@ -356,10 +356,11 @@ final class ServerConfigTest {
   }
 
   @Test
-  void anUnknownKeyWithoutASimilarOneIsRefusedWithTheListOfKeys() {
+  void anUnknownKeyWithoutASimilarOneIsRejectedWithTheListOfKeys() {
     String refusal = refusal(ONE + "colour=red\n");
     assertTrue(
-        refusal.startsWith("servers.properties:2: colour: no such key; known are server.N, "),
+        refusal.startsWith(
+            "servers.properties:2: colour: no such key; the known keys are server.N, "),
         refusal);
     assertTrue(refusal.contains(", election.timeout, log.keep, "), refusal);
   }
@@ -367,7 +368,7 @@ final class ServerConfigTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"server", "server.0", "server.01", "server.12345", "server.x", "servers.1"})
-  void aMalformedServerKeyIsRefusedWithTheFormat(String key) {
+  void aMalformedServerKeyIsRejectedWithTheFormat(String key) {
     assertMentions(
         refusal(ONE + key + "=127.0.0.1:1:2\n"),
         "servers.properties:2: " + key,
@@ -394,7 +395,7 @@ final class ServerConfigTest {
     String secret = "cluster.secret=0123456789abcdef\n";
     String certificate = "tls.certificate=a.pem\n";
     assertEquals(
-        "servers.properties:2: tls.certificate=a.pem: needs tls.key beside it",
+        "servers.properties:2: tls.certificate=a.pem: also needs tls.key",
         refusal(ONE + certificate));
     assertMentions(
         refusal(ONE + certificate + "tls.key=b.pem\n"),
@@ -447,7 +448,7 @@ final class ServerConfigTest {
         "connections.max=-1|from 1 to 1048576",
         "data.dir=|a path",
       })
-  void aBadValueIsRefusedWithTheAllowedOnes(String line, String why) {
+  void aBadValueIsRejectedWithTheAllowedOnes(String line, String why) {
     assertMentions(refusal(ONE + line + "\n"), "servers.properties:2: " + line + ": ", why);
   }
 
@@ -461,14 +462,14 @@ final class ServerConfigTest {
         "127.0.0.256:1:2|'127.0.0.256' is not a host",
         "127.1:1:2|'127.1' is not a host",
         "[127.0.0.1]:1:2|'[127.0.0.1]' is not a host",
-        "0.0.0.0:1:2|cannot dial 0.0.0.0",
+        "0.0.0.0:1:2|cannot connect to 0.0.0.0",
         "127.0.0.1:0:8082|the client port '0' is not a number from 1 to 65535",
         "127.0.0.1:8092:65536|the peer port '65536' is not a number from 1 to 65535",
         "127.0.0.1:8092:8092|client port and peer port are both 8092",
-        "127.0.0.1:8092:8091|port 8091 of 127.0.0.1 is already given to server 1",
-        "localhost:8081:8082|port 8081 of localhost is already given to server 1",
+        "127.0.0.1:8092:8091|port 8091 of 127.0.0.1 is already assigned to server 1",
+        "localhost:8081:8082|port 8081 of localhost is already assigned to server 1",
       })
-  void aBadAddressIsRefusedWithTheReason(String address, String why) {
+  void aBadAddressIsRejectedWithTheReason(String address, String why) {
     assertMentions(
         refusal(ONE + "server.2=" + address + "\n"),
         "servers.properties:2: server.2=" + address + ": ",
@@ -481,42 +482,42 @@ final class ServerConfigTest {
   }
 
   @Test
-  void aServerNumberAbove4095IsRefused() {
+  void aServerNumberAbove4095IsRejected() {
     assertEquals(
-        "servers.properties:1: server.4096=127.0.0.1:1:2: server numbers go from 1 to 4095",
+        "servers.properties:1: server.4096=127.0.0.1:1:2: server numbers range from 1 to 4095",
         refusal("server.4096=127.0.0.1:1:2\n"));
   }
 
   @Test
-  void aKeyGivenTwiceIsRefusedWithBothLines() {
+  void aKeyGivenTwiceIsRejectedWithBothLines() {
     assertEquals(
-        "servers.properties:3: server.1: given twice, first in line 1",
+        "servers.properties:3: server.1: set twice, first in line 1",
         refusal(ONE + "\nserver.1=127.0.0.1:8092:8082\n"));
   }
 
   @Test
-  void aLineWithoutAnEqualsSignIsRefused() {
+  void aLineWithoutAnEqualsSignIsRejected() {
     assertEquals(
-        "servers.properties:2: not a line like key=value: data.dir: data",
+        "servers.properties:2: expected key=value: data.dir: data",
         refusal(ONE + "data.dir: data\n"));
     assertEquals("--set data.dir: must be --set key=value", refusal(ONE, Map.of(), "data.dir"));
   }
 
   @Test
-  void aValueContinuedOnTheNextLineIsRefused() {
+  void aValueContinuedOnTheNextLineIsRejected() {
     assertMentions(
         refusal(ONE + "data.dir=a\\\n  b\n"), "servers.properties:2: data.dir", "one line");
   }
 
   @Test
-  void aFileWithoutServersIsRefused() {
+  void aFileWithoutServersIsRejected() {
     assertEquals(
-        "servers.properties: no servers; each is a line server.N=HOST:CLIENT_PORT:PEER_PORT",
+        "servers.properties: no servers are configured; add lines of the form server.N=HOST:CLIENT_PORT:PEER_PORT",
         refusal("data.dir=data\n"));
   }
 
   @Test
-  void aMissingFileOrOneThatIsNotTextIsRefused() throws IOException {
+  void aMissingFileOrOneThatIsNotTextIsRejected() throws IOException {
     Path missing = folder.resolve("missing.properties");
     assertMentions(
         assertThrows(ConfigException.class, () -> ServerConfig.load(missing, Map.of(), List.of()))
@@ -532,15 +533,15 @@ final class ServerConfigTest {
   }
 
   @Test
-  void secretAndSecretFileTogetherAreRefused() {
+  void secretAndSecretFileTogetherAreRejected() {
     assertEquals(
-        "servers.properties:3: cluster.secret.file=s: cluster.secret is given, too"
-            + " (servers.properties:2); keep one",
+        "servers.properties:3: cluster.secret.file=s: cluster.secret is also set"
+            + " (servers.properties:2); remove one of them",
         refusal(ONE + SECRET + "cluster.secret.file=s\n"));
   }
 
   @Test
-  void anUnreadableSecretFileOrAShortSecretIsRefused() throws IOException {
+  void anUnreadableSecretFileOrAShortSecretIsRejected() throws IOException {
     assertTrue(
         refusal(ONE + "cluster.secret.file=none\n")
             .startsWith("servers.properties:2: cluster.secret.file=none: cannot be read: "));
@@ -563,12 +564,12 @@ final class ServerConfigTest {
   }
 
   @Test
-  void aServerMissingInTheFileIsRefusedWithTheExistingNumbers() throws Exception {
+  void aServerMissingInTheFileIsRejectedWithTheExistingNumbers() throws Exception {
     ServerConfig config = load(ONE + "server.3=127.0.0.1:8093:8083\n");
     String message =
         assertThrows(ConfigException.class, () -> config.server(new ServerId(2))).getMessage();
     assertEquals(
-        "servers.properties: there is no server.2; the servers here are 1, 3",
+        "servers.properties: there is no server.2; the configured servers are 1, 3",
         message.replace(folder + "/", ""));
   }
 }

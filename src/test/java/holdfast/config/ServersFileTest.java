@@ -35,7 +35,7 @@ final class ServersFileTest {
   }
 
   @Test
-  void linesAreReplacedAndTheRestStays() throws Exception {
+  void linesAreReplacedAndOthersArePreserved() throws Exception {
     ServersFile.replace(
         file,
         key -> key.matches("server\\.[134]"),
@@ -62,9 +62,9 @@ final class ServersFileTest {
         Files.readAllLines(file).subList(5, 8));
   }
 
-  /// A package has one beside the program.
+  /// The package installs such a link next to the program.
   @Test
-  void linkToTheFileStays() throws Exception {
+  void symbolicLinkIsPreserved() throws Exception {
     Path link = Files.createSymbolicLink(temp.resolve("link"), file);
     ServersFile.replace(link, "server.4"::equals, Map.of("server.4", "127.0.0.1:8094:8084"));
     assertEquals(file.toRealPath(), link.toRealPath());

@@ -15,16 +15,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Makes the table of settings in docs/OPERATING.md, and looks whether each `--set` in a document
-/// has an existing key.
+/// Generates the tables of settings in docs/OPERATING.md, and checks that every `--set` in a
+/// document names an existing key.
 final class SettingsPageTest {
   private static final Pattern SET = Pattern.compile("--set ([a-z]+(?:\\.[a-z]+)+)=");
 
-  /// Each is a question to every operator. Before there is one more, look for a value that is good
-  /// for all.
+  /// Every setting is a decision that each operator has to make. Before adding one, look for a
+  /// value that suits everyone.
   private static final int SETTINGS_MAX = 20;
 
-  /// Only operators who set up single sign-on meet these.
+  /// Only operators who set up single sign-on need these.
   private static final int OIDC_SETTINGS_MAX = 4;
 
   /// Only machines behind NAT need these.
@@ -40,7 +40,7 @@ final class SettingsPageTest {
           ConfigKey.CONNECTIONS_MAX);
 
   @Test
-  void settingsAreThoseOfThePage() throws IOException {
+  void documentedSettingsMatchConfigKeys() throws IOException {
     List<List<String>> rows = new ArrayList<>();
     List<List<String>> rareRows = new ArrayList<>();
     List<List<String>> oidcRows = new ArrayList<>();

@@ -69,13 +69,16 @@ class ConsoleTest {
   private List<String> printed() {
     // On a busy machine the first connection takes a while, which is reported.
     List<String> lines =
-        out.toString().lines().dropWhile(line -> line.startsWith("no server answers")).toList();
+        out.toString()
+            .lines()
+            .dropWhile(line -> line.startsWith("no server has answered"))
+            .toList();
     assertTrue(lines.getFirst().startsWith("Connected to server 1 ("), out.toString());
     return lines.subList(1, lines.size());
   }
 
   @Test
-  void aGuestEntersWithANameAloneAndLeaves() {
+  void guestSignsInWithNameOnlyAndLeaves() {
     assertEquals(Console.SUCCESS, run("", "/guest", "/guest Anna", "#team hello", "/quit"));
     List<String> printed = printed();
     assertTrue(printed.get(1).startsWith("Name missing: /guest NAME."), printed::toString);
@@ -148,7 +151,7 @@ class ConsoleTest {
   }
 
   @Test
-  void shortPasswordIsRefusedBeforeRepetition() {
+  void shortPasswordIsRejectedBeforeRepetition() {
     List<String> asked =
         asked(List.of("short", "long enough", "long enough"), "/register dora", "/quit");
     assertEquals(List.of("password: ", "password: ", "repeat the password: "), asked);
@@ -201,7 +204,7 @@ class ConsoleTest {
   }
 
   @Test
-  void anInviteCodeIsAskedForWhereOneIsNeeded() {
+  void inviteCodeIsPromptedForWhenRequired() {
     server.script((peer, request) -> {
       if (request instanceof ClientRequest.Register register && register.inviteCode().isEmpty()) {
         peer.fail(request, ErrorCode.INVITE_CODE_NEEDED);
@@ -347,7 +350,7 @@ class ConsoleTest {
   }
 
   @Test
-  void refusalIsPrintedWithHint() {
+  void rejectionIsPrintedWithHint() {
     server.script((peer, request) -> {
       if (request instanceof ClientRequest.JoinRoom) {
         peer.fail(request, ErrorCode.NO_SUCH_ROOM);
@@ -378,7 +381,7 @@ class ConsoleTest {
     run("", "/delete-account alice", "yes", "/quit");
     assertEquals("Cancelled: nothing was deleted.", printed().getLast());
     run("", "/delete-account alice", "alice", "correct horse");
-    assertEquals("alice is deleted.", out.toString().lines().toList().getLast());
+    assertEquals("alice was deleted.", out.toString().lines().toList().getLast());
     server.next(ClientRequest.DeleteAccount.class);
   }
 
@@ -411,7 +414,7 @@ class ConsoleTest {
   }
 
   @Test
-  void aSlipInANameReachesNobody() {
+  void mistypedNameSendsNothing() {
     server.script((peer, request) -> {
       if (request instanceof ClientRequest.Users) {
         OkPayload.User anna =

@@ -47,7 +47,7 @@ class ConsoleTextsTest {
         "BAD_REQUEST | `pattern` must be a name, with at most 4 `*` wildcards",
         "BUSY | not done: request_id 7 failed before it on this connection; repeat that one first"
       })
-  void refusalsDoNotNameProtocolFields(ErrorCode code, String message) {
+  void rejectionsDoNotNameProtocolFields(ErrorCode code, String message) {
     String text = ConsoleTexts.refusal(code, message, Duration.ZERO);
     assertFalse(text.matches(".*(`|_|\\bseqs?\\b|[A-Z]{2}).*"), text);
   }
@@ -57,7 +57,7 @@ class ConsoleTextsTest {
     assertEquals(Optional.empty(), ConsoleTexts.notice(new Notice.Lost(TWO, "it died")));
     assertEquals(Optional.empty(), ConsoleTexts.notice(new Notice.Connecting(Duration.ZERO)));
     assertEquals(
-        Optional.of("no server answers for 2.0 s; retrying"),
+        Optional.of("no server has answered for 2.0 s; retrying"),
         ConsoleTexts.notice(new Notice.Connecting(Duration.ofSeconds(2))));
   }
 

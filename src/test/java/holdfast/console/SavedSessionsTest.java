@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The password is asked for once; `/logout` ends the session everywhere.
+/// The password is requested only once, and `/logout` revokes the session on all servers.
 class SavedSessionsTest {
   @TempDir Path temp;
   private final FakeCluster world = new FakeCluster();
@@ -55,7 +55,7 @@ class SavedSessionsTest {
     world.close();
   }
 
-  /// Runs a console at a terminal that prints lines.
+  /// Runs a console on a dumb terminal.
   private void run(String user, String... lines) {
     Screen.Plain screen =
         new Screen.Plain(
@@ -77,7 +77,7 @@ class SavedSessionsTest {
         .run(user, Optional.empty());
   }
 
-  /// `add` and `remove` change the servers that the console is told of.
+  /// `add` and `remove` change the servers that the console is configured with.
   @Test
   void sessionIsFoundAfterServersWereReplaced() throws IOException {
     Path folder = temp.resolve("changing");
@@ -134,7 +134,7 @@ class SavedSessionsTest {
   }
 
   @Test
-  void lineBegunIsThereAgain() throws IOException {
+  void draftIsRestored() throws IOException {
     SavedSessions.Saved saved =
         new SavedSessions.Saved(
             "bob", "h1.x", "#team", Map.of("#team", "half a li"), List.of(unsent("c-1")));
@@ -151,7 +151,7 @@ class SavedSessionsTest {
   }
 
   @Test
-  void twoConsolesOfOneAccountKeepEachOthersLines() throws IOException {
+  void twoConsolesOfOneAccountKeepEachOthersDrafts() throws IOException {
     SavedSessions.Saved nothing = SavedSessions.Saved.nothing("bob");
     SavedSessions.Saved first =
         new SavedSessions.Saved(
@@ -169,10 +169,10 @@ class SavedSessionsTest {
     assertEquals(List.of(unsent("b-1")), sessions.find("bob").orElseThrow().unsent());
   }
 
-  /// Whoever leaves while there is no primary decides at the next start. The servers recognise the
-  /// message, so that it is never sent twice.
+  /// A user who quits while there is no primary decides at the next start whether to resend. The
+  /// servers deduplicate the message, so it is never stored twice.
   @Test
-  void messageWithoutAnswerIsSentAtTheNextStartUnderTheSameRequestId() {
+  void unacknowledgedMessageIsResentAfterRestartWithSameRequestId() {
     server.script((_, request) -> request instanceof ClientRequest.Send);
     run("alice", "/msg bob are you there?", "/quit");
     ClientRequest.Send first = server.next(ClientRequest.Send.class);
@@ -186,9 +186,9 @@ class SavedSessionsTest {
     assertEquals(List.of(), sessions.find("alice").orElseThrow().unsent());
   }
 
-  /// After five wrong passwords a server refuses for up to a minute.
+  /// After five wrong passwords, a server rejects further attempts for up to a minute.
   @Test
-  void tooManyAttemptsAreAnsweredAtOnce() {
+  void rateLimitedSignInIsReportedImmediately() {
     server.script((peer, request) -> {
       boolean refused = request instanceof ClientRequest.Login && asked.get() < 2;
       if (refused) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands whose work is mostly the server's, in a script at a real one.
+/// Runs scripts against a real server, for commands whose logic is mostly on the server.
 final class ScriptAtServerTest {
   @TempDir private static Path folder;
   private static TestServers servers;

@@ -77,7 +77,7 @@ class ScriptTest {
   }
 
   @Test
-  void refusedLineIsReportedAndOthersAreExecuted() {
+  void rejectedLineIsReportedAndOthersAreExecuted() {
     server.script((peer, request) -> {
       if (request instanceof ClientRequest.JoinRoom) {
         peer.fail(request, ErrorCode.NO_SUCH_ROOM);

@@ -42,9 +42,10 @@ class TerminalScreenTest {
   private static final int ROWS = 24;
   private static final String UP = "\u001b[A";
 
-  /// What a terminal makes of the output. Tests can wait for a text on it.
+  /// The screen content that a terminal renders from the output. Tests can wait for a text to
+  /// appear.
   private static final class Shown extends ByteArrayOutputStream {
-    /// Returns the screen, one line after the other.
+    /// Returns the screen's lines as one string.
     synchronized String picture() {
       ScreenTerminal screen = new ScreenTerminal(COLUMNS, ROWS);
       screen.write(toString(StandardCharsets.UTF_8));
@@ -164,7 +165,7 @@ class TerminalScreenTest {
   }
 
   @Test
-  void answerShowsWhatWasUnread() throws Exception {
+  void replyPrintsUnreadMessagesFirst() throws Exception {
     type("/room #team\r");
     shown.await("-- #team --");
     world.add("@carol", "carol", "can you come?", Optional.empty());
@@ -209,13 +210,13 @@ class TerminalScreenTest {
   }
 
   @Test
-  void pastedWindowsLineEndsAreOneLineEndEach() throws Exception {
+  void pastedCrLfBecomesOneLineBreak() throws Exception {
     type("/query bob\r\u001b[200~one\r\ntwo\r\n\r\nthree\u001b[201~\r");
     assertEquals("@bob one\ntwo\n\nthree", sent());
   }
 
   @Test
-  void keysWithoutAMeaningInsertNothing() throws Exception {
+  void unboundKeysInsertNothing() throws Exception {
     type("/query bob\ra\u001b[1;2A\u001b[15;5~\u001b[6~\u001b[1;6Hb c\u001b[1;3Dx\u001b[Fy\r");
     assertEquals("@bob ab xcy", sent());
   }
@@ -299,7 +300,7 @@ class TerminalScreenTest {
   }
 
   @Test
-  void theSenderIsToldOfAMentionThatReachesNobody() throws Exception {
+  void senderIsNotifiedOfUnreachedMention() throws Exception {
     server.script((peer, request) -> {
       if (request instanceof ClientRequest.Unreached) {
         peer.ok(
@@ -376,9 +377,9 @@ class TerminalScreenTest {
     assertEquals(2, edit.seq());
   }
 
-  /// Without that, `/delete` would mean the message before it.
+  /// Otherwise `/delete` would delete the previous message.
   @Test
-  void aMessageThatWaitsForAServerIsTakenBack() throws Exception {
+  void messageInFlightCanBeWithdrawn() throws Exception {
     type("@bob first\r");
     shown.await("alice: first");
     server.script((_, request) -> request instanceof ClientRequest.Send);
@@ -448,14 +449,14 @@ class TerminalScreenTest {
       // Ctrl-D quits on an empty line. The blanks complete a key sequence that expects more.
       type("x" + key + "  \u0003\u0003/msg bob alive\r");
       while (!sent().endsWith(" alive")) {
-        // What the key has entered.
+        // Skip whatever the key has entered.
       }
     }
     assertFalse(status.isDone());
   }
 
   @Test
-  void lineBegunSurvivesAClosedWindow() throws Exception {
+  void draftSurvivesClosedWindow() throws Exception {
     type("/room #team\rhalf a li");
     shown.await("#team> half a li");
     terminal.endInput();

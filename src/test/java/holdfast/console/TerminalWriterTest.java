@@ -20,7 +20,7 @@ final class TerminalWriterTest {
   }
 
   @Test
-  void onlyTheProgramsOwnTextPassesUnfiltered() {
+  void onlyTrustedTextPassesUnfiltered() {
     assertSame(out, TerminalWriter.unfiltered(safe));
     assertSame(out, TerminalWriter.unfiltered(out));
     assertSame(safe, TerminalWriter.of(safe));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The demonstration's page and buttons over HTTP, without servers.
+/// Tests the web demo's page and actions over HTTP, without servers.
 final class DemoSiteTest {
   private final HttpClient browser = HttpClient.newHttpClient();
   private final List<String> done = new CopyOnWriteArrayList<>();
@@ -67,7 +67,7 @@ final class DemoSiteTest {
   }
 
   @Test
-  void buttonsNeedTheKeyOfTheAddress() throws Exception {
+  void actionsRequireTheKeyFromTheUrl() throws Exception {
     for (String key : List.of("", "wrong", key().substring(1))) {
       assertEquals(403, ask("POST", "/servers/3/kill", key).statusCode());
       assertEquals(403, ask("GET", "/state", key).statusCode());
@@ -78,13 +78,13 @@ final class DemoSiteTest {
   }
 
   @Test
-  void onlyPostPressesAButton() throws Exception {
+  void actionsRequirePost() throws Exception {
     assertEquals(405, ask("GET", "/servers/3/kill", key()).statusCode());
     assertEquals(List.of(), done);
   }
 
   @Test
-  void failuresAreTold() throws Exception {
+  void failuresAreReported() throws Exception {
     assertEquals(404, ask("POST", "/servers/9/kill", key()).statusCode());
     HttpResponse<String> failed = ask("POST", "/servers/3/fail", key());
     assertEquals(500, failed.statusCode());
@@ -92,7 +92,7 @@ final class DemoSiteTest {
   }
 
   @Test
-  void stateIsAskedSinceATime() throws Exception {
+  void stateRequestPassesSinceParameter() throws Exception {
     assertEquals("{\"since\":0}", ask("GET", "/state", key()).body());
     assertEquals("{\"since\":17}", ask("GET", "/state?since=17", key()).body());
   }

@@ -13,7 +13,7 @@ final class LocalClusterTest {
   @TempDir private Path directory;
 
   @Test
-  void missingParentFolderIsCreated() throws Exception {
+  void missingParentDirectoryIsCreated() throws Exception {
     Path parent = directory.resolve("not").resolve("there");
     try (LocalCluster cluster = LocalCluster.create(3, List.of(), parent)) {
       assertEquals(3, cluster.members().size());

@@ -50,7 +50,7 @@ final class WebDemoIT {
     return state.get();
   }
 
-  /// The primary, if the server with that id knows one.
+  /// Returns the primary according to `server`, if it knows one.
   private static String primary(JsonNode state, String server) {
     return state.path("status").path(server).path("reply").path("primary").asString("");
   }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The fuzz targets for the records of an export. They read it, and convert its names and texts as
-/// an import does, but need no cluster.
+/// Fuzz targets for the records of an export. They read the export and convert its names and texts
+/// as an import does, but need no cluster.
 public final class ImportFuzzing {
   private static final int NAME_CHARACTERS_MAX = 128;
 
@@ -58,7 +58,7 @@ public final class ImportFuzzing {
         convert(workspace);
       }
     } catch (ImportException expected) {
-      // The operator is told what is wrong.
+      // Invalid input is reported to the operator, which is the expected outcome.
     } finally {
       try (Stream<Path> all = Files.walk(directory)) {
         for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {

@@ -107,7 +107,7 @@ final class ReadersTest {
   }
 
   @Test
-  void whatHasNoPlaceIsCounted() throws Exception {
+  void unsupportedDataIsCountedAsSkipped() throws Exception {
     String report =
         read(Map.of(
                 "users.json",
@@ -130,7 +130,7 @@ final class ReadersTest {
             "canvases.json",
             "stray.png",
             "7  reactions",
-            "1  further copies",
+            "1  duplicate messages",
             "1  messages of more than")) {
       assertTrue(report.contains(line), report);
     }

@@ -40,7 +40,7 @@ final class LogFileTest {
   }
 
   @Test
-  void linesThatFoundTheDiskFullAreWrittenWhenThereIsRoomAgain() throws Exception {
+  void linesBufferedWhileDiskIsFullAreWrittenLater() throws Exception {
     Path file = Files.writeString(folder.resolve("server.log"), "");
     AtomicBoolean isFull = new AtomicBoolean(true);
     ByteArrayOutputStream disk = new ByteArrayOutputStream();

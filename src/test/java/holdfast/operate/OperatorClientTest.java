@@ -26,9 +26,9 @@ final class OperatorClientTest {
 
   private final AtomicBoolean isBusy = new AtomicBoolean(true);
 
-  /// Server 2 refuses connections at once, and server 1 leaves the first one unanswered.
+  /// Server 2 refuses connections, and server 1 ignores the first one.
   @Test
-  void aCommandAsksAgainBeforeItReportsThatNoServerAnswers(@TempDir Path folder) throws Exception {
+  void commandRetriesBeforeReportingThatNoServerAnswers(@TempDir Path folder) throws Exception {
     try (TestServers servers = TestServers.start(folder, 1);
         Listener busy =
             new Listener(

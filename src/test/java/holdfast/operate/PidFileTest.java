@@ -76,7 +76,7 @@ final class PidFileTest {
   }
 
   @Test
-  void endedProcessIsNotRunning() throws Exception {
+  void exitedProcessIsNotRunning() throws Exception {
     ProcessHandle server =
         process("holdfast.jar", "server", "3", "--config", properties.toString());
     file.write(server);

@@ -53,7 +53,7 @@ final class RecoveryTest {
   }
 
   @Test
-  void aSurvivorWithADamagedLastRecordProvesNothing() {
+  void survivorWithCorruptLastRecordMayHaveLostWrites() {
     assertFalse(missing(1, false).mayHaveLost(false));
     assertTrue(missing(1, true).mayHaveLost(false));
   }

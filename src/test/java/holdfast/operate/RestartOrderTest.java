@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Which server restarts next.
+/// Tests which server restarts next.
 final class RestartOrderTest {
   private static final ClusterStatus SILENT =
       new ClusterStatus(List.of(), Set.of(), Set.of(), Optional.empty());
@@ -49,7 +49,8 @@ final class RestartOrderTest {
         Optional.empty());
   }
 
-  /// What server 1 answers about itself and servers with these lags; negative: not up.
+  /// Returns server 1's status for itself and for servers with these lags. A negative lag means
+  /// that the server is down.
   private static ClusterStatus status(boolean primary, int tolerated, long... lags) {
     List<ServerStatus> rows = new ArrayList<>();
     rows.add(row(1, primary ? "PRIMARY" : "CANDIDATE", true, 0));
@@ -78,24 +79,25 @@ final class RestartOrderTest {
   }
 
   @Test
-  void aServerThatTheClusterDoesWithoutRestartsFirst() {
+  void serverThatClusterDoesNotNeedRestartsFirst() {
     assertEquals(2, next(members(3), 3, status(true, 1, 0, 0)));
     assertEquals(1, next(List.of(member(1)), 3, status(true, 1, 0, 0)));
     assertEquals(3, next(members(3), 3, status(true, 0, 0, -9)), "it is down");
     assertEquals(3, next(members(3), 3, status(true, 0, 0, 60_000)), "its disk is full");
     assertEquals(0, next(List.of(member(2)), 3, status(true, 0, 0, -9)), "the others need it");
-    assertEquals("server 3 is down or lacks data", RestartOrder.reason(status(true, 0, 0, -9)));
+    assertEquals(
+        "server 3 is down or has not caught up", RestartOrder.reason(status(true, 0, 0, -9)));
   }
 
   @Test
-  void theNextMachineWaitsUntilTheRestartedServerCountsAgain() {
+  void nextMachineWaitsUntilRestartedServerIsInSync() {
     Member second = member(2);
     assertEquals(Optional.empty(), RestartOrder.unfinished(second, 1, status(true, 1, 0, 0)));
-    Optional<String> lacksData = Optional.of("server 2 is down or lacks data");
+    Optional<String> lacksData = Optional.of("server 2 is down or has not caught up");
     assertEquals(lacksData, RestartOrder.unfinished(second, 2, status(true, 1, 0, 0)));
     assertEquals(lacksData, RestartOrder.unfinished(second, 1, status(true, 0, -9, 0)));
     assertMentions(
-        RestartOrder.unfinished(second, 1, status(true, 0, 0, -9)), "cannot lose", "server 3");
+        RestartOrder.unfinished(second, 1, status(true, 0, 0, -9)), "cannot tolerate", "server 3");
     assertEquals(
         Optional.empty(),
         RestartOrder.unfinished(second, 1, status(true, 0, 0)),
@@ -109,7 +111,7 @@ final class RestartOrderTest {
   }
 
   @Test
-  void aSingleServerAsksNobody() {
+  void singleServerRestartsWithoutStatus() {
     assertEquals(1, next(members(1), 1, SILENT));
     assertEquals(0, next(members(3), 3, SILENT));
     assertEquals("no server answers", RestartOrder.reason(SILENT));

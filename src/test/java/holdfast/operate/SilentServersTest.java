@@ -30,9 +30,9 @@ final class SilentServersTest {
   }
 
   @Test
-  void aServerThatEndedByItselfIsReportedWithTheLastSentenceOfItsLog() throws Exception {
+  void exitedServerIsReportedWithItsFatalError() throws Exception {
     assertEquals(
-        List.of("server 1 ended by itself: this server must stop: the disk is not mounted"),
+        List.of("server 1 exited: this server must stop: the disk is not mounted"),
         sentences(
             """
             2026-12-23T01:40:53.113Z INFO  [main] Server: server 1 starts
@@ -40,8 +40,7 @@ final class SilentServersTest {
             2026-12-23T01:40:53.185Z INFO  [main] Server: server 1 has stopped
             """));
     assertEquals(
-        List.of(
-            "server 1 ended by itself: thread replica failed, so this server must exit: data: removed"),
+        List.of("server 1 exited: thread replica failed, so this server must exit: data: removed"),
         sentences(
             """
             2026-12-23T01:40:53.138Z ERROR [last-words] ProcessEnd: thread replica failed, so this server must exit: data: removed
@@ -51,12 +50,12 @@ final class SilentServersTest {
             \tat holdfast.server.replica.PeriodicTasks.run(PeriodicTasks.java:151)
             """));
     assertEquals(
-        List.of("server 1 ended by itself: the data directory is damaged"),
+        List.of("server 1 exited: the data directory is damaged"),
         sentences("holdfast: the data directory is damaged\n"));
   }
 
   @Test
-  void anErrorThatEndsNoServerIsNotItsEnd() throws Exception {
+  void nonFatalErrorIsNotReportedAsCause() throws Exception {
     assertEquals(
         List.of(),
         sentences(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class SupervisorTest {
   @Test
-  void pauseDoublesWithEachFailureUpToAMinute() {
+  void backoffDoublesWithEachFailureUpToAMinute() {
     assertEquals(
         List.of(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L),
         IntStream.rangeClosed(1, 8).mapToObj(Supervisor::pause).map(Duration::toSeconds).toList());

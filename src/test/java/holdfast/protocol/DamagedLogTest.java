@@ -171,6 +171,6 @@ final class DamagedLogTest {
     servers.server(2).close();
     said.getBuffer().setLength(0);
     assertEquals(1, command("check"));
-    assertFalse(said.toString().contains("with faults"), said::toString);
+    assertFalse(said.toString().contains("with errors"), said::toString);
   }
 }
