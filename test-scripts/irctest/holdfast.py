@@ -77,11 +77,11 @@ class Server:
     """A server process with an empty data directory."""
 
     def __init__(self):
-        self.folder = tempfile.mkdtemp(prefix="holdfast-irctest-")
+        self.directory = tempfile.mkdtemp(prefix="holdfast-irctest-")
         self.irc = free_port()
-        settings = Path(self.folder, "servers.properties")
+        settings = Path(self.directory, "servers.properties")
         settings.write_text(SETTINGS.format(client=free_port(), peer=free_port(), irc=self.irc))
-        self.log = Path(self.folder, "log")
+        self.log = Path(self.directory, "log")
         self.process = subprocess.Popen(
             [*COMMAND, "server", "1", "--config", settings],
             stdout=self.log.open("w"),
@@ -97,7 +97,7 @@ class Server:
         guests = ["registration", "guests", "--config", settings]
         subprocess.run([*COMMAND, *guests], check=True, stdout=subprocess.DEVNULL)
 
-    def answers(self):
+    def is_reachable(self):
         """Returns whether IRC clients can reach it. Another process may have taken its port."""
         try:
             socket.create_connection(("127.0.0.1", self.irc), timeout=10).close()
@@ -108,7 +108,7 @@ class Server:
     def end(self):
         self.process.send_signal(signal.SIGKILL)
         self.process.wait()
-        shutil.rmtree(self.folder, ignore_errors=True)
+        shutil.rmtree(self.directory, ignore_errors=True)
 
 
 class Names:
@@ -173,7 +173,7 @@ class HoldfastController(BaseServerController):
         if file.name in ALONE or Client.connected > CLIENTS_MAX:
             end_server()
             Client.connected = 0
-        while HoldfastController.server is None or not HoldfastController.server.answers():
+        while HoldfastController.server is None or not HoldfastController.server.is_reachable():
             end_server()
             HoldfastController.server = Server()
         HoldfastController.names = Names(file)
@@ -211,12 +211,12 @@ def register(port, name, password):
     Client.connected += CLIENTS_MAX // ACCOUNTS_MAX
     with socket.create_connection(("127.0.0.1", port), timeout=10) as connection:
         connection.sendall(f"CAP LS 302\r\nNICK {name}\r\nREGISTER * * {password}\r\n".encode())
-        answer = b""
-        while b" REGISTER " not in answer:
+        response = b""
+        while b" REGISTER " not in response:
             got = connection.recv(4096)
-            assert got, answer
-            answer += got
-        assert b" REGISTER SUCCESS " in answer, answer
+            assert got, response
+            response += got
+        assert b" REGISTER SUCCESS " in response, response
 
 
 def long_enough(password):

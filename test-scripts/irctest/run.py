@@ -13,7 +13,7 @@ import pytest
 
 HERE = Path(__file__).resolve().parent
 LIST = HERE / "not-passed.txt"
-FOLDER = "irctest/server_tests/"
+TEST_DIR = "irctest/server_tests/"
 
 TEST_SECONDS_MAX = 60
 """The suite has no timeout of its own."""
@@ -62,7 +62,7 @@ class Outcomes:
         raise TimeoutError(f"no response within {TEST_SECONDS_MAX} s")
 
     def pytest_runtest_logreport(self, report):
-        name = report.nodeid.removeprefix(FOLDER)
+        name = report.nodeid.removeprefix(TEST_DIR)
         if report.when == "call" and report.passed:
             self.passed.add(name)
         elif not report.passed:
@@ -81,9 +81,9 @@ def main():
     allow_old_pytest()
     outcomes = Outcomes()
     reasons = listed()
-    options += [f"--ignore={FOLDER}{name}" for name in reasons if "::" not in name]
-    if not any(option.startswith(FOLDER) for option in options):
-        options.append(FOLDER)
+    options += [f"--ignore={TEST_DIR}{name}" for name in reasons if "::" not in name]
+    if not any(option.startswith(TEST_DIR) for option in options):
+        options.append(TEST_DIR)
     markers = "not implementation-specific and not deprecated and not strict"
     arguments = ["-p", "no:cacheprovider", "-q", "--controller", "holdfast", "-m", markers, *options]
     status = pytest.main(arguments, plugins=[outcomes])

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 register('./demo-paths.js', import.meta.url);
 const { nextStep } = await import('../../../main/resources/holdfast/demo/lesson.js');
-const { moment, steps } = await import('../../../main/resources/holdfast/demo/moment.js');
+const { lastFailover, steps } = await import('../../../main/resources/holdfast/demo/failover.js');
 
 const conditions = (changes = {}) => ({ 1: 'RUNNING', 2: 'RUNNING', 3: 'RUNNING', 4: 'RUNNING', 5: 'RUNNING', ...changes });
 const kill = (server) => ({ server, action: 'kill', time: 0 });
@@ -38,7 +38,7 @@ const terms = [
 ];
 
 test('slow motion begins before the cause and ends after the next messages', () => {
-  const time = moment(terms, [{ time: 10_000, server: '4', action: 'kill' }]);
+  const time = lastFailover(terms, [{ time: 10_000, server: '4', action: 'kill' }]);
   assert.deepEqual([time.from, time.to], [9_750, 10_638]);
   const story = steps(time, terms, [{ time: 10_000, server: '4', action: 'kill' }], [[9_990, 4], [10_150, 140], [10_190, 5]]);
   assert.deepEqual(story.map((event) => event.time), [10_000, 10_020, 10_138, 10_150]);
@@ -48,6 +48,6 @@ test('slow motion begins before the cause and ends after the next messages', () 
 });
 
 test('elections before the first action are not shown again', () => {
-  assert.equal(moment(terms, []), null);
-  assert.equal(moment(terms, [{ time: 60_000, server: '1', action: 'kill' }]), null);
+  assert.equal(lastFailover(terms, []), null);
+  assert.equal(lastFailover(terms, [{ time: 60_000, server: '1', action: 'kill' }]), null);
 });

@@ -1,31 +1,31 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { emptyModel } from '../../../main/resources/holdfast/web/cluster/model.js';
-import { bytes, electionText, opinions, sentence, span, timelineText } from '../../../main/resources/holdfast/web/cluster/words.js';
+import { bytes, electionText, opinions, healthSummary, formatDuration, timelineText } from '../../../main/resources/holdfast/web/cluster/words.js';
 import { status } from './samples.js';
 
 const modelOf = (responses) => ({ ...emptyModel(), responses });
 const all = (value, time = 1_000) => modelOf({ 1: { time, status: value }, 2: { time, status: value }, 3: { time, status: value } });
 
 test('the summary says whether writes are possible, and how many servers may fail', () => {
-  assert.deepEqual(sentence(all(status({ primary: '1' })), 1_000, null), { mood: 'good', text: 'Everybody can write. One more server may fail.', more: '' });
-  assert.deepEqual(sentence(all(status({ primary: '1', down: ['3'], tolerated: 0 })), 1_000, null),
+  assert.deepEqual(healthSummary(all(status({ primary: '1' })), 1_000, null), { mood: 'good', text: 'Everybody can write. One more server may fail.', more: '' });
+  assert.deepEqual(healthSummary(all(status({ primary: '1', down: ['3'], tolerated: 0 })), 1_000, null),
     { mood: 'warn', text: 'Everybody can write. No more servers may fail.', more: 'Bring server 3 back to tolerate more failures.' });
 });
 
 test('only a long election is shown as an outage', () => {
   const lost = all(status({ why: 'only 1 of 3 voters answers' }));
-  assert.equal(sentence(lost, 1_000, 900).mood, 'warn');
-  assert.deepEqual(sentence(lost, 1_000, -9_000), { mood: 'bad', text: 'Nobody can write now.', more: 'Only 1 of 3 voters answers.' });
+  assert.equal(healthSummary(lost, 1_000, 900).mood, 'warn');
+  assert.deepEqual(healthSummary(lost, 1_000, -9_000), { mood: 'bad', text: 'Nobody can write now.', more: 'Only 1 of 3 voters answers.' });
 });
 
 test('stale responses are not shown as the current state', () => {
-  assert.equal(sentence(modelOf({}), 1_000, null).text, 'Looking for the servers …');
-  assert.equal(sentence(all(status({ primary: '1' })), 61_000, null).text, 'No server is responding.');
+  assert.equal(healthSummary(modelOf({}), 1_000, null).text, 'Looking for the servers …');
+  assert.equal(healthSummary(all(status({ primary: '1' })), 61_000, null).text, 'No server is responding.');
 });
 
 test('a solo server warns that messages are on one disk', () => {
-  assert.match(sentence(all(status({ primary: '2', solo: true })), 1_000, null).more, /only one disk/);
+  assert.match(healthSummary(all(status({ primary: '2', solo: true })), 1_000, null).more, /only one disk/);
 });
 
 test('servers that disagree or do not respond are named', () => {
@@ -52,6 +52,6 @@ test('the timeline has a description for screen readers', () => {
 });
 
 test('durations and sizes are formatted briefly', () => {
-  assert.deepEqual([84, 3_210, 59_000, 240_000, 18_000_000, 600_000_000].map(span), ['84 ms', '3.2 s', '59 s', '4 min', '5 h', '6 days']);
+  assert.deepEqual([84, 3_210, 59_000, 240_000, 18_000_000, 600_000_000].map(formatDuration), ['84 ms', '3.2 s', '59 s', '4 min', '5 h', '6 days']);
   assert.deepEqual([0, 999, 1_500, 62_000_000, 83e9].map(bytes), ['0 B', '999 B', '1.5 KB', '62 MB', '83 GB']);
 });

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 register('./page-paths.js', import.meta.url);
 globalThis.matchMedia = () => ({ matches: true });
 const { conversationAddress, parseAddress } = await import('../../../main/resources/holdfast/web/ui/address.js');
-const { sentence } = await import('../../../main/resources/holdfast/web/core/errors.js');
+const { errorMessage } = await import('../../../main/resources/holdfast/web/core/errors.js');
 const { folded } = await import('../../../main/resources/holdfast/web/ui/folding.js');
 const { formatted, isLong, isOnlyEmoji, marked, plain } = await import('../../../main/resources/holdfast/web/ui/text.js');
 const { searchEmoji, withEmoji } = await import('../../../main/resources/holdfast/web/ui/emoji-data.js');
@@ -18,7 +18,7 @@ const links = (text, notified) => flat(formatted(text, 'cat', notified)).filter(
 const cpuMs = () => process.cpuUsage().user / 1000;
 
 test('an error is shown as a user-facing sentence, with the time to wait', () => {
-  const messageFor = (code, message, retryAfter) => sentence({ code, message, retryAfter });
+  const messageFor = (code, message, retryAfter) => errorMessage({ code, message, retryAfter });
   assert.equal(messageFor('NOT_A_MEMBER', 'you are not in #team; JOIN_ROOM first'), 'You are not in this room. Join it first.');
   assert.equal(messageFor('FORBIDDEN', '#den is private; ask to be invited'), '#den is private; ask to be invited.');
   assert.equal(messageFor('BAD_REQUEST', '`text` must have 1 to 8192 characters'), 'The text must have 1 to 8192 characters.');

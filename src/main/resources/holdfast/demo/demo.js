@@ -3,9 +3,9 @@
 import { html, render } from '/lib/preact.js';
 import { addElections, bestView, emptyModel, HISTORY_MS, isFresh, record } from '/cluster/model.js';
 import { ClusterView, currentTerms, Times } from '/cluster/view.js';
-import { span } from '/cluster/words.js';
+import { formatDuration } from '/cluster/words.js';
 import { BACK, nextStep } from '/lesson.js';
-import { moment } from '/moment.js';
+import { lastFailover } from '/failover.js';
 import { Replay } from '/replay.js';
 
 const POLL_INTERVAL_MS = 200;
@@ -102,19 +102,19 @@ function Counter() {
       <p><b class="number">${state.acknowledged.toLocaleString('en')}</b> acknowledged</p>
       <p class=${state.lost > 0 ? 'lost' : 'kept'}><b class="number">${state.lost.toLocaleString('en')}</b> lost</p>
       <p class="remark">Four users write continuously. Each acknowledged message is read back from the cluster, and all are read again after an election: ${state.checked.toLocaleString('en')} so far.
-        ${recent.length > 0 && ` In the last 10 s they waited ${span(recent[Math.floor(recent.length / 2)])} for a response (median), ${span(recent.at(-1))} at most.`}</p>
+        ${recent.length > 0 && ` In the last 10 s they waited ${formatDuration(recent[Math.floor(recent.length / 2)])} for a response (median), ${formatDuration(recent.at(-1))} at most.`}</p>
     </section>`;
 }
 
 function Lesson({ terms, now }) {
   const view = bestView(model, now);
-  const last = moment(terms, state.actions);
+  const last = lastFailover(terms, state.actions);
   const chat = view?.status.servers.find(row => row.web && state.conditions[row.server_id] === 'RUNNING')?.web;
   const step = nextStep({
     conditions: state.conditions,
     actions: state.actions,
     primary: view && isFresh(view, now) ? view.status.primary : null,
-    gap: last && span(last.gap.ms),
+    gap: last && formatDuration(last.gap.ms),
     wasReplayed,
   });
   return html`
@@ -150,7 +150,7 @@ function TimesOrReplay({ terms, ids }) {
     return html`<${Replay} key=${replay} model=${model} terms=${terms} ids=${ids} actions=${state.actions} writes=${writes} onEnd=${endReplay} />`;
   }
   const action =
-    moment(terms, state.actions) &&
+    lastFailover(terms, state.actions) &&
     html`<button type="button" class="button" onClick=${startReplay}>Slow motion</button>`;
   return html`<${Times} model=${model} now=${state.now} terms=${terms} ids=${ids} start=${60_000} rates=${acknowledgedRates} action=${action} />`;
 }

@@ -38,9 +38,9 @@ export function nextStep({ conditions, actions, primary, gap, wasReplayed }) {
   if (!primary || conditions[primary] !== 'RUNNING') {
     return null;
   }
-  const break_ = (action, verb, text) => ({ text, label: `${verb} server ${primary}`, server: primary, action });
+  const injectFault = (action, verb, text) => ({ text, label: `${verb} server ${primary}`, server: primary, action });
   if (!did.has('kill')) {
-    return break_(
+    return injectFault(
       'kill',
       'Kill',
       `Server ${primary} is the primary: it puts all messages in order. Kill it. How long do writes pause?`,
@@ -55,10 +55,10 @@ export function nextStep({ conditions, actions, primary, gap, wasReplayed }) {
     };
   }
   if (most === 1 && away.length === 1) {
-    return break_('kill', 'Kill', `Four of five keep running. Kill the new primary, too.`);
+    return injectFault('kill', 'Kill', `Four of five keep running. Kill the new primary, too.`);
   }
   if (most === 2 && away.length === 2) {
-    return break_('kill', 'Kill', 'Three of five are left, just a majority. What happens if one more dies?');
+    return injectFault('kill', 'Kill', 'Three of five are left, just a majority. What happens if one more dies?');
   }
   if (away.length > 0) {
     return start(
@@ -70,14 +70,14 @@ export function nextStep({ conditions, actions, primary, gap, wasReplayed }) {
     );
   }
   if (!did.has('pause')) {
-    return break_(
+    return injectFault(
       'pause',
       'Pause',
       `A dead server is noticed at once, because its connections break. Pause server ${primary}: it just stops responding. Compare the gap.`,
     );
   }
   if (!did.has('cut')) {
-    return break_(
+    return injectFault(
       'cut',
       'Cut off',
       `Cut server ${primary} off from the others. It keeps running, but has no majority. See what it reports below.`,

@@ -2,8 +2,8 @@
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { Timeline } from '/cluster/timeline.js';
-import { span } from '/cluster/words.js';
-import { moment, steps } from '/moment.js';
+import { formatDuration } from '/cluster/words.js';
+import { lastFailover, steps } from '/failover.js';
 
 const SLOWER = 10;
 
@@ -13,7 +13,7 @@ const LENGTH_MS_MAX = 20_000;
 export function Replay({ model, terms, ids, actions, writes, onEnd }) {
   // Capture the data once, so that later events do not change the replay.
   const [{ from, to, story, shown }] = useState(() => {
-    const time = moment(terms, actions);
+    const time = lastFailover(terms, actions);
     return {
       ...time,
       story: steps(time, terms, actions, writes),
@@ -30,10 +30,10 @@ export function Replay({ model, terms, ids, actions, writes, onEnd }) {
         <button type="button" class="button" onClick=${onEnd}>Back to now</button>
       </div>
       <${Timeline} model=${model} terms=${terms} ids=${ids} from=${from} to=${to} until=${until} chart=${(area) => html`<${Dots} ...${area} writes=${shown} longest=${longest} />`} />
-      <p class="remark">A dot is a message. The higher it is, the longer its sender waited: up to ${span(longest)}.</p>
+      <p class="remark">A dot is a message. The higher it is, the longer its sender waited: up to ${formatDuration(longest)}.</p>
       <ol class="story" aria-live="polite">
         ${story.filter((step) => step.time <= until).map((step) => html`
-          <li key=${step.text}><time>${step.time <= story[0].time ? '0 ms' : `+ ${span(step.time - story[0].time)}`}</time><span>${step.text}</span></li>`)}
+          <li key=${step.text}><time>${step.time <= story[0].time ? '0 ms' : `+ ${formatDuration(step.time - story[0].time)}`}</time><span>${step.text}</span></li>`)}
       </ol>
     </section>`;
 }

@@ -7,10 +7,10 @@ import { registerWorker } from './ui/service-worker.js';
 import { finishSso } from './ui/sso.js';
 import { applyTheme } from './ui/theme.js';
 import { askTicket } from './ui/ticket.js';
-import { followKeyboard, leaveKeysToInputMethods } from './ui/viewport.js';
+import { followKeyboard, ignoreImeKeys } from './ui/viewport.js';
 
 /** Stops the browser from navigating to a dropped file or link. */
-function stayOnPage(event) {
+function preventDropNavigation(event) {
   const { types } = event.dataTransfer ?? event.clipboardData;
   const isFile = types.includes('Files') && !types.includes('text/plain');
   const isText = event.type === 'paste' || event.target.matches?.('textarea, input');
@@ -18,10 +18,10 @@ function stayOnPage(event) {
 }
 
 pageLoader.start(() => {
-  ['dragover', 'drop', 'paste'].forEach(type => addEventListener(type, stayOnPage));
+  ['dragover', 'drop', 'paste'].forEach(type => addEventListener(type, preventDropNavigation));
   applyTheme();
   followKeyboard();
-  leaveKeysToInputMethods();
+  ignoreImeKeys();
   addEventListener('hashchange', askTicket);
   askTicket();
   finishSso();

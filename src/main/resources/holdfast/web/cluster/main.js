@@ -8,7 +8,7 @@ import { emptyModel, record } from './model.js';
 import { pollServers } from './poll.js';
 import { ClusterView } from './view.js';
 
-const DRAW_MS = 250;
+const RENDER_INTERVAL_MS = 250;
 const VERSION_CHECK_MS = 30_000;
 
 const model = emptyModel();
@@ -33,7 +33,7 @@ function draw() {
 pageLoader.start(() => {
   poll();
   applyTheme();
-  setInterval(draw, DRAW_MS);
+  setInterval(draw, RENDER_INTERVAL_MS);
   setInterval(checkVersionSoon, VERSION_CHECK_MS);
   draw();
 });

@@ -3,7 +3,7 @@
 import { html, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { HISTORY_MS, niceMaximum, SILENT, writeRates } from './model.js';
 import { gaps, laneParts } from './terms.js';
-import { ROLE_WORDS, span, timelineText } from './words.js';
+import { ROLE_WORDS, formatDuration, timelineText } from './words.js';
 
 const LANE = 26;
 const LANE_GAP = 6;
@@ -78,7 +78,7 @@ function Lane({ id, y, left, x, parts }) {
         const [begin, end] = [x(part.from), x(part.to)];
         return html`
           <g key=${`${part.role}${part.from}`} class=${`part ${part.role.toLowerCase()}`}>
-            <title>${`Server ${id}: ${ROLE_WORDS[part.role]}, ${span(part.to - part.from)}`}</title>
+            <title>${`Server ${id}: ${ROLE_WORDS[part.role]}, ${formatDuration(part.to - part.from)}`}</title>
             <rect x=${begin} y=${y} width=${Math.max(1, end - begin)} height=${LANE} rx=${Math.min(4, (end - begin) / 2)} />
             ${end - begin > 16 && html`<text x=${begin + 8} y=${y + LANE / 2}>${LETTERS[part.role]}</text>`}
           </g>`;
@@ -91,7 +91,7 @@ function Gaps({ gaps: all, x, bottom }) {
   return all.map(gap => {
     const begin = x(gap.from);
     const width = Math.max(GAP_PIXELS_MIN, x(gap.to) - begin);
-    const label = span(gap.ms ?? gap.to - gap.from);
+    const label = formatDuration(gap.ms ?? gap.to - gap.from);
     const half = label.length * 3.6 + 4;
     const middle = Math.max(half, begin + width / 2);
     const fits = middle - half >= free;

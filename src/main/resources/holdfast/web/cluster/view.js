@@ -4,7 +4,7 @@ import { html, useState } from '/lib/preact.js';
 import { bestView, isFresh, lastEntries, rowOf, roleOf, SILENT, upSince } from './model.js';
 import { mergeTerms, termText } from './terms.js';
 import { Timeline } from './timeline.js';
-import { bytes, electionText, lag, opinions, ROLE_WORDS, sentence, span } from './words.js';
+import { bytes, electionText, lag, opinions, ROLE_WORDS, healthSummary, formatDuration } from './words.js';
 
 /** @type {[number, string][]} */
 const SPANS = [
@@ -50,7 +50,7 @@ export function currentTerms(model, now) {
 }
 
 function Summary({ model, now, view, last }) {
-  const { mood, text, more } = sentence(model, now, last?.end ?? null);
+  const { mood, text, more } = healthSummary(model, now, last?.end ?? null);
   const warning = view && isFresh(view, now) && view.status.warning;
   return html`
     <header class=${`summary ${mood}`}>
@@ -110,7 +110,7 @@ function Server({ row, hasPrimary, model, now, terms, actions }) {
       <th scope="row" role="rowheader"><b>${id}</b> <span class="address">${row.host}:${row.client_port}</span></th>
       <td role="cell" data-label="Role"><span class="role">${ROLE_WORDS[role]}</span>${!row.voter && ' (learner)'}${isUp && row.why && html`<small>${row.why}</small>`}</td>
       <td role="cell" data-label="Term">${isUp ? termText(own.term) : '–'}</td>
-      <td role="cell" data-label="Since">${isUp && since ? span(now - since) : '–'}</td>
+      <td role="cell" data-label="Since">${isUp && since ? formatDuration(now - since) : '–'}</td>
       <td role="cell" data-label="Copy">${isUp && hasPrimary ? lag({ ...own, up: true }) : '–'}</td>
       <td role="cell" data-label="Clients">${isUp ? own.clients : '–'}</td>
       <td role="cell" data-label="Disk">${own.disk_used === undefined ? '–' : html`${bytes(own.disk_used)} <small>${bytes(own.disk_free)} free</small>`}</td>

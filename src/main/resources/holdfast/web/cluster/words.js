@@ -16,7 +16,7 @@ export const ROLE_WORDS = {
 };
 
 /** Formats a duration: "84 ms", "3.2 s", "4 min", "5 h", "6 days". */
-export function span(ms) {
+export function formatDuration(ms) {
   if (ms < 1_000) {
     return `${Math.max(0, Math.round(ms))} ms`;
   }
@@ -55,7 +55,7 @@ const fullStop = text => (/[.!?]$/.test(text) ? text : `${text}.`);
  *
  * @param lostSince when the last primary was lost, or null if there is a primary
  */
-export function sentence(model, now, lostSince) {
+export function healthSummary(model, now, lostSince) {
   const view = bestView(model, now);
   if (!view) {
     return { mood: 'warn', text: 'Looking for the servers …', more: '' };
@@ -64,7 +64,7 @@ export function sentence(model, now, lostSince) {
     return {
       mood: 'bad',
       text: 'No server is responding.',
-      more: `The last response came ${span(now - view.time)} ago. This page keeps polling all servers.`,
+      more: `The last response came ${formatDuration(now - view.time)} ago. This page keeps polling all servers.`,
     };
   }
   const { status } = view;
@@ -127,7 +127,7 @@ export function opinions(model, now) {
 
 function opinion(response, now) {
   if (!isFresh(response, now)) {
-    return response ? `No response for ${span(now - response.time)}` : 'No response yet';
+    return response ? `No response for ${formatDuration(now - response.time)}` : 'No response yet';
   }
   const { primary, term, why } = response.status;
   return primary ? `Server ${primary} is primary in term ${termText(term)}` : capital(why ?? 'there is no primary');
@@ -135,13 +135,13 @@ function opinion(response, now) {
 
 /** Formats a server's replication lag. */
 export function lag(row) {
-  return !row.up ? '–' : row.lag_ms < 1_000 ? 'up to date' : `${span(row.lag_ms)} behind`;
+  return !row.up ? '–' : row.lag_ms < 1_000 ? 'up to date' : `${formatDuration(row.lag_ms)} behind`;
 }
 
 /** Describes an election. `before` is the previous term, if known. */
 export function electionText(term, before) {
   const votes = term.votes.length > 0 ? ` Votes: ${list(term.votes)}.` : '';
-  const gap = term.gap === null ? '' : ` ${capital(span(term.gap))} without a primary.`;
+  const gap = term.gap === null ? '' : ` ${capital(formatDuration(term.gap))} without a primary.`;
   if (!before) {
     return `Server ${term.primary} is primary.${votes}${gap}`;
   }
@@ -156,5 +156,5 @@ export function timelineText(terms, from, to) {
   const within = terms.filter(term => term.begin >= from && term.begin <= to && term.gap !== null);
   const last = terms.at(-1);
   const now = last && last.end === null ? ` Server ${last.primary} is primary now.` : '';
-  return `${within.length === 0 ? 'No' : within.length} ${within.length === 1 ? 'election' : 'elections'} in ${span(to - from)}.${now}`;
+  return `${within.length === 0 ? 'No' : within.length} ${within.length === 1 ? 'election' : 'elections'} in ${formatDuration(to - from)}.${now}`;
 }

@@ -2,7 +2,7 @@
 // too (ErrorMessages.java). In a sentence, {message|…} is replaced by the server's message, or by the text after the
 // bar if that message contains protocol terms. {wait|…} is replaced by the time to wait.
 
-import SENTENCES from './errors.json' with { type: 'json' };
+import MESSAGES from './errors.json' with { type: 'json' };
 
 const NAMES = { seq: 'number', username: 'name' };
 const PROTOCOL_WORD = /[A-Z]{4}|request_id|_ms\b|\btoken\b|\bseqs?\b/;
@@ -15,13 +15,13 @@ const duration = ms =>
  *
  * @param {{ code?: string, message?: string, retryAfter?: number } | null | undefined} error
  */
-export function sentence(error) {
+export function errorMessage(error) {
   const { code, message, retryAfter } = error ?? {};
   const serverText = (message ?? '')
     .replace(/`([a-z][a-z_]*)`/g, (_, field) => `the ${NAMES[field] ?? field.replace(/_/g, ' ')}`)
     .replace(/`/g, '');
   const values = { message: PROTOCOL_WORD.test(serverText) ? '' : serverText, wait: duration(retryAfter ?? 0) };
-  const text = (SENTENCES[code] ?? '{message|It did not work.}').replace(
+  const text = (MESSAGES[code] ?? '{message|It did not work.}').replace(
     /\{(\w+)\|(.+)\}/,
     (_, name, other) => values[name] || other,
   );

@@ -144,10 +144,10 @@ export function react(reactions, { username, emoji, removed }) {
 }
 
 // Trims the list to MESSAGES_MAX sent messages, keeping the newest if `keepLast`, otherwise the oldest. Returns
-// {messages, isCut}.
-export function cut(messages, keepLast) {
+// {messages, isTrimmed}.
+export function trim(messages, keepLast) {
   const sent = sentMessages(messages);
-  if (sent.length <= MESSAGES_MAX) return { messages, isCut: false };
+  if (sent.length <= MESSAGES_MAX) return { messages, isTrimmed: false };
   const kept = keepLast ? sent.slice(-MESSAGES_MAX) : sent.slice(0, MESSAGES_MAX);
-  return { messages: [...kept, ...messages.slice(sent.length)], isCut: true };
+  return { messages: [...kept, ...messages.slice(sent.length)], isTrimmed: true };
 }

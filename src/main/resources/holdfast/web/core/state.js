@@ -2,7 +2,7 @@
 /** @import { Conversation, Open, OpenThread, State } from './model.js' */
 import {
   change,
-  cut,
+  trim,
   fromServer,
   isInTimeline,
   merge,
@@ -156,7 +156,7 @@ function onMessage(state, event, isWatched) {
   }
   const known = conversationOf(state, name);
   const message = fromServer(event);
-  const isDrawn = isInTimeline(name, message) && !isIgnored(state.preferences, sender);
+  const isVisible = isInTimeline(name, message) && !isIgnored(state.preferences, sender);
   let next = state;
   if (known && seq > known.lastSeq) {
     const { deleted } = message;
@@ -164,8 +164,8 @@ function onMessage(state, event, isWatched) {
     const fresh = {
       ...known,
       lastSeq: seq,
-      recentSeqs: isDrawn && !deleted ? [...known.recentSeqs, seq].slice(-UNREAD_LISTED_MAX) : known.recentSeqs,
-      last: isDrawn ? { seq, sender, text, time, deleted } : known.last,
+      recentSeqs: isVisible && !deleted ? [...known.recentSeqs, seq].slice(-UNREAD_LISTED_MAX) : known.recentSeqs,
+      last: isVisible ? { seq, sender, text, time, deleted } : known.last,
     };
     const others = state.conversations.filter(each => each !== known);
     next = { ...state, conversations: [isOwn ? markedRead(fresh, seq) : fresh, ...others] };
@@ -173,7 +173,7 @@ function onMessage(state, event, isWatched) {
     next = readUpTo(state, name, seq);
   }
   if (next.open?.name !== name) return next;
-  const startsUnread = isDrawn && !isWatched && !isOwn && unreadOf(state, name).timeline.length === 0;
+  const startsUnread = isVisible && !isWatched && !isOwn && unreadOf(state, name).timeline.length === 0;
   next = withReply({ ...next, open: received(next.open, message, startsUnread) }, name, message);
   return event.root ? inAllMessages(next, name, messages => withReplyCounted(messages, event)) : next;
 }
@@ -196,12 +196,12 @@ function received(open, arrived, startsUnread) {
   if (!isNewer && seq < sent[0]?.seq) return { ...open, typing };
   const known = sent.find(message => message.seq === seq);
   const message = { ...arrived, reactions: known?.reactions ?? {}, thread: known?.thread ?? null };
-  const { messages, isCut } = cut(merge(open.messages, [message]), true);
+  const { messages, isTrimmed } = trim(merge(open.messages, [message]), true);
   return {
     ...open,
     messages,
     typing,
-    hasOlder: open.hasOlder || isCut,
+    hasOlder: open.hasOlder || isTrimmed,
     ...(startsUnread && isNewer && { firstUnread: seq, unreadSince: time }),
   };
 }

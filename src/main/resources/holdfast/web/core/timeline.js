@@ -1,6 +1,6 @@
 /** @import { Open } from './model.js' */
 /** @import { Store } from './store.js' */
-import { cut, fromServer, isInTimeline, merge, sentMessages } from './messages.js';
+import { trim, fromServer, isInTimeline, merge, sentMessages } from './messages.js';
 import { opened } from './model.js';
 import { conversationOf, inAllMessages } from './state.js';
 import { isIgnored, markedUnread, unreadOf } from './unread.js';
@@ -53,8 +53,8 @@ export class Timeline {
     const first = open && sentMessages(open.messages)[0];
     if (!first || !open.hasOlder || open.isLoading) return;
     await this.#page(open, { before: first.seq, limit: PAGE }, (now, loaded, more) => {
-      const { messages, isCut } = cut(merge(now.messages, loaded), false);
-      return { messages, hasOlder: more, hasNewer: now.hasNewer || isCut, isReadingBack: true };
+      const { messages, isTrimmed } = trim(merge(now.messages, loaded), false);
+      return { messages, hasOlder: more, hasNewer: now.hasNewer || isTrimmed, isReadingBack: true };
     });
   }
 
@@ -63,8 +63,8 @@ export class Timeline {
     const last = open && sentMessages(open.messages).at(-1);
     if (!last || !open.hasNewer || open.isLoading) return;
     await this.#page(open, { after: last.seq, limit: PAGE }, (now, loaded, more) => {
-      const { messages, isCut } = cut(merge(now.messages, loaded), true);
-      return { messages, hasNewer: more, hasOlder: now.hasOlder || isCut, isReadingBack: more };
+      const { messages, isTrimmed } = trim(merge(now.messages, loaded), true);
+      return { messages, hasNewer: more, hasOlder: now.hasOlder || isTrimmed, isReadingBack: more };
     });
   }
 

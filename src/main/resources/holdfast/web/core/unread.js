@@ -111,12 +111,12 @@ export function positionAfter(state, shown, { inThread = false, isAtEnd = false 
   const before = next => (next ?? conversation.lastSeq + 1) - 1;
   if (inThread) return unread.isTruncated ? null : before(unread.timeline.find(seq => !shown.includes(seq)));
 
-  const drawn = open.messages.filter(one => one.seq && !isIgnored(preferences, one.sender)).map(one => one.seq);
+  const rendered = open.messages.filter(one => one.seq && !isIgnored(preferences, one.sender)).map(one => one.seq);
   const last = shown.at(-1) ?? 0;
   if (isAtEnd && !open.hasNewer)
-    return before((conversation.isEstimated ? drawn : unread.timeline).find(seq => seq > last));
+    return before((conversation.isEstimated ? rendered : unread.timeline).find(seq => seq > last));
   if (shown.length === 0) return null;
-  const above = drawn.findLast(seq => seq < shown[0]) ?? (open.hasOlder ? shown[0] - 1 : 0);
+  const above = rendered.findLast(seq => seq < shown[0]) ?? (open.hasOlder ? shown[0] - 1 : 0);
   const firstUnread = unread.isTruncated ? positionOf(conversation, preferences) + 1 : unread.timeline[0];
   if (firstUnread <= above) return null;
   return unread.isTruncated ? last : before(unread.timeline.find(seq => seq > last));

@@ -182,10 +182,10 @@ export class Writes {
   // Asks the server which recipients the message did not reach.
   async #checkReach(conversation, { seq, text, replyTo }) {
     // For consecutive direct messages, checking the last one is enough.
-    const mayMiss = conversation.startsWith('#')
+    const mayHaveUnreached = conversation.startsWith('#')
       ? replyTo !== null || text?.includes('@')
       : this.unsentOf(conversation).every(one => one.error);
-    if (!mayMiss) return;
+    if (!mayHaveUnreached) return;
     await this.#read('UNREACHED', { conversation, seq }, (state, { accounts }) => {
       if (accounts.length === 0) return state;
       const entries = [...Object.entries(state.unreached), [`${conversation}/${seq}`, accounts]];

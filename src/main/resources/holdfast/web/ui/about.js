@@ -9,7 +9,7 @@ import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
 import { Panel, useRequest } from './panel.js';
 import { TITLE_MAX } from './rooms.js';
-import { moment } from './time.js';
+import { relativeTime } from './time.js';
 import { Webhooks } from './webhooks.js';
 
 const TOPIC_MAX = 512; // Characters.
@@ -151,7 +151,7 @@ function AboutPerson({ name }) {
     );
   const block = on => attempt(client.block(person, on).then(reload));
   return html`
-    ${user && html`<p class="hint">${user.online ? 'Online now.' : `Last seen ${moment(user.last_seen)}.`}</p>`}
+    ${user && html`<p class="hint">${user.online ? 'Online now.' : `Last seen ${relativeTime(user.last_seen)}.`}</p>`}
     <${Mute} name=${name} />
     <section><${Switch} label="Ignore" hint="Hides messages from ${person}, including in rooms. They are not notified."
       checked=${ignored.includes(person)} change=${ignore} /></section>

@@ -85,13 +85,12 @@ export function useAddress() {
 
 // Breakpoints from chat.css: the widths at which the list, the conversation and a panel fit side by side.
 export const WIDE = matchMedia('(min-width: 48rem)');
-const ROOM_FOR_PANEL = matchMedia('(min-width: 72rem)');
-const ROOM_FOR_THREAD = matchMedia('(min-width: 62rem)');
+const FITS_PANEL = matchMedia('(min-width: 72rem)');
+const FITS_THREAD = matchMedia('(min-width: 62rem)');
 
 /** Returns whether a panel covers the whole conversation at this window size. */
-export const hidesConversation = panel =>
-  panel === 'thread' ? !ROOM_FOR_THREAD.matches : Boolean(panel) && !WIDE.matches;
+export const hidesConversation = panel => (panel === 'thread' ? !FITS_THREAD.matches : Boolean(panel) && !WIDE.matches);
 
 /** Shows or hides a panel. If the panel covers the conversation, the back button closes it. */
 export const togglePanel = (name, panel, shown) =>
-  go(conversationAddress(name, panel === shown ? null : panel), { replace: ROOM_FOR_PANEL.matches || panel === shown });
+  go(conversationAddress(name, panel === shown ? null : panel), { replace: FITS_PANEL.matches || panel === shown });

@@ -4,7 +4,7 @@ import { deviceStorage } from '../core/storage.js';
 import { html, useState } from '/lib/preact.js';
 import { useChat } from './client.js';
 import { IconButton } from './parts.js';
-import { moment } from './time.js';
+import { relativeTime } from './time.js';
 
 const DISMISSED = 'announcements-dismissed'; // Storage key: time of the newest dismissed announcement, in ms.
 
@@ -20,7 +20,7 @@ export function Announcement() {
   return html`
     <aside class="announcement" aria-label="Announcement">
       <p dir="auto">${newest.text}</p>
-      <small>Announced ${moment(newest.time)}</small>
+      <small>Announced ${relativeTime(newest.time)}</small>
       <${IconButton} icon="close" label="Dismiss" size=${16} onClick=${dismiss} />
     </aside>`;
 }

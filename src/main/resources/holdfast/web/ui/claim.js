@@ -1,7 +1,7 @@
 // Claim links of imported accounts: #/claim/NAME/CODE. The code is a one-time password.
 
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { client, sentence } from './client.js';
+import { client, errorMessage } from './client.js';
 import { go } from './address.js';
 import { Logo } from './logo.js';
 import { RevealButton } from './sign-in.js';
@@ -32,7 +32,7 @@ export function Claim({ name, secret }) {
       await client.signIn(name, password);
       go('#/', { replace: true });
     } catch (failure) {
-      setError(failure.code === 'BAD_CREDENTIALS' ? NOT_VALID : sentence(failure));
+      setError(failure.code === 'BAD_CREDENTIALS' ? NOT_VALID : errorMessage(failure));
       setBusy(false);
     }
   };

@@ -66,5 +66,5 @@ export function useTitle(name) {
 
 export const canModerate = room => room?.role === 'owner' || room?.role === 'moderator';
 
-export { sentence } from '../core/errors.js';
+export { errorMessage } from '../core/errors.js';
 export { isMuted, wantsAll } from '../core/unread.js';

@@ -10,7 +10,7 @@ import { EmojiPicker } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
 import { AttachButton, Tray, useAttached } from './files.js';
 import { closeDialog, closePopup, openDialog, openPopup } from './layers.js';
-import { fit, sends } from './message.js';
+import { autoResize, isSendKey } from './message.js';
 import { Icon, IconButton } from './parts.js';
 import { plain } from './text.js';
 import { focusMessageBox } from './viewport.js';
@@ -76,7 +76,7 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
   const attached = useAttached(place, box);
   const isEmpty = !text.trim() && attached.items.length === 0;
   const length = text.length < LENGTH_SHOWN ? 0 : [...text].length;
-  useLayoutEffect(() => fit(box.current), [text]);
+  useLayoutEffect(() => autoResize(box.current), [text]);
   // Members and their real names are loaded at the first `@`, and may arrive after the last letter.
   const members = useChat(state => state.open?.members);
   const profiles = useChat(state => state.profiles);
@@ -130,7 +130,7 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
   };
   const onKeyDown = event => {
     if (choices && choices.onKey(event, setChoices, insert)) return;
-    if (sends(event)) send(event);
+    if (isSendKey(event)) send(event);
     else if (event.key === 'ArrowUp' && text === '') {
       event.preventDefault();
       editLast();

@@ -2,7 +2,7 @@
 
 import { unreadOf } from '../core/unread.js';
 import { html, useEffect } from '/lib/preact.js';
-import { client, isRoom, sentence, title, useChat } from './client.js';
+import { client, isRoom, errorMessage, title, useChat } from './client.js';
 import { go, messageAddress } from './address.js';
 import { Composer, useWriting } from './composer.js';
 import { About, ThreadPanel } from './deferred.js';
@@ -56,8 +56,8 @@ function Missed({ name, openRoot }) {
   const missed = mentions.filter(({ message }) => !timeline.includes(message.seq) && message.root !== openRoot);
   if (missed.length === 0) return null;
   const address = messageAddress(name, missed[0].message);
-  const again = () => location.hash === address && dispatchEvent(new HashChangeEvent('hashchange'));
-  return html`<a class="missed" href=${address} onClick=${again}>${count(missed.length, 'unread message')} for you<b>Show</b></a>`;
+  const refollow = () => location.hash === address && dispatchEvent(new HashChangeEvent('hashchange'));
+  return html`<a class="missed" href=${address} onClick=${refollow}>${count(missed.length, 'unread message')} for you<b>Show</b></a>`;
 }
 
 /** Explains why a conversation cannot be shown, and what the user can do. */
@@ -72,13 +72,13 @@ function Rejected({ name, error }) {
       toast(
         ['FORBIDDEN', 'ROOM_EXISTS'].includes(failure.code)
           ? `${name} is private. Ask a moderator to invite you.`
-          : sentence(failure),
+          : errorMessage(failure),
       );
     }
   };
   if (error?.code === 'NOT_A_MEMBER' && isRoom(name)) {
     const decline = () => attempt(client.leaveRoom(name).then(() => go('#/')));
-    return html`<div class="empty"><h2>${isInvited ? `You are invited to ${shown}` : sentence(error).slice(0, -1).replace(name, () => shown)}</h2>
+    return html`<div class="empty"><h2>${isInvited ? `You are invited to ${shown}` : errorMessage(error).slice(0, -1).replace(name, () => shown)}</h2>
       <p>Join it to read and send messages.</p>
       <button type="button" class="button primary" onClick=${act(() => client.joinRoom(name))}>Join ${shown}</button>
       ${isInvited && html`<button type="button" class="button" onClick=${decline}>No, thanks</button>`}</div>`;
@@ -89,6 +89,6 @@ function Rejected({ name, error }) {
   }
   return html`<div class="empty"><h2>${error?.code === 'NO_SUCH_USER' ? `Nobody is named ${title(name)}` :
     'This conversation cannot be shown'}</h2><p>${error?.code === 'NO_SUCH_USER' ?
-      'Check the spelling, or choose “Write to somebody” in the list.' : sentence(error)}</p>
+      'Check the spelling, or choose “Write to somebody” in the list.' : errorMessage(error)}</p>
     <button type="button" class="button" onClick=${() => go('#/')}>Back to the list</button></div>`;
 }

@@ -6,7 +6,7 @@ import { html } from '/lib/preact.js';
 import { isRoom, title, useChat, useTitle } from './client.js';
 import { searchAddress, togglePanel } from './address.js';
 import { Avatar, count, Icon, IconButton, Name } from './parts.js';
-import { moment } from './time.js';
+import { relativeTime } from './time.js';
 
 /** @param {{ name: string, open: Open, panel: string }} props */
 export function Head({ name, open, panel }) {
@@ -15,7 +15,7 @@ export function Head({ name, open, panel }) {
   const lastSeen = useChat(state => (person ? own(state.lastSeen, person) : undefined));
   const me = useChat(state => state.me);
   const presence =
-    person === me ? 'Notes to yourself' : online ? 'Online' : lastSeen ? `Last seen ${moment(lastSeen)}` : '';
+    person === me ? 'Notes to yourself' : online ? 'Online' : lastSeen ? `Last seen ${relativeTime(lastSeen)}` : '';
   const room = open?.room;
   const heading = useTitle(name);
   // Titles are not unique, so the room's name is shown too.

@@ -1,7 +1,7 @@
 // Invitation links: #/join/CODE.
 
 import { html, useEffect, useState } from '/lib/preact.js';
-import { client, sentence } from './client.js';
+import { client, errorMessage } from './client.js';
 import { conversationAddress, go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 
@@ -52,7 +52,7 @@ function Invitation({ code }) {
       await client.request('USE_INVITE_CODE', { invite_code: code }, { write: true });
       if (room) go(conversationAddress(room));
     } catch (failure) {
-      toast(failure.code === 'INVITE_CODE_NEEDED' ? NOT_VALID : sentence(failure));
+      toast(failure.code === 'INVITE_CODE_NEEDED' ? NOT_VALID : errorMessage(failure));
     }
   };
   if (error) return html`<p>${error}</p>`;

@@ -2,7 +2,7 @@
 
 /** @import { Open } from '../core/model.js' */
 import { html, useEffect, useState } from '/lib/preact.js';
-import { client, realName, sentence, useChat } from './client.js';
+import { client, realName, errorMessage, useChat } from './client.js';
 import { conversationAddress, go, isLocalOnly, joinLink } from './address.js';
 import { openMenu, toast } from './layers.js';
 import { attempt } from './message.js';
@@ -11,7 +11,7 @@ import { Avatar, IconButton } from './parts.js';
 import { PersonForm } from './people.js';
 import { NameButton } from './person.js';
 import { folded } from './folding.js';
-import { brief, moment } from './time.js';
+import { shortTime, relativeTime } from './time.js';
 
 const FILTER_FROM = 12; // A filter field is shown from this many members on.
 const SIGN_IN_MS = 2000; // A user who joins by an invitation link signs in within this time.
@@ -104,7 +104,7 @@ function InviteLinks({ name, memberCount }) {
       setLink(joinLink(code));
       reload();
     } catch (error) {
-      toast(sentence(error));
+      toast(errorMessage(error));
     }
   };
   const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('Link copied.')));
@@ -132,8 +132,8 @@ function InviteLinks({ name, memberCount }) {
       ${found?.codes.length > 0 && html`
         <ul class="people">
           ${found.codes.map(({ id, uses: left, until }) => html`
-            <li key=${id}><span class="person">Link: ${left} left, until ${brief(until)}</span><button type="button"
-              class="link-button" aria-label="End the link with ${left} left, until ${brief(until)}"
+            <li key=${id}><span class="person">Link: ${left} left, until ${shortTime(until)}</span><button type="button"
+              class="link-button" aria-label="End the link with ${left} left, until ${shortTime(until)}"
               onClick=${() => end(id)}>End</button></li>`)}
         </ul>`}
     </div>`;
@@ -148,7 +148,7 @@ export function Bans({ name, memberCount }) {
       <h3>Banned</h3>
       <ul class="people">
         ${found.bans.map(({ username, by, time }) => html`
-          <li key=${username}><span class="person"><bdi>${username}</bdi><small>by ${by}, ${moment(time)}</small></span><button
+          <li key=${username}><span class="person"><bdi>${username}</bdi><small>by ${by}, ${relativeTime(time)}</small></span><button
             type="button" class="link-button" aria-label="Unban ${username}" onClick=${() => unban(username)}>Unban</button></li>`)}
       </ul>
     </section>`;

@@ -3,12 +3,12 @@
 /** @import { Mention } from '../core/model.js' */
 import { isIgnored, unreadMentions } from '../core/unread.js';
 import { html, useEffect } from '/lib/preact.js';
-import { client, sentence, title, useChat } from './client.js';
+import { client, errorMessage, title, useChat } from './client.js';
 import { messageAddress } from './address.js';
 import { attempt } from './message.js';
 import { Avatar, Icon, Name } from './parts.js';
 import { plain } from './text.js';
-import { moment } from './time.js';
+import { relativeTime } from './time.js';
 
 export function Mentions() {
   const state = useChat(all => all);
@@ -25,7 +25,7 @@ export function Mentions() {
           onClick=${() => attempt(client.markAllSeen())}>Mark all as read</button>`}
       </header>
       <div class="results" aria-busy=${!isLoaded}>
-        ${error && html`<p class="notice bad" role="alert">${sentence(error)}</p>`}
+        ${error && html`<p class="notice bad" role="alert">${errorMessage(error)}</p>`}
         ${!isLoaded && html`<p class="loading">Loading…</p>`}
         ${isLoaded && !error && items.length === 0 && html`<div class="empty"><h2>Nothing yet</h2>
           <p>Messages in your rooms that mention you or reply to you are collected here.</p></div>`}
@@ -46,7 +46,7 @@ function Item({ item: { conversation, message }, isUnread }) {
       <a class="card result ${isUnread ? 'unread' : ''}" href=${address}>
         <${Avatar} name=${sender} />
         <span><span class="message-head">${isUnread && html`<span class="count urgent">New</span>`} <span class="sender"><${Name}
-          of=${sender} /></span> <time>${root ? 'replied in' : 'in'} ${title(conversation)} ${moment(time)}</time></span>
+          of=${sender} /></span> <time>${root ? 'replied in' : 'in'} ${title(conversation)} ${relativeTime(time)}</time></span>
         <span class="text excerpt" dir="auto">${text === null ? 'Deleted message' : plain(text)}</span></span>
       </a>
     </li>`;

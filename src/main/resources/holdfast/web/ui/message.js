@@ -5,7 +5,7 @@ import { namesOf } from '../core/files.js';
 import { isFor, own } from '../core/messages.js';
 import { unreadReplies } from '../core/unread.js';
 import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
-import { canModerate, client, isRoom, ownRoomTitle, senderName, sentence, useChat } from './client.js';
+import { canModerate, client, isRoom, ownRoomTitle, senderName, errorMessage, useChat } from './client.js';
 import { conversationAddress, go, messageAddress, threadAddress } from './address.js';
 import { EmojiPicker, QUICK } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
@@ -37,7 +37,7 @@ export const attempt = promise =>
   promise.then(
     () => true,
     error => {
-      toast(sentence(error));
+      toast(errorMessage(error));
       return false;
     },
   );
@@ -94,7 +94,7 @@ function MessageRow({
       <div class="message-body" onClick=${unfoldForLink} onAuxClick=${unfoldForLink}>
         ${!grouped && html`
           <p class="message-head"><span class="sender"><${NameButton} of=${sender} /></span>
-            ${about(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
+            ${senderNote(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
         ${message.replyTo && message.replyTo !== root && html`<${Quote} conversation=${conversation} reply=${message} original=${original} />`}
         ${isEditing ? html`<${EditBox} message=${message} end=${actions.endEdit} />`
           : text === null ? html`<p class="text deleted">This message was deleted</p>`
@@ -131,7 +131,7 @@ function isCutOff(link) {
  *
  * @param {MessageData} message
  */
-function about({ sender, senderDeleted, isGuest }) {
+function senderNote({ sender, senderDeleted, isGuest }) {
   const what = isGuest ? 'guest' : sender.includes('~') ? 'guest, has left' : senderDeleted ? 'account deleted' : null;
   return what && html` <small>${what}</small>`;
 }
@@ -300,7 +300,7 @@ function Failure({ message: { key, status, error }, conversation }) {
   if (status !== 'rejected' && status !== 'unknown') return null;
   return html`
     <p class="failure" role="alert">
-      <span>${status === 'rejected' ? `Not sent. ${sentence(error)}` :
+      <span>${status === 'rejected' ? `Not sent. ${errorMessage(error)}` :
         'No server has confirmed this message. It may already have been sent.'}</span>
       ${error?.code === 'NOT_A_MEMBER' && isRoom(conversation) ? html`<button type="button" class="link-button"
         onClick=${() => attempt(client.joinRoom(conversation).then(() => client.retry(key)))}>Join and send</button>` : html`<button
@@ -334,9 +334,9 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
   const address = root
     ? threadAddress(conversation, root, seq === root ? null : seq)
     : conversationAddress(conversation, seq);
-  const again = () => location.hash === address && dispatchEvent(new HashChangeEvent('hashchange'));
+  const refollow = () => location.hash === address && dispatchEvent(new HashChangeEvent('hashchange'));
   return html`
-    <a class="quote" href=${address} onClick=${again}>
+    <a class="quote" href=${address} onClick=${refollow}>
       <${Icon} name="reply" size=${14} /><span class="visually-hidden">In reply to </span>
         ${message ? html`<bdi class="sender">${senderName(message.sender)}</bdi> <span class="quote-text" dir="auto">
           ${message.text === null ? 'Deleted message' : plain(message.text)}</span>` : `message ${seq}`}
@@ -347,7 +347,7 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
 function EditBox({ message, end }) {
   const box = useRef();
   useEffect(() => {
-    fit(box.current);
+    autoResize(box.current);
     box.current.focus();
     box.current.setSelectionRange(message.text.length, message.text.length);
   }, []);
@@ -358,21 +358,21 @@ function EditBox({ message, end }) {
       try {
         await client.edit(message.seq, withEmoji(text));
       } catch (error) {
-        toast(sentence(error));
+        toast(errorMessage(error));
         return;
       }
     }
     end();
   };
   const onInput = ({ target }) => {
-    fit(target);
+    autoResize(target);
     if (hasEmojiName(target.value)) loadEmoji();
   };
   const onKeyDown = event => {
     if (event.key === 'Escape') {
       event.preventDefault();
       end();
-    } else if (sends(event)) save(event);
+    } else if (isSendKey(event)) save(event);
   };
   return html`
     <form class="edit-box" onSubmit=${save}>
@@ -386,12 +386,12 @@ function EditBox({ message, end }) {
 const FITS_ITSELF = CSS.supports('field-sizing', 'content');
 
 /** Resizes a text area to fit its content, in browsers that lack CSS field-sizing. */
-export function fit(box) {
+export function autoResize(box) {
   if (FITS_ITSELF) return;
   box.style.height = 'auto';
   box.style.height = `${box.scrollHeight + box.offsetHeight - box.clientHeight}px`;
 }
 
 /** Returns whether a key press sends the message: Enter without Shift, except on touch screens. */
-export const sends = event =>
+export const isSendKey = event =>
   event.key === 'Enter' && !event.shiftKey && !matchMedia('(hover: none) and (pointer: coarse)').matches;

@@ -5,7 +5,7 @@ import { deviceStorage } from '../core/storage.js';
 import { isInTimeline } from '../core/messages.js';
 import { alertCount, unreadOf } from '../core/unread.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { client, isRoom, realName, senderName, sentence, title, useChat } from './client.js';
+import { client, isRoom, realName, senderName, errorMessage, title, useChat } from './client.js';
 import { messageAddress } from './address.js';
 import { IconButton } from './parts.js';
 import { activeWorker } from './service-worker.js';
@@ -78,7 +78,7 @@ export function syncPush() {
     .catch(error =>
       error instanceof DOMException
         ? 'This browser cannot reach its push service, or has it turned off, as in a private window.'
-        : sentence(error),
+        : errorMessage(error),
     );
 }
 

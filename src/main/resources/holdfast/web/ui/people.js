@@ -1,13 +1,13 @@
 // Finding users by username or real name, and starting a conversation with them.
 
 import { html, useEffect, useState } from '/lib/preact.js';
-import { client, realName, sentence, useChat } from './client.js';
+import { client, realName, errorMessage, useChat } from './client.js';
 import { conversationAddress, go } from './address.js';
 import { closeDialog, toast } from './layers.js';
 import { Avatar, Icon, Name } from './parts.js';
 import { TITLE_MAX } from './rooms.js';
 import { folded } from './folding.js';
-import { moment } from './time.js';
+import { relativeTime } from './time.js';
 
 const TYPED_MS = 150;
 const SUGGESTIONS_MAX = 5;
@@ -133,7 +133,7 @@ export function People() {
       if (chosen) choose(chosen.username);
       else if (matches.length > 1) toast('Choose the person from the list.');
     } catch (failure) {
-      toast(sentence(failure));
+      toast(errorMessage(failure));
     }
   };
   const write = async () => {
@@ -141,7 +141,7 @@ export function People() {
     try {
       open(group.length === 1 ? '@' + group[0] : await groupWith(group));
     } catch (failure) {
-      toast(sentence(failure));
+      toast(errorMessage(failure));
       setBusy(false);
     }
   };
@@ -153,7 +153,7 @@ export function People() {
         : !isGuest && html`<button key="several" type="button" class="button" onClick=${() => setGroup([])}>Several people</button>`}
     </form>
     ${group && html`<p class="hint" role="status">${group.length > 0 ? `To ${group.join(', ')}` : 'Choose the people. You get a private room with them.'}</p>`}
-    ${error && html`<p class="notice bad" role="alert">${sentence(error)}</p>`}
+    ${error && html`<p class="notice bad" role="alert">${errorMessage(error)}</p>`}
     <ul class="choose">
       ${shown?.map(({ username, online, last_seen: lastSeen, guest }) => html`
         <li key=${username}>
@@ -161,7 +161,7 @@ export function People() {
             <${Avatar} name=${username} online=${online} small />
             <span class="choice-text"><b><${Name} of=${username} /></b>${guest && html` <small>guest</small>`}</span>
             ${group?.includes(username) ? html`<${Icon} name="check" />` : html`
-              <small>${username === me ? 'Notes to yourself' : online ? 'Online' : `Seen ${moment(lastSeen)}`}</small>`}
+              <small>${username === me ? 'Notes to yourself' : online ? 'Online' : `Seen ${relativeTime(lastSeen)}`}</small>`}
           </button>
         </li>`)}
     </ul>

@@ -6,7 +6,7 @@ import { adminAddress, conversationAddress } from './address.js';
 import { closeDialog, openDialog } from './layers.js';
 import { useRequest } from './panel.js';
 import { Avatar, Name } from './parts.js';
-import { moment } from './time.js';
+import { relativeTime } from './time.js';
 
 export const showPerson = username =>
   openDialog(`About ${senderName(username)}`, html`<${Person} username=${username} />`);
@@ -33,7 +33,7 @@ function Account({ username }) {
       <div>
         ${name && html`<p><b dir="auto">${name}</b></p>`}
         <p>@${username}${user?.guest && ', a guest'}</p>
-        <p class="hint">${user ? (user.online ? 'Online now' : `Last seen ${moment(user.last_seen)}`) : found && 'This account was deleted.'}</p>
+        <p class="hint">${user ? (user.online ? 'Online now' : `Last seen ${relativeTime(user.last_seen)}`) : found && 'This account was deleted.'}</p>
       </div>
     </div>
     ${user && html`

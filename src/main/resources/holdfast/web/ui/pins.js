@@ -11,7 +11,7 @@ import { attempt } from './message.js';
 import { Panel } from './panel.js';
 import { formatted } from './text.js';
 import { Name } from './parts.js';
-import { moment } from './time.js';
+import { relativeTime } from './time.js';
 
 /** @param {{ open: Open }} props */
 export function Pins({ open }) {
@@ -30,7 +30,7 @@ export function Pins({ open }) {
         : html`<ul class="cards">
             ${pins.map(({ seq, sender, text, time }, at) => html`
               <li key=${seq} class="card">
-                <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${moment(time)}</time></p>
+                <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${relativeTime(time)}</time></p>
                 <div class="text" dir="auto">${formatted(text ?? 'Deleted message', me, pins[at], ownRoomTitle)}</div>
                 <${Attachments} message=${pins[at]} />
                 <p class="card-foot"><a href=${conversationAddress(name, seq)}>Show in the room</a>
@@ -64,7 +64,7 @@ export function Saved() {
   return html`<ul class="cards">
     ${saved.map(({ conversation, seq, sender, text, time }, at) => html`
       <li key=${`${conversation}/${seq}`} class="card">
-        <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${title(conversation)}, ${moment(time)}</time></p>
+        <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${title(conversation)}, ${relativeTime(time)}</time></p>
         <div class="text" dir="auto">${formatted(text, me, fromServer(saved[at]), ownRoomTitle)}</div>
         <${Attachments} message=${fromServer(saved[at])} />
         <p class="card-foot"><a href=${conversationAddress(conversation, seq)} onClick=${closeDialog}>Show</a>

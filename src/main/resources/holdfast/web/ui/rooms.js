@@ -1,7 +1,7 @@
 // Finding, joining and creating rooms.
 
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { client, sentence } from './client.js';
+import { client, errorMessage } from './client.js';
 import { conversationAddress, go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 import { count, Icon } from './parts.js';
@@ -45,7 +45,7 @@ async function create(text, options) {
     if (title !== room.slice(1)) {
       await client
         .request('SET_ROOM', { room, title }, { write: true })
-        .catch(error => toast(`The title was not saved. ${sentence(error)}`));
+        .catch(error => toast(`The title was not saved. ${errorMessage(error)}`));
     }
     return room;
   }
@@ -73,7 +73,7 @@ export function Rooms() {
   const isBusy = useRef(false);
   const typed = folded(text).trim().replace(/^#\s*/, '');
 
-  useEffect(() => void loadRooms(setRooms).catch(failure => setError(sentence(failure))), []);
+  useEffect(() => void loadRooms(setRooms).catch(failure => setError(errorMessage(failure))), []);
 
   // A second Enter must not create a second room.
   const run = async (name, action) => {
@@ -85,7 +85,7 @@ export function Rooms() {
       setError(
         ['FORBIDDEN', 'ROOM_EXISTS'].includes(failure.code)
           ? `${name} is private, or you are banned from it. A moderator can invite you.`
-          : sentence(failure),
+          : errorMessage(failure),
       );
     } finally {
       isBusy.current = false;
@@ -161,7 +161,7 @@ function NewRoom({ name }) {
       if (roomsCalled(fields.name, await loadRooms()).length > 0) setError(exists);
       else enter(await create(fields.name, { topic: fields.topic.trim() || undefined, private: fields.isPrivate }));
     } catch (failure) {
-      setError(failure.code === 'ROOM_EXISTS' ? exists : sentence(failure));
+      setError(failure.code === 'ROOM_EXISTS' ? exists : errorMessage(failure));
     }
     setBusy(false);
   };

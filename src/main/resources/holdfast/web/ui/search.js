@@ -2,14 +2,14 @@
 
 import { namesOf } from '../core/files.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { client, isRoom, realName, sentence, title } from './client.js';
+import { client, isRoom, realName, errorMessage, title } from './client.js';
 import { go, messageAddress, searchAddress } from './address.js';
 import { Attachments } from './files.js';
 import { Avatar, Icon, Name } from './parts.js';
 import { usePeople } from './people.js';
 import { folded } from './folding.js';
 import { marked } from './text.js';
-import { moment } from './time.js';
+import { relativeTime } from './time.js';
 import { hasMouse } from './viewport.js';
 
 const TYPED_MS = 300; // The search starts after this pause in typing.
@@ -93,7 +93,7 @@ export function Search({ query }) {
       </header>
       <div class="results" aria-live="polite" aria-busy=${busy}>
         ${begun && html`<${Suggestions} isPerson=${begun[1].toLowerCase() === 'from'} word=${folded(begun[2])} choose=${completeFilter} />`}
-        ${error && !(begun && /^(NO_SUCH|BAD_REQUEST)/.test(error.code)) && html`<p class="notice bad">${sentence(error)}</p>`}
+        ${error && !(begun && /^(NO_SUCH|BAD_REQUEST)/.test(error.code)) && html`<p class="notice bad">${errorMessage(error)}</p>`}
         ${!isAsked && html`<div class="empty"><h2>Search messages</h2>
           <p>A message must contain all the words. <code>plan</code> finds “planning”, too; <code>"plan b"</code> finds exactly this phrase.</p>
           <p><code>from:anna</code> finds one person’s messages; <code>in:#room</code> or <code>in:@anna</code> searches one conversation.
@@ -106,7 +106,7 @@ export function Search({ query }) {
               <a class="card result" href=${messageAddress(conversation, { seq, root })}>
                 <${Avatar} name=${sender} />
                 <span><span class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>
-                  ${title(conversation)}, ${moment(time)}</time></span>
+                  ${title(conversation)}, ${relativeTime(time)}</time></span>
                 ${found !== namesOf(files) && html`<span class="text" dir="auto">${marked(found, words)}</span>`}</span>
               </a>
               ${files.length > 0 && html`<div class="result-files"><${Attachments} message=${{ files, status: 'sent' }} /></div>`}

@@ -1,7 +1,7 @@
 // The settings dialog: profile, appearance, notifications, password, sessions and account.
 
 import { html, useEffect, useState } from '/lib/preact.js';
-import { client, sentence, useChat } from './client.js';
+import { client, errorMessage, useChat } from './client.js';
 import { Switch } from './about.js';
 import { closeDialog, toast } from './layers.js';
 import { attempt } from './message.js';
@@ -12,7 +12,7 @@ import { Profile } from './profile.js';
 import { showUnconfirmed } from './sso.js';
 import { AppPassword, LinkAccount } from './sso-settings.js';
 import { setTheme, theme } from './theme.js';
-import { full, moment } from './time.js';
+import { full, relativeTime } from './time.js';
 import { hasMouse } from './viewport.js';
 
 // A new session appears in the servers' list after about a second.
@@ -179,7 +179,7 @@ function Password({ me, onChanged }) {
       syncPush();
       toast('Password changed. All other devices are signed out.');
     } catch (failure) {
-      setError(failure.code === 'BAD_CREDENTIALS' ? 'The current password is wrong.' : sentence(failure));
+      setError(failure.code === 'BAD_CREDENTIALS' ? 'The current password is wrong.' : errorMessage(failure));
     }
   };
   return html`
@@ -210,12 +210,12 @@ function Sessions() {
     <section>
       <h3>Where you are signed in</h3>
       <p class="hint">Signing out another device also signs out those that used a code from it.</p>
-      ${error && html`<p class="hint">${sentence(error)}</p>`}
+      ${error && html`<p class="hint">${errorMessage(error)}</p>`}
       <ul class="people">
         ${found?.sessions.map(({ session, client: program, begin, last_seen: lastSeen, current }) => html`
           <li key=${session}>
             <span class="person">${program || 'Unknown program'}<small>
-              ${current ? 'This one' : `Last used ${moment(lastSeen)}`}, since ${moment(begin).replace(/^(on|at) /,
+              ${current ? 'This one' : `Last used ${relativeTime(lastSeen)}`}, since ${relativeTime(begin).replace(/^(on|at) /,
                 '')}</small></span>
             ${!current && html`<button type="button" class="link-button" aria-label="Sign out ${program}"
               onClick=${() => end(session)}>Sign out</button>`}

@@ -12,7 +12,7 @@ import { Logo } from './logo.js';
 import { Saved } from './pins.js';
 import { ConnectionStatus } from './status.js';
 import { plain } from './text.js';
-import { brief } from './time.js';
+import { shortTime } from './time.js';
 import { alphabetical, needsName, titleOf } from './titles.js';
 import { hasMouse } from './viewport.js';
 
@@ -159,7 +159,7 @@ function Row({ conversation, isCurrent, me }) {
       <a class="row-name" href=${conversationAddress(name)} aria-current=${isCurrent ? 'page' : null} aria-label=${label}
         onClick=${() => isCurrent && client.clearUnreadMark(name)}>
         ${isRoom(name) ? html`<${RoomName} name=${name} />` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
-      <span class="row-time" aria-hidden="true">${last && brief(last.time)}</span>
+      <span class="row-time" aria-hidden="true">${last && shortTime(last.time)}</span>
       <span class="row-last" aria-hidden="true" dir="auto">${unsent ? preview({ sender: me, text: unsent }, name, me) : last ? preview(last, name, me) : conversation.lastSeq === 0 && 'Nothing written yet'}</span>
       ${unread > 0 ? html`<span class="count ${isUrgent ? 'urgent' : ''}" aria-hidden="true">
         ${mentions > 0 ? '@' + badge(mentions) : badge(unread)}</span>`

@@ -1,7 +1,7 @@
 // One form for both signing in and creating an account, since both need a username and a password.
 
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { client, sentence, useChat } from './client.js';
+import { client, errorMessage, useChat } from './client.js';
 import { registerInvited, useInvitation } from './invitation.js';
 import { Logo } from './logo.js';
 import { beginSso } from './sso.js';
@@ -34,7 +34,7 @@ function explanation(error, name, inviteCode) {
         ? 'This invite code is not valid or has expired. Ask for a new one.'
         : 'New accounts need an invite code here. Ask a member or the server operator.';
     default:
-      return sentence(error);
+      return errorMessage(error);
   }
 }
 

@@ -4,7 +4,7 @@
 import { html, useState } from '/lib/preact.js';
 import { randomId } from '../core/environment.js';
 import { Storage } from '../core/storage.js';
-import { client, sentence, useChat } from './client.js';
+import { client, errorMessage, useChat } from './client.js';
 import { go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 
@@ -35,7 +35,7 @@ export async function beginSso(purpose = {}) {
     tabStorage.set('sso', { state, verifier, purpose, address: location.hash });
     location.assign(url);
   } catch (error) {
-    toast(sentence(error));
+    toast(errorMessage(error));
   }
 }
 
@@ -66,8 +66,8 @@ export async function finishSso() {
     // A server may have redeemed the code just before it crashed. The provider still has its session, so a retry is
     // usually silent.
     if (error.code === 'BAD_CREDENTIALS' && !purpose.isRetry) await beginSso({ ...purpose, isRetry: true });
-    else if (error.code === 'USERNAME_TAKEN') askName(sentence(error));
-    else showFailure(sentence(error));
+    else if (error.code === 'USERNAME_TAKEN') askName(errorMessage(error));
+    else showFailure(errorMessage(error));
   }
 }
 
@@ -84,7 +84,7 @@ function ConfirmLink({ grant, purpose }) {
       closeDialog();
       toast(outcome(purpose));
     } catch (failure) {
-      setError(failure.code === 'BAD_CREDENTIALS' ? LINK_REJECTED : sentence(failure));
+      setError(failure.code === 'BAD_CREDENTIALS' ? LINK_REJECTED : errorMessage(failure));
       setBusy(false);
     }
   };
@@ -142,5 +142,5 @@ export function askToReauthenticate() {
 /** Shows the failure of a request that requires the password or, with single sign-on, a recent sign-in. */
 export function showUnconfirmed(error) {
   if (error.code === 'SIGN_IN_AGAIN') askToReauthenticate();
-  else toast(error.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : sentence(error));
+  else toast(error.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : errorMessage(error));
 }

@@ -3,7 +3,7 @@
 /** @import { Open } from '../core/model.js' */
 import { belongsTo } from '../core/state.js';
 import { html, useEffect, useMemo, useRef } from '/lib/preact.js';
-import { client, isRoom, sentence, title } from './client.js';
+import { client, isRoom, errorMessage, title } from './client.js';
 import { togglePanel } from './address.js';
 import { Composer, useWriting } from './composer.js';
 import { Log } from './log.js';
@@ -60,7 +60,7 @@ export function ThreadPanel({ open, address, ignored }) {
       </header>
       ${thread?.isMuted && html`<p class="hint thread-note" role="status">Muted: only mentions notify you.</p>`}
       ${thread?.status === 'rejected' ? html`
-        <div class="empty"><p role="alert">${sentence(thread.error)}</p>
+        <div class="empty"><p role="alert">${errorMessage(thread.error)}</p>
           <button type="button" class="button" onClick=${() => client.openThread(root, reply)}>Try again</button></div>` : html`
         <${Log} key=${isReady} open=${shown} root=${root} address=${target} peerReadSeq=${0} ignored=${ignored} editing=${editing}
           actions=${actions} />`}

@@ -1,7 +1,7 @@
 // Single-use sign-in links: #/ticket/TICKET. A signed-in device creates one in its settings.
 
 import { html } from '/lib/preact.js';
-import { client, sentence } from './client.js';
+import { client, errorMessage } from './client.js';
 import { go, parseAddress } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 
@@ -39,7 +39,7 @@ async function enterByTicket(ticket) {
     toast(
       error.code === 'BAD_CREDENTIALS'
         ? 'This link has already been used or has expired. Create a new one on a device where you are signed in.'
-        : sentence(error),
+        : errorMessage(error),
     );
   }
 }

@@ -26,7 +26,7 @@ export function day(time) {
 }
 
 /** Formats a time for lists: '14:02', 'Yesterday', 'Tue', '15 Dec'. */
-export function brief(time) {
+export function shortTime(time) {
   const ago = daysAgo(time);
   if (ago === 0) return clock(time);
   if (ago === 1) return 'Yesterday';
@@ -36,7 +36,7 @@ export function brief(time) {
 /**
  * Formats a time for use in a sentence: 'at 14:02', 'yesterday at 14:02', 'on Tuesday at 14:02', 'on 15 December 2025'.
  */
-export function moment(time) {
+export function relativeTime(time) {
   const ago = daysAgo(time);
   if (ago <= 0) return `at ${clock(time)}`;
   if (ago === 1) return `yesterday at ${clock(time)}`;

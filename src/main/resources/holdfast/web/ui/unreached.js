@@ -2,7 +2,7 @@
 
 import { own } from '../core/messages.js';
 import { html, useState } from '/lib/preact.js';
-import { canModerate, client, sentence, title, useChat } from './client.js';
+import { canModerate, client, errorMessage, title, useChat } from './client.js';
 import { conversationAddress } from './address.js';
 import { toast } from './layers.js';
 import { Name } from './parts.js';
@@ -24,13 +24,13 @@ function NonMember({ room, seq, username }) {
   const invite = () =>
     client.request('INVITE', { room, username }, { write: true }).then(
       () => setDone('Invited.'),
-      error => toast(sentence(error)),
+      error => toast(errorMessage(error)),
     );
   const sendLink = () => {
     const text = `Please join ${title(room)}: ${location.origin}/${conversationAddress(room, seq)}`;
     return client.request('SEND', { to: `@${username}`, text }, { write: true }).then(
       () => setDone('Link sent.'),
-      error => toast(sentence(error)),
+      error => toast(errorMessage(error)),
     );
   };
   return html`

@@ -24,6 +24,6 @@ export function followKeyboard() {
 }
 
 /** Hides key events handled by an input method (IME) from all listeners. Safari marks them only with key code 229. */
-export function leaveKeysToInputMethods() {
+export function ignoreImeKeys() {
   addEventListener('keydown', event => (event.isComposing || event.keyCode === 229) && event.stopPropagation(), true);
 }

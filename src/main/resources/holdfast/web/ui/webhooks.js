@@ -6,7 +6,7 @@ import { isLocalOnly } from './address.js';
 import { toast } from './layers.js';
 import { attempt } from './message.js';
 import { useRequest } from './panel.js';
-import { moment } from './time.js';
+import { relativeTime } from './time.js';
 
 const SECRET_BYTES = 16;
 const NAME_MAX = 24;
@@ -66,7 +66,7 @@ export function Webhooks({ room }) {
           ${found.webhooks.map(({ id, sender, by, used, stopped }) => html`
             <li key=${id}>
               <span class="person">${sender}<small>${stopped ? `Stopped: ${by} was disabled or lost ownership` :
-                `By ${by}, ${used ? `last used ${moment(used)}` : 'never used'}`}</small></span>
+                `By ${by}, ${used ? `last used ${relativeTime(used)}` : 'never used'}`}</small></span>
               <button type="button" class="link-button" aria-label="End the webhook ${sender}" onClick=${() => end(id)}>End</button>
             </li>`)}
         </ul>`}

@@ -4,7 +4,7 @@ import { html } from '/lib/preact.js';
 import { full } from '../time.js';
 import { usePages } from './parts.js';
 
-const SENTENCES = {
+const MESSAGES = {
   create_account: ({ username }) => `created the account ${username}`,
   reset_password: ({ username }) => `reset the password of ${username}`,
   disable_account: ({ username }) => `disabled ${username}`,
@@ -24,7 +24,7 @@ const SENTENCES = {
 
 /** Describes a log entry. An unknown action is described by its fields. */
 const describe = entry =>
-  SENTENCES[entry.action]?.(entry) ??
+  MESSAGES[entry.action]?.(entry) ??
   [entry.action.replaceAll('_', ' '), entry.username, entry.room, entry.detail].filter(Boolean).join(', ');
 
 export function Activity() {

@@ -1,7 +1,7 @@
 // Changes by an administrator, which need a recent sign-in.
 
 import { html, useEffect, useState } from '/lib/preact.js';
-import { client, sentence } from '../client.js';
+import { client, errorMessage } from '../client.js';
 import { closeDialog, openDialog, toast } from '../layers.js';
 import { attempt } from '../message.js';
 import { askToReauthenticate } from '../sso.js';
@@ -16,7 +16,7 @@ export async function change(type, payload) {
     await write();
     return true;
   } catch (error) {
-    if (error.code !== 'SIGN_IN_AGAIN') toast(sentence(error));
+    if (error.code !== 'SIGN_IN_AGAIN') toast(errorMessage(error));
     else if (client.state.isSso) askToReauthenticate();
     else return (await confirmPassword()) && attempt(write());
     return false;
@@ -37,7 +37,7 @@ function Password({ resolve }) {
       resolve(true);
       closeDialog();
     } catch (failure) {
-      setError(failure.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : sentence(failure));
+      setError(failure.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : errorMessage(failure));
     }
   };
   return html`

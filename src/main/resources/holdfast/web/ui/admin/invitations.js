@@ -5,7 +5,7 @@ import { isLocalOnly, joinLink } from '../address.js';
 import { newCode } from '../members.js';
 import { useRequest } from '../panel.js';
 import { count } from '../parts.js';
-import { brief } from '../time.js';
+import { shortTime } from '../time.js';
 import { change } from './change.js';
 import { Secret, usePages } from './parts.js';
 
@@ -66,7 +66,7 @@ function Links() {
         ${isLocalOnly() && ' It works on this computer only, until an operator runs “holdfast open”.'}<//>`}
       <ul class="people">
         ${items?.map(({ id, uses, until, by }) => html`
-          <li key=${id}><span class="person">${count(uses, 'use')} left, until ${brief(until)}${by && `, by ${by}`}</span><button type="button"
+          <li key=${id}><span class="person">${count(uses, 'use')} left, until ${shortTime(until)}${by && `, by ${by}`}</span><button type="button"
             class="button" onClick=${() => withdraw(id)}>Withdraw</button></li>`)}
       </ul>
       ${end}

@@ -1,7 +1,7 @@
 // Shared parts of the administration sections.
 
 import { html, useEffect, useState } from '/lib/preact.js';
-import { client, sentence } from '../client.js';
+import { client, errorMessage } from '../client.js';
 import { toast } from '../layers.js';
 import { attempt } from '../message.js';
 
@@ -30,7 +30,7 @@ export function usePages(type, payload, field, after) {
   return {
     items: pages.length > 0 ? pages.flatMap(page => page[field]) : null,
     end: error
-      ? html`<p class="notice bad" role="alert">${sentence(error)}</p>`
+      ? html`<p class="notice bad" role="alert">${errorMessage(error)}</p>`
       : next && html`<button type="button" class="button" onClick=${() => attempt(loadMore())}>Show more</button>`,
     reload: () => setRound(count => count + 1),
   };

@@ -3,10 +3,10 @@
 import { html, useState } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
 import { adminAddress } from '../address.js';
-import { sentence } from '../client.js';
+import { errorMessage } from '../client.js';
 import { useRequest } from '../panel.js';
 import { Avatar, Names } from '../parts.js';
-import { moment } from '../time.js';
+import { relativeTime } from '../time.js';
 import { change } from './change.js';
 import { Secret, usePages } from './parts.js';
 
@@ -29,7 +29,7 @@ const OneTimePassword = ({ username, password }) =>
 function status(account) {
   if (account.disabled) return 'Disabled';
   if (account.one_time_password) return 'Has a one-time password';
-  const seen = account.online ? 'online' : `seen ${moment(account.last_seen)}`;
+  const seen = account.online ? 'online' : `seen ${relativeTime(account.last_seen)}`;
   return `${account.administrator ? 'Administrator' : account.guest ? 'Guest' : 'Member'}, ${seen}`;
 }
 
@@ -90,7 +90,7 @@ function NewAccount({ onCreated }) {
 function Person({ username }) {
   const [found, error, reload] = useRequest('ACCOUNTS', { pattern: username, limit: 1 });
   const account = found?.accounts[0];
-  if (error) return html`<p class="notice bad" role="alert">${sentence(error)}</p>`;
+  if (error) return html`<p class="notice bad" role="alert">${errorMessage(error)}</p>`;
   if (!account) return found && html`<p class="hint">Nobody is named ${username}.</p>`;
   return html`
     <div class="choice who"><${Summary} account=${account} /></div>
@@ -125,12 +125,12 @@ function Devices({ account }) {
   return html`
     <section>
       <h3>Devices</h3>
-      ${error && html`<p class="hint">${sentence(error)}</p>`}
+      ${error && html`<p class="hint">${errorMessage(error)}</p>`}
       ${found?.sessions.length === 0 && html`<p class="hint">Not signed in anywhere.</p>`}
       <ul class="people">
         ${found?.sessions.map(({ session, client: program, last_seen: lastSeen }) => html`
           <li key=${session}>
-            <span class="person">${program || 'Unknown program'}<small>Last used ${moment(lastSeen)}</small></span>
+            <span class="person">${program || 'Unknown program'}<small>Last used ${relativeTime(lastSeen)}</small></span>
             <button type="button" class="button" aria-label="Sign out ${program}" onClick=${() => end(session)}>Sign out</button>
           </li>`)}
       </ul>

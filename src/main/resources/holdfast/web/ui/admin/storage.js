@@ -3,13 +3,13 @@
 import { html, useState } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
 import { adminAddress } from '../address.js';
-import { client, sentence } from '../client.js';
+import { client, errorMessage } from '../client.js';
 import { FileName, sizeText } from '../files.js';
 import { toast } from '../layers.js';
 import { attempt } from '../message.js';
 import { useRequest } from '../panel.js';
 import { count, IconButton, Name } from '../parts.js';
-import { moment } from '../time.js';
+import { relativeTime } from '../time.js';
 import { change } from './change.js';
 import { usePages } from './parts.js';
 
@@ -36,7 +36,7 @@ export function Storage({ item }) {
 
 function Usage() {
   const [usage, error] = useRequest('FILE_USAGE', {});
-  if (!usage) return error && html`<p class="notice bad" role="alert">${sentence(error)}</p>`;
+  if (!usage) return error && html`<p class="notice bad" role="alert">${errorMessage(error)}</p>`;
   return html`
     <section class="storage">
       <h3>${total(usage)} of ${sizeText(usage.limit)}</h3>
@@ -84,7 +84,7 @@ function Files({ filter, onDeleted }) {
       ${items?.map(({ file, name, sender, conversation, time, bytes }) => html`
         <li key=${file}><div class="choice">
           <span class="choice-text">${name ? html`<${FileName} name=${name} />` : 'A file that you cannot read'}
-            <small>${[sizeText(bytes), sender, conversation, moment(time)].filter(Boolean).join(' · ')}</small></span>
+            <small>${[sizeText(bytes), sender, conversation, relativeTime(time)].filter(Boolean).join(' · ')}</small></span>
           <${IconButton} icon="trash" label="Delete ${name ?? 'this file'}" aria-expanded=${asked === file}
             onClick=${() => setAsked(asked === file ? null : file)} /></div>
           ${asked === file && html`<button type="button" class="button danger" onClick=${remove}>Delete ${total({ count: 1, bytes })} permanently</button>`}

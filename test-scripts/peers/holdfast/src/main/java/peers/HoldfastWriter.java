@@ -114,16 +114,16 @@ final class HoldfastWriter implements Peer.Writer {
   }
 
   private synchronized void sendAgain() {
-    List<Message> refused = again;
+    List<Message> rejected = again;
     again = new ArrayList<>();
-    refused.sort(Comparator.comparingLong(Message::id));
+    rejected.sort(Comparator.comparingLong(Message::id));
     try {
-      for (Message message : refused) {
+      for (Message message : rejected) {
         append(message);
       }
       flush();
     } catch (IOException e) {
-      refused.forEach(message -> message.reply().completeExceptionally(e));
+      rejected.forEach(message -> message.reply().completeExceptionally(e));
     }
   }
 

@@ -1,7 +1,7 @@
 // Pure functions that find the last failover and describe it step by step.
 
 import { gaps, termText } from './cluster/terms.js';
-import { list, span } from './cluster/words.js';
+import { list, formatDuration } from './cluster/words.js';
 
 const BEFORE_MS = 250;
 const AFTER_MS = 500;
@@ -14,7 +14,7 @@ const ACTIONS = { kill: 'is killed', pause: 'is paused', cut: 'is cut off', star
 /**
  * Returns the last completed failover as { from, to, gap }, with a margin before and after, or null if there was none.
  */
-export function moment(terms, actions) {
+export function lastFailover(terms, actions) {
   const gap = gaps(terms).findLast(({ to, from }) => to !== null && from >= (actions[0]?.time ?? Infinity) - CAUSE_MS);
   if (!gap) {
     return null;
@@ -50,7 +50,7 @@ export function steps({ gap }, terms, actions, writes) {
     },
     first && {
       time: first,
-      text: `A message is acknowledged again${last ? `, ${span(first - last)} after the last one` : ''}. Waiting messages are not lost.`,
+      text: `A message is acknowledged again${last ? `, ${formatDuration(first - last)} after the last one` : ''}. Waiting messages are not lost.`,
     },
   ]
     .filter(Boolean)
