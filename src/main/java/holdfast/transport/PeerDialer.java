@@ -89,8 +89,8 @@ final class PeerDialer {
       PeerLinks.Handler handler,
       PeerLinks.AlternateAddresses alternates,
       Inbound inbound,
-      Optional<PeerDialer> before) {
-    this.predecessor = before;
+      Optional<PeerDialer> predecessor) {
+    this.predecessor = predecessor;
     this.inbound = inbound;
     this.settings = settings;
     this.address = address;
