@@ -21,12 +21,12 @@ final class AdminActionsTest {
   private static final long FIRST_ID = -20_000;
   private static final int EXCESS = 3;
 
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   /// Stores a permanent action, followed by `EXCESS` more actions than the number that is always
   /// kept.
   private StoreFixture flooded(int version) {
-    StoreFixture fixture = new StoreFixture(folder);
+    StoreFixture fixture = new StoreFixture(temp);
     fixture.write(new Command.Members(START_MS, false, version));
     fixture.store.begin();
     for (long i = 0; i <= AdminAction.NEWEST_KEPT + EXCESS; i++) {

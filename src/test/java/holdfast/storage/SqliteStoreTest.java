@@ -177,15 +177,16 @@ final class SqliteStoreTest {
   /// Servers of two versions have applied the same command, with different error messages.
   @Test
   void theCheckIgnoresTheWordingOfARejection() throws Exception {
-    DedupEntry refused = new DedupEntry(1, 51, 1, DIGEST, new Digest(3, 4));
+    DedupEntry rejected = new DedupEntry(1, 51, 1, DIGEST, new Digest(3, 4));
     apply(
         1,
-        () -> store.chat().addRequest(refused, new Outcome.Rejected(1, RejectionCode.LIMIT, "no")));
+        () ->
+            store.chat().addRequest(rejected, new Outcome.Rejected(1, RejectionCode.LIMIT, "no")));
     DatabaseCheck.Result here = store.check().run(1);
     try (SqliteStore other = StoreFixture.open(temp.resolve("other"), StoreSettings.defaults())) {
       other.begin();
       StoreFixture.append(other, List.of(StoreFixture.entry(1, 1, "c1")));
-      other.chat().addRequest(refused, new Outcome.Rejected(1, RejectionCode.LIMIT, "not now"));
+      other.chat().addRequest(rejected, new Outcome.Rejected(1, RejectionCode.LIMIT, "not now"));
       other.setApplied(1, 1, new byte[32]);
       other.commit();
       DatabaseCheck.Result there = other.check().run(1);
@@ -207,7 +208,7 @@ final class SqliteStoreTest {
     Room room = new Room(2, "#r", "topic", true, false);
     RoomMember member = new RoomMember(2, 1, RoomRole.MODERATOR, 2);
     DedupEntry done = new DedupEntry(5, 50, -9, DIGEST, new Digest(1, 2));
-    DedupEntry refused = new DedupEntry(6, 51, 1, DIGEST, new Digest(3, 4));
+    DedupEntry rejected = new DedupEntry(6, 51, 1, DIGEST, new Digest(3, 4));
     Outcome no = new Outcome.Rejected(6, RejectionCode.LIMIT, "no");
     ChatEvent.RoomChanged event = RoomEvents.changed(2, 0, 2, ChatEvent.RoomChange.CREATED, 1, 1);
     apply(
@@ -222,7 +223,7 @@ final class SqliteStoreTest {
           chat.addMessage(message(3, 1, 1, "q"));
           chat.addMark(4, 2, TALK, 1);
           chat.addRequest(done, new Outcome.Done(5));
-          chat.addRequest(refused, no);
+          chat.addRequest(rejected, no);
         });
     reopen();
     ChatState chat = store.chat();
@@ -240,9 +241,9 @@ final class SqliteStoreTest {
     assertEquals(Optional.of(no), chat.requestOutcome(6));
     assertEquals(Optional.empty(), chat.requestOutcome(3));
     DedupEntry sent = DedupEntry.of(3, 50, message(3, 1, 1, "q").request());
-    assertEquals(List.of(sent, done, refused), newestRequests(50, 9));
-    assertEquals(List.of(done, refused), newestRequests(50, 2));
-    assertEquals(List.of(refused), newestRequests(51, 9));
+    assertEquals(List.of(sent, done, rejected), newestRequests(50, 9));
+    assertEquals(List.of(done, rejected), newestRequests(50, 2));
+    assertEquals(List.of(rejected), newestRequests(51, 9));
     MissedEvents missed = store.reads().missed(1, 1, 0, 6, 10);
     assertEquals(event, ((MissedEvents.Page) missed).events().getFirst());
   }
@@ -390,7 +391,7 @@ final class SqliteStoreTest {
   }
 
   /// Starts a read on a new thread, and returns once the read is blocked or has finished.
-  private FutureTask<Long> readBegun() {
+  private FutureTask<Long> startRead() {
     FutureTask<Long> read = new FutureTask<>(() -> store.reads().lastSeq(TALK));
     Thread reader = Thread.ofPlatform().start(read);
     await().until(() -> reader.getState() == Thread.State.WAITING || read.isDone());
@@ -409,7 +410,7 @@ final class SqliteStoreTest {
     applyFirstMessage();
     assertEquals(0, store.reads().lastSeq(TALK), "the message is not announced yet");
     store.announceApplied();
-    FutureTask<Long> read = readBegun();
+    FutureTask<Long> read = startRead();
     assertFalse(read.isDone(), "it waits for the commit");
     store.commit();
     assertEquals(1, read.get());
@@ -419,7 +420,7 @@ final class SqliteStoreTest {
   void aRollbackWithdrawsAnnouncedCommands() throws Exception {
     applyFirstMessage();
     store.announceApplied();
-    FutureTask<Long> read = readBegun();
+    FutureTask<Long> read = startRead();
     store.rollback();
     // The client knows about the message, so the read must fail rather than miss it.
     assertInstanceOf(

@@ -9,11 +9,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `check` compares the digests of servers that run different versions.
 final class TableDigestsTest {
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   @Test
   void valuesOfEveryTypeHaveTheDigestOfTheFirstVersion() {
-    Sqlite sqlite = Sqlite.open(folder.resolve("rows.db"), 64);
+    Sqlite sqlite = Sqlite.open(temp.resolve("rows.db"), 64);
     try (TableDigests digests = new TableDigests(sqlite)) {
       sqlite.run("CREATE TABLE sample(id INTEGER PRIMARY KEY, value)");
       sqlite.run(

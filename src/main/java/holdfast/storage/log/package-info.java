@@ -6,9 +6,9 @@
 /// - **The last record is torn:** it has a sector of zeros, or the file ends inside it. It was
 ///   never acknowledged, and is erased.
 /// - **The last record is corrupt:** it may have been acknowledged, and is quarantined. It never
-///   holds the only copy of a term, vote or membership. The server moves to the next term, does not
-///   stand for election, and votes as if its log contained every entry of the affected term. This
-///   lasts until it receives an entry of a later term, or an operator runs `check accept-loss`.
+///   holds the only copy of a term, vote or membership. The server moves to the next term, starts
+///   no election, and votes as if its log contained every entry of the affected term. This lasts
+///   until it receives an entry of a later term, or an operator runs `check accept-loss`.
 /// - **An older file is corrupt:** it is quarantined, and the files before it are deleted. A server
 ///   that needs their entries gets a snapshot.
 /// - **The newest file is corrupt before its last record:** the log counts as lost, and the server

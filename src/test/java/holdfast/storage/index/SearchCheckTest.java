@@ -17,12 +17,12 @@ final class SearchCheckTest {
   /// Enough for several steps.
   private static final int MESSAGES = 1_100;
 
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   @Test
   void aDisagreementInTheLastStepIsFound() throws Exception {
-    Path search = folder.resolve("search.db");
-    try (Sqlite main = Sqlite.open(folder.resolve("holdfast.db"), 64);
+    Path search = temp.resolve("search.db");
+    try (Sqlite main = Sqlite.open(temp.resolve("holdfast.db"), 64);
         SearchFile index = SearchFile.open(search, "key", MESSAGES)) {
       main.inTransaction(() -> Schema.MAIN.create(main));
       main.query(

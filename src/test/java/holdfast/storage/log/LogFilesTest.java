@@ -181,9 +181,9 @@ final class LogFilesTest {
   private Path copyOf(Map<String, byte[]> files) throws IOException {
     Path copy = temp.resolve("copy");
     DataDirectory.deleteRecursively(copy);
-    Path folder = Files.createDirectories(copy.resolve(DataDirectory.LOG));
+    Path logDirectory = Files.createDirectories(copy.resolve(DataDirectory.LOG));
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
-      Files.write(folder.resolve(file.getKey()), file.getValue());
+      Files.write(logDirectory.resolve(file.getKey()), file.getValue());
     }
     return copy;
   }
@@ -275,7 +275,7 @@ final class LogFilesTest {
     return offset;
   }
 
-  private LogFiles lookWith(byte[] first) throws IOException {
+  private LogFiles inspectWith(byte[] first) throws IOException {
     return LogFiles.inspect(copyOf(Map.of(FIRST, first)), MEMBERSHIPS);
   }
 
@@ -419,9 +419,9 @@ final class LogFilesTest {
       byte[] whole = files().get(FIRST);
       List<Integer> ends = recordEnds(whole).reversed();
       for (int at = ends.get(1); at < ends.getFirst(); at++) {
-        byte[] damaged = whole.clone();
-        damaged[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-        assertEquals(contentOf(log), contentOf(lookWith(damaged)), "byte " + at);
+        byte[] corrupt = whole.clone();
+        corrupt[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        assertEquals(contentOf(log), contentOf(inspectWith(corrupt)), "byte " + at);
       }
     }
   }
@@ -444,7 +444,7 @@ final class LogFilesTest {
     byte[] first = files().get(FIRST);
     first[recordEnds(first).getLast() + 3] = 4;
     first[20] = 1;
-    assertEquals(contentOf(log), contentOf(lookWith(first)));
+    assertEquals(contentOf(log), contentOf(inspectWith(first)));
   }
 
   /// Version 1.0.0 wrote short records over a long torn one, and left the rest of it.
@@ -455,12 +455,12 @@ final class LogFilesTest {
     byte[] first = files().get(FIRST);
     int end = recordEnds(first).getLast();
     Arrays.fill(first, end, end + 2 * SECTOR_BYTES, (byte) 'x');
-    assertEquals(1, lookWith(first).lostTailTerm());
+    assertEquals(1, inspectWith(first).lostTailTerm());
     ByteBuffer head = ByteBuffer.wrap(first).slice(LogFile.PAGE_BYTES, LogFile.PAGE_BYTES);
     ByteBuffer content = head.slice(LogFile.FRAME_BYTES, head.getInt(Long.BYTES));
     content.put(content.limit() - 1, (byte) 0);
     head.putInt(LogFile.FRAME_BYTES - Integer.BYTES, LogFile.crc(head.getLong(0), content));
-    assertEquals(contentOf(log), contentOf(lookWith(first)));
+    assertEquals(contentOf(log), contentOf(inspectWith(first)));
   }
 
   @Test
@@ -558,13 +558,13 @@ final class LogFilesTest {
       now = now.plus(Duration.ofDays(1));
     }
     Path next = temp.resolve("log/0000000004");
-    Path aside = Files.move(next, temp.resolve("aside"));
+    Path renamed = Files.move(next, temp.resolve("renamed"));
     Files.createDirectory(next);
     List<LogEntry> fourth = List.of(entry(4, 1, "on a full disk"));
     assertThrows(DiskFailedException.class, () -> log.append(hardState, fourth, 4));
     assertEquals(Optional.of(new LogPosition(1, 2)), log.compact(2, 0, () -> {}));
     Files.delete(next);
-    Files.move(aside, next);
+    Files.move(renamed, next);
     log.append(hardState, fourth, 4);
     reopen();
     assertEquals(fourth, log.read(4, 1, Long.MAX_VALUE));

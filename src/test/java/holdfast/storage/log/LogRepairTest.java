@@ -79,7 +79,7 @@ final class LogRepairTest {
     }
   }
 
-  private List<String> evidence() throws IOException {
+  private List<String> quarantined() throws IOException {
     try (Stream<Path> files = Files.list(temp.resolve("log-damaged"))) {
       return files
           .map(file -> file.getFileName().toString().replaceFirst("^0+", ""))
@@ -90,9 +90,9 @@ final class LogRepairTest {
 
   /// @param start the index before the first entry
   private static void assertLog(
-      long start, long last, boolean hasState, long doubtTerm, StoredLog stored) {
+      long start, long last, boolean hasState, long lostTailTerm, StoredLog stored) {
     assertEquals(
-        List.of(start, last, hasState, doubtTerm),
+        List.of(start, last, hasState, lostTailTerm),
         List.of(
             stored.compacted().index(),
             stored.last().index(),
@@ -124,7 +124,7 @@ final class LogRepairTest {
     }
     Files.write(file(2), bytes);
     assertLog(2, 5, true, 0, start(new LogPosition(1, 4)));
-    assertEquals(List.of("2"), evidence());
+    assertEquals(List.of("2"), quarantined());
   }
 
   @Test
@@ -132,7 +132,7 @@ final class LogRepairTest {
     write(4, 1);
     corruptEntry(3);
     assertLog(3, 5, false, 0, start(LogPosition.NONE));
-    assertEquals(List.of("1", "2", "3"), evidence());
+    assertEquals(List.of("1", "2", "3"), quarantined());
   }
 
   @Test
@@ -140,6 +140,6 @@ final class LogRepairTest {
     write(2, 1);
     corruptEntry(4);
     assertLog(2, 2, true, 2, start(new LogPosition(1, 2)));
-    assertEquals(List.of("3", "4", "5"), evidence());
+    assertEquals(List.of("3", "4", "5"), quarantined());
   }
 }

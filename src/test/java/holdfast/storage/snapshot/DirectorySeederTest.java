@@ -151,10 +151,10 @@ final class DirectorySeederTest {
       file.seek(3 * Schema.PAGE_BYTES);
       file.write(new byte[2 * Schema.PAGE_BYTES]);
     }
-    StoreException damaged =
+    StoreException corrupt =
         assertThrows(StoreException.class, () -> StateFile.verified(temp.resolve("backup")));
-    assertEquals(StoreException.Kind.REJECTED, damaged.kind());
-    assertTrue(damaged.getMessage().contains("as a backup"), damaged::getMessage);
+    assertEquals(StoreException.Kind.REJECTED, corrupt.kind());
+    assertTrue(corrupt.getMessage().contains("as a backup"), corrupt::getMessage);
   }
 
   @Test
@@ -192,11 +192,11 @@ final class DirectorySeederTest {
         Files.copy(temp.resolve("source").resolve(name), killed.resolve(name));
       }
     }
-    StoreException refused =
+    StoreException rejected =
         assertThrows(
             StoreException.class, () -> OfflineDirectory.inspect(killed, StoreFixture.MEMBERSHIPS));
     Path database = killed.resolve("holdfast.db");
-    assertTrue(refused.getMessage().contains("restore from " + database), refused::getMessage);
+    assertTrue(rejected.getMessage().contains("restore from " + database), rejected::getMessage);
     DirectorySeeder.seed(
         StateFile.verified(database), temp.resolve("new"), DirectorySeeder.NewCluster.random(NOW));
     try (SqliteStore restored = StoreFixture.open(temp.resolve("new"), StoreSettings.defaults())) {
@@ -260,8 +260,10 @@ final class DirectorySeederTest {
       }
       source.store.main.run("UPDATE room SET members = members + 1, closed = 0, name = name || id");
       List<String> faults = source.store.check().run(COMMANDS).faults();
-      assertTrue(faults.stream().anyMatch(fault -> fault.contains("is damaged")), faults::toString);
-      assertTrue(faults.stream().anyMatch(fault -> fault.contains("members")), faults::toString);
+      assertTrue(
+          faults.stream().anyMatch(fault -> fault.contains("log corruption")), faults::toString);
+      assertTrue(
+          faults.stream().anyMatch(fault -> fault.contains("member count")), faults::toString);
     }
   }
 

@@ -117,8 +117,8 @@ final class MigrationTest {
     if (isMigrated) {
       fixture.write(MIGRATE);
     }
-    refused(register("other", ANNA));
-    refused(Command.DeleteAccount.ofGuestWhoLeft(anna));
+    rejected(register("other", ANNA));
+    rejected(Command.DeleteAccount.ofGuestWhoLeft(anna));
     Digest verified = Digest.of(Digest.bytesOf("oidc https://id.example a b\0ü"));
     done(new Command.DeleteAccount(TIME, key(anna), verified));
     assertEquals(Optional.empty(), fixture.reads().accountOf(ANNA));
@@ -318,7 +318,7 @@ final class MigrationTest {
     return assertInstanceOf(Outcome.Done.class, fixture.write(command).outcome()).id();
   }
 
-  private void refused(Command command) {
+  private void rejected(Command command) {
     assertInstanceOf(Outcome.Rejected.class, fixture.write(command).outcome());
   }
 

@@ -70,10 +70,11 @@ final class NewDirectoriesTest {
   void afterTheCommitEachServerInstallsItsNewDatabase() throws Exception {
     bootstrap(directory(1), "old");
     written(1, 2).commit();
-    Optional<Path> aside = NewDirectories.install(directory(1), NOW);
-    assertEquals(Optional.of(temp.resolve("data/server-1.old-20261222-031000")), aside);
+    Optional<Path> renamed = NewDirectories.install(directory(1), NOW);
+    assertEquals(Optional.of(temp.resolve("data/server-1.old-20261222-031000")), renamed);
     assertEquals(
-        Optional.of("old"), DirectorySummary.inspect(aside.get()).map(DirectorySummary::clusterId));
+        Optional.of("old"),
+        DirectorySummary.inspect(renamed.get()).map(DirectorySummary::clusterId));
     assertEquals(Optional.of(NEW.clusterId()), cluster(1));
     assertEquals(Optional.empty(), cluster(2));
     assertEquals(Optional.empty(), NewDirectories.install(directory(2), NOW));

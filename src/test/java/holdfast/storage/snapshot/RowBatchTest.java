@@ -26,11 +26,11 @@ final class RowBatchTest {
           + "74780fc387f9331a403c062630fe0fa21818785c5c7d5c435ce31ddd425c83185872138bb281a220"
           + "7560b52025ac002d4618de";
 
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   private RowBatch batchOf(String values) {
     RowBatch batch = new RowBatch();
-    try (Sqlite sqlite = Sqlite.open(folder.resolve("rows.db"), 64)) {
+    try (Sqlite sqlite = Sqlite.open(temp.resolve("rows.db"), 64)) {
       sqlite
           .query("SELECT " + values)
           .visit(row -> {

@@ -241,9 +241,9 @@ final class SnapshotStreamTest {
       SnapshotPart part = SnapshotTransfer.snapshotOf(source.store).getFirst();
       byte[] rows = part.rows().clone();
       rows[rows.length / 2] ^= 1;
-      SnapshotPart damaged =
+      SnapshotPart corrupt =
           new SnapshotPart(part.from(), part.to(), part.schema(), part.last(), part.bytes(), rows);
-      assertThrows(IOException.class, () -> receiver.snapshots().add(damaged));
+      assertThrows(IOException.class, () -> receiver.snapshots().add(corrupt));
       assertEquals("", receiver.snapshots().reached());
       assertTrue(receiver.snapshots().add(part));
     }

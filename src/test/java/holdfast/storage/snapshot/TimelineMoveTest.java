@@ -163,8 +163,8 @@ final class TimelineMoveTest {
     try (TimelineServer winner = server("winner");
         TimelineServer loser = server("loser")) {
       bootstrap(winner, loser);
-      Command refused = TimelineServer.register("alice", "again");
-      loser.write(TERM, refused, note("mine"), refused);
+      Command rejected = TimelineServer.register("alice", "again");
+      loser.write(TERM, rejected, note("mine"), rejected);
       winner.write(FIRST, ALONE);
       loser.moveTo(winner);
       assertEquals(List.of("mine"), texts(loser.waiting()));
@@ -300,12 +300,12 @@ final class TimelineMoveTest {
   /// So a server that moves always has the membership in that entry.
   @Test
   void aSnapshotMadeBeforeTheNewTimelineIsAppliedBelongsToTheOldOne() throws Exception {
-    try (TimelineServer founder = server("founder");
+    try (TimelineServer creator = server("creator");
         TimelineServer loser = server("loser")) {
-      bootstrap(founder, loser);
+      bootstrap(creator, loser);
       loser.write(TERM, note("mine"));
-      founder.append(FIRST, ALONE, note("not applied"));
-      assertEquals(new LogPosition(TERM, 2), loser.receive(founder));
+      creator.append(FIRST, ALONE, note("not applied"));
+      assertEquals(new LogPosition(TERM, 2), loser.receive(creator));
       loser.reopen();
       StoredLog log = loser.storedLog();
       assertEquals(TERM, log.hardState().term(), "it stays in its timeline");

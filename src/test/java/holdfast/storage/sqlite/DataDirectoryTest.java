@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Data directories that a store must reject or recover.
 final class DataDirectoryTest {
-  private static final Membership NOBODY = new Membership(0, List.of());
+  private static final Membership NO_MEMBERS = new Membership(0, List.of());
 
   @TempDir Path temp;
 
@@ -194,7 +194,7 @@ final class DataDirectoryTest {
     StoredLog before;
     try (SqliteStore store = open()) {
       key = store.memberKey();
-      before = store.storedLog(NOBODY);
+      before = store.storedLog(NO_MEMBERS);
     }
     byte[] noise = "noise".repeat(1000).getBytes(StandardCharsets.US_ASCII);
     switch (how) {
@@ -207,7 +207,7 @@ final class DataDirectoryTest {
         assertFalse(store.hasState());
         assertEquals(key, store.memberKey());
         assertEquals(Optional.of("c0ffee"), store.clusterId());
-        assertEquals(before.last(), store.storedLog(NOBODY).last());
+        assertEquals(before.last(), store.storedLog(NO_MEMBERS).last());
         assertEquals(how.equals("deleted") ? 0 : 1, putAside().size());
       }
     }
@@ -245,9 +245,9 @@ final class DataDirectoryTest {
     markCorruptIndex(1);
     long bytes = Files.size(main());
     outgrowTheDisk();
-    StoreException refusal = rejection();
-    assertEquals(Kind.DISK, refusal.kind());
-    assertMentions(refusal.getMessage(), data().toString(), "MiB");
+    StoreException rejected = rejection();
+    assertEquals(Kind.DISK, rejected.kind());
+    assertMentions(rejected.getMessage(), data().toString(), "MiB");
     assertEquals(List.of(), putAside());
     resize(bytes);
     try (SqliteStore store = open()) {
@@ -310,7 +310,7 @@ final class DataDirectoryTest {
     try (SqliteStore store = open()) {
       assertTrue(store.hasState());
       assertEquals(0, store.appliedIndex());
-      assertEquals(3, store.storedLog(NOBODY).commitIndex());
+      assertEquals(3, store.storedLog(NO_MEMBERS).commitIndex());
     }
   }
 

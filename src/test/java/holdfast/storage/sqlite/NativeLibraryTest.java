@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class NativeLibraryTest {
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   @Test
   void anUnsuitableDirectoryIsSkipped() throws IOException {
-    Path noExec = Files.createDirectory(folder.resolve("noexec"));
-    Path good = Files.createDirectory(folder.resolve("good"));
+    Path noExec = Files.createDirectory(temp.resolve("noexec"));
+    Path good = Files.createDirectory(temp.resolve("good"));
     Consumer<Path> loader =
         copy -> {
           assertTrue(Files.exists(copy));
@@ -28,21 +28,21 @@ final class NativeLibraryTest {
             throw new UnsatisfiedLinkError("failed to map segment from shared object");
           }
         };
-    Path copy = NativeLibrary.copyAndLoad(List.of(folder.resolve("none"), noExec, good), loader);
+    Path copy = NativeLibrary.copyAndLoad(List.of(temp.resolve("none"), noExec, good), loader);
     assertTrue(copy.startsWith(good), copy.toString());
     assertArrayEquals(new String[0], noExec.toFile().list(), "the copy is deleted");
   }
 
   @Test
   void withoutASuitableDirectoryAllReasonsAreReported() {
-    Path none = folder.resolve("none");
+    Path none = temp.resolve("none");
     Consumer<Path> loader =
         copy -> {
           throw new UnsatisfiedLinkError("failed to map segment from shared object");
         };
     IOException thrown =
         assertThrows(
-            IOException.class, () -> NativeLibrary.copyAndLoad(List.of(none, folder), loader));
+            IOException.class, () -> NativeLibrary.copyAndLoad(List.of(none, temp), loader));
     assertTrue(thrown.getMessage().contains("-Djava.io.tmpdir=DIR"), thrown.getMessage());
     assertTrue(thrown.getMessage().contains("NoSuchFileException: " + none));
     assertTrue(thrown.getMessage().contains("failed to map segment"));
@@ -51,6 +51,6 @@ final class NativeLibraryTest {
   @Test
   void theLibraryIsNotLoadedTwice() throws Exception {
     DriverManager.getConnection("jdbc:sqlite::memory:").close();
-    NativeLibrary.load(List.of(folder), copy -> fail("a second library from " + copy));
+    NativeLibrary.load(List.of(temp), copy -> fail("a second library from " + copy));
   }
 }

@@ -42,15 +42,15 @@ final class PacerTest {
   }
 
   @Test
-  void itNoticesACommitOfAnotherConnectionAndAnInterrupt(@TempDir Path folder) {
-    Path file = folder.resolve("paced.db");
+  void itNoticesACommitOfAnotherConnectionAndAnInterrupt(@TempDir Path temp) {
+    Path file = temp.resolve("paced.db");
     try (Sqlite writer = Sqlite.open(file, 64, "journal_mode=WAL");
         Sqlite reader = Sqlite.openQueryOnly(file, 64)) {
       Pacer real = new Pacer(reader, FACTOR);
-      long begun = System.nanoTime();
-      assertEquals(0, real.pauseNanos(begun, begun + STEP_NANOS));
+      long start = System.nanoTime();
+      assertEquals(0, real.pauseNanos(start, start + STEP_NANOS));
       writer.run("CREATE TABLE written(id INTEGER)");
-      assertEquals(FACTOR * STEP_NANOS, real.pauseNanos(begun, begun + STEP_NANOS));
+      assertEquals(FACTOR * STEP_NANOS, real.pauseNanos(start, start + STEP_NANOS));
       Thread.currentThread().interrupt();
       assertThrows(InterruptedException.class, () -> real.afterStep(System.nanoTime()));
     }

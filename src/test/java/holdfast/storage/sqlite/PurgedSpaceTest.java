@@ -138,10 +138,10 @@ final class PurgedSpaceTest {
     purge();
     ConversationId notes = ConversationId.direct(ALICE, ALICE);
     for (int i = 0; i < 2; i++) {
-      Outcome.Rejected refused =
+      Outcome.Rejected rejected =
           assertInstanceOf(
               Outcome.Rejected.class, fixture.write(send(notes, Optional.of(last - 1))).outcome());
-      assertEquals(RejectionCode.FORGOTTEN, refused.code());
+      assertEquals(RejectionCode.FORGOTTEN, rejected.code());
       fixture.reopen();
     }
   }

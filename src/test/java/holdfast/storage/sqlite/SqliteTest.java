@@ -13,13 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class SqliteTest {
   private static final String ROWS = "SELECT count(*) FROM t";
 
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   /// Exclusive mode is used on btrfs, where a full disk kills a process that writes to a
   /// memory-mapped file.
   @Test
   void anExclusiveConnectionNeedsNoSharedMemoryFile() {
-    Path file = folder.resolve("a.db");
+    Path file = temp.resolve("a.db");
     try (Sqlite writer = Sqlite.open(file, true, 100, "journal_mode=WAL");
         Sqlite reader = Sqlite.open(file, true, 100, "query_only=ON")) {
       writer.run("CREATE TABLE t(a)");
@@ -28,14 +28,14 @@ final class SqliteTest {
       assertEquals(0, reader.number(ROWS));
       writer.run("COMMIT");
       assertEquals(1, reader.number(ROWS));
-      assertFalse(Files.exists(folder.resolve("a.db-shm")));
+      assertFalse(Files.exists(temp.resolve("a.db-shm")));
     }
   }
 
   /// An operator has opened the file with `sqlite3`, and changed a row without committing.
   @Test
   void aWriterWaitsForTheTransactionOfAnotherProgram() {
-    Path file = folder.resolve("a.db");
+    Path file = temp.resolve("a.db");
     try (Sqlite writer = Sqlite.open(file, 100, "journal_mode=WAL", "busy_timeout=1");
         Sqlite other = Sqlite.open(file, 100)) {
       writer.run("CREATE TABLE t(a)");
@@ -54,7 +54,7 @@ final class SqliteTest {
 
   @Test
   void theWriteAheadLogShrinksAfterALongRead() throws IOException {
-    Path file = folder.resolve("a.db");
+    Path file = temp.resolve("a.db");
     try (Sqlite writer = Sqlite.open(file, 100, "journal_mode=WAL", "synchronous=OFF");
         Sqlite reader = Sqlite.openQueryOnly(file, 100)) {
       writer.run("CREATE TABLE t(a)");
@@ -63,10 +63,10 @@ final class SqliteTest {
       writer.run("INSERT INTO t VALUES (zeroblob(%d))".formatted(Sqlite.WAL_BYTES_KEPT));
       writer.checkpoint(Sqlite.CheckpointMode.PASSIVE);
       reader.run("COMMIT");
-      assertTrue(Files.size(folder.resolve("a.db-wal")) > Sqlite.WAL_BYTES_KEPT);
+      assertTrue(Files.size(temp.resolve("a.db-wal")) > Sqlite.WAL_BYTES_KEPT);
       writer.checkpoint(Sqlite.CheckpointMode.PASSIVE);
       writer.run("INSERT INTO t VALUES (1)");
-      assertEquals(Sqlite.WAL_BYTES_KEPT, Files.size(folder.resolve("a.db-wal")));
+      assertEquals(Sqlite.WAL_BYTES_KEPT, Files.size(temp.resolve("a.db-wal")));
     }
   }
 }
