@@ -74,19 +74,19 @@ public sealed interface ClientRequest {
   /// A write that changes messages or read positions.
   sealed interface MessageWrite extends PlainWrite {}
 
-  /// A write about a room.
+  /// A write that concerns a room.
   sealed interface RoomWrite extends PlainWrite {}
 
   /// A read, which the server serves from its own copy of the data.
   sealed interface Read extends ClientRequest {}
 
-  /// A read about accounts.
+  /// A read that concerns accounts.
   sealed interface AccountRead extends Read {}
 
-  /// A read about conversations and messages.
+  /// A read that concerns conversations and messages.
   sealed interface MessageRead extends Read {}
 
-  /// A read about rooms.
+  /// A read that concerns rooms.
   sealed interface RoomRead extends Read {}
 
   /// A request that belongs to single sign-on.

@@ -1,6 +1,7 @@
 package holdfast.api;
 
-/// The `code` of an ERROR, and whether the same request may succeed later or on another server.
+/// The `code` of an ERROR. [#retry] tells whether the same request may succeed later or on another
+/// server.
 public enum ErrorCode {
   BAD_FRAME(false),
   FRAME_TOO_LARGE(false),

@@ -62,7 +62,8 @@ public final class PayloadDigest {
     return component.since() > 0 && component.isDefault(value);
   }
 
-  /// Returns what `toString` returned in version 1.0.0.
+  /// Formats a value as `toString` did in release 1.0.0, because stored digests depend on that
+  /// format.
   private static String text(Object value) {
     return switch (value) {
       case List<?> items ->

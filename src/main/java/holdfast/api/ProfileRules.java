@@ -29,7 +29,7 @@ final class ProfileRules {
   private static final int APPLICATION_FIRST = 0xFFE0;
   private static final int APPLICATION_LAST = 0xFFEF;
 
-  /// Huffman tables, quantization tables, restart interval, comment.
+  /// The markers of Huffman tables, quantization tables, the restart interval and comments.
   private static final List<Integer> TABLES = List.of(0xFFC4, 0xFFDB, 0xFFDD, 0xFFFE);
 
   private ProfileRules() {}

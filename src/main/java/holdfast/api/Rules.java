@@ -45,7 +45,7 @@ final class Rules {
   private static final int SSO_CODE_CHARACTERS_MAX = 4_096;
   private static final int REDIRECT_URI_CHARACTERS_MAX = 512;
 
-  /// RFC 7636, §4.1.
+  /// The syntax of a PKCE code verifier (RFC 7636, §4.1).
   private static final Pattern CODE_VERIFIER = Pattern.compile("[A-Za-z0-9._~-]{43,128}");
 
   private static final Pattern WEBHOOK_SECRET = Pattern.compile("[A-Za-z0-9_-]{32,64}");

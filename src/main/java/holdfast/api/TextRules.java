@@ -50,7 +50,7 @@ final class TextRules {
         || (codePoint >= 0xFE00 && codePoint <= 0xFE0F)
         || (codePoint >= 0xE0000 && codePoint <= 0xE0FFF)
         || switch (codePoint) {
-          // Grapheme joiner; fillers of Hangul, Khmer and Braille.
+          // The combining grapheme joiner, and the blank characters of Hangul, Khmer and Braille.
           case 0x034F, 0x115F, 0x1160, 0x17B4, 0x17B5, 0x2800, 0x3164, 0xFFA0 -> true;
           default -> false;
         };

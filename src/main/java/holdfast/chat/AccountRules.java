@@ -220,7 +220,8 @@ final class AccountRules {
     return change.done();
   }
 
-  /// Creates or links the account of an identity.
+  /// Creates an account for a single sign-on identity, or links the identity to an existing
+  /// account.
   Outcome addIdentity(ChatChange change, long account, Command.SsoWrite write) {
     Optional<Account> owner = state.accountOf(write.identity());
     if (owner.isPresent()) {

@@ -180,7 +180,8 @@ public final class ChatMachine {
         checkForgotten(write.request())
             .<Outcome>map(why -> new Outcome.Rejected(id, RejectionCode.FORGOTTEN, why))
             .orElseGet(() -> rules.write(change, write));
-    // A stored message needs no request row: its own row has the request id and the digests.
+    // A stored message needs no request row, because its own row has the request id and the payload
+    // digest.
     if (!(outcome instanceof Outcome.Sent)) {
       state.addRequest(request, outcome);
     }

@@ -34,7 +34,8 @@ final class ChatRules {
   private final AdministratorRules administrators;
   private final CredentialRules credentials;
 
-  /// Whether the state has `SetReadOnly.PREFERENCE`. Cached, because every write needs it.
+  /// Whether the cluster is read-only. Cached from `SetReadOnly.PREFERENCE`, because every write
+  /// needs it.
   private boolean isReadOnly;
 
   ChatRules(ChatState state, ChatLimits limits) {

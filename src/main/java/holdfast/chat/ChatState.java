@@ -331,7 +331,7 @@ public interface ChatState {
   /// The account id that represents all members of a room in a mention.
   long ALL_MEMBERS = 0;
 
-  /// Records that a message of the room mentions its member `account`, or `ALL_MEMBERS`.
+  /// Records that a message in the room mentions the member `account`, which may be `ALL_MEMBERS`.
   void addMention(long message, long account, ConversationId room, long seq);
 
   /// Returns the id of the newest message that mentions all members of the room.
@@ -371,7 +371,7 @@ public interface ChatState {
   /// has marked as read, has sent, or found in the room when it joined.
   long readSeq(long account, ConversationId conversation);
 
-  /// Records that `account` has read up to `seq`, by the command `id`.
+  /// Records that the command `id` has moved the read position of `account` to `seq`.
   void addMark(long id, long account, ConversationId conversation, long seq);
 
   /// Records a change to a room, so that offline clients can catch up.

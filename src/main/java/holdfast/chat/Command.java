@@ -278,7 +278,8 @@ public sealed interface Command {
       long time, RequestKey request, long session, Optional<LoginSession.Subscription> subscription)
       implements Write {}
 
-  /// Removes a subscription that its push service no longer knows. Proposed by the primary.
+  /// Removes a push subscription that the push service has reported as gone. The primary proposes
+  /// this command.
   record EndPush(long time, RequestKey request, String endpoint) implements Write {}
 
   /// Blocks further direct messages from the account `blocked`.

@@ -26,7 +26,8 @@ final class ImportRules {
   private final ChatState state;
   private final RoomRules rooms;
 
-  /// The conversations of the locked items. Cached, because every write needs them.
+  /// The conversations that are being imported. Cached, because every write is checked against
+  /// them.
   private final Set<ConversationId> locked;
 
   ImportRules(ChatState state, RoomRules rooms) {

@@ -22,13 +22,13 @@ public final class RunningDigest {
   private final MessageDigest sha = Digest.sha256();
   private byte[] value;
 
-  /// Continues from a stored value.
+  /// Creates a digest that continues from a stored value.
   public RunningDigest(byte[] value) {
     Check.that(value.length == BYTES, "a running digest of %d bytes", value.length);
     this.value = value.clone();
   }
 
-  /// Starts before the first command.
+  /// Creates the digest of an empty log.
   public RunningDigest() {
     this(new byte[BYTES]);
   }

@@ -6,4 +6,7 @@
 /// each command to the class for its subject, such as [AccountRules], [RoomRules], [InviteRules] or
 /// [MessageRules]. Each change that clients see is a [ChatEvent]. [RunningDigest] lets servers
 /// compare their states, and [SearchQuery] parses searches.
+///
+/// Two numbers identify a message. Its *id* is the log position of the command that sent it. Its
+/// *seq* is its sequence number within its conversation, which is what clients see.
 package holdfast.chat;

@@ -157,14 +157,15 @@ final class AccountRulesTest {
     chat.create(bob, "#his");
     chat.join(alice, 6);
     ApplyResult applied = chat.delete(alice);
-    List<String> told = new ArrayList<>();
+    List<String> roomChanges = new ArrayList<>();
     for (ChatEvent event : applied.events()) {
       if (event instanceof ChatEvent.RoomChanged c) {
         assertEquals(alice, c.by());
-        told.add(c.room() + " " + c.change() + " " + c.account());
+        roomChanges.add(c.room() + " " + c.change() + " " + c.account());
       }
     }
-    assertEquals(List.of("3 LEFT 1", "3 CLOSED 1", "4 LEFT 1", "4 ROLE 2", "6 LEFT 1"), told);
+    assertEquals(
+        List.of("3 LEFT 1", "3 CLOSED 1", "4 LEFT 1", "4 ROLE 2", "6 LEFT 1"), roomChanges);
     for (int part = 0; part < applied.events().size(); part++) {
       assertEquals(part, applied.events().get(part).part());
     }

@@ -25,7 +25,7 @@ final class RoomRulesTest {
   private final long owner = chat.account("owner");
   private final long moderator = chat.account("moderator");
   private final long member = chat.account("member");
-  private final long nonMember = chat.account("stranger");
+  private final long nonMember = chat.account("outsider");
 
   private void makeDen() {
     chat.createPrivate(owner, "#den");

@@ -22,7 +22,8 @@ final class RequestRing {
   /// digest.
   private static final int LONGS = 4;
 
-  /// The chunks in use, indexed by the low bits of their numbers; doubled when full.
+  /// The chunks in use, indexed by the low bits of their numbers. The array doubles when it is
+  /// full.
   private Chunk[] chunks = new Chunk[4];
 
   /// The numbers of the chunks that hold the oldest and the newest entry.
@@ -35,7 +36,7 @@ final class RequestRing {
 
   private int size;
 
-  /// At most one emptied chunk, for reuse.
+  /// Holds at most one empty chunk for reuse.
   private final ArrayDeque<Chunk> spare = new ArrayDeque<>(1);
 
   /// A block of entries whose ids and times are stored as 32-bit deltas from those of its first

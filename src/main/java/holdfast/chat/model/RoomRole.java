@@ -2,7 +2,7 @@ package holdfast.chat.model;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/// The role of a member in a room, lowest first.
+/// The role of a member in a room, in ascending order of privilege.
 public enum RoomRole {
   @JsonProperty("member")
   MEMBER,

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public record StoredFile(String id, long account, long size, String sha256) {
   public static final long BYTES_MAX = 100L << 20;
 
-  /// The largest file that release 1.0 can read in a command or a frame.
+  /// The largest file size that release 1.0 accepts in a command or a frame.
   public static final long BYTES_MAX_1_0 = 10L << 20;
 
   /// Quotas count at least this many bytes for a file, which bounds the number of files.

@@ -101,7 +101,7 @@ public final class FileRows {
   /// `file` row must match its index entry, and the message must have a complete tombstone or, if
   /// purged, a DELETED change.
   private boolean isMessageDeleted(SentFile sent) {
-    // kind 1: DELETED, see MessageRows.
+    // Kind 1 is DELETED; see `MessageRows.KINDS`.
     return main.query(
                 """
                 SELECT EXISTS (SELECT 1 FROM file INDEXED BY sqlite_autoindex_file_1
@@ -138,7 +138,7 @@ public final class FileRows {
   /// Returns the distinct two-character id prefixes of the files that were sent or deleted after
   /// the command `id`.
   public List<String> prefixesChangedAfter(long id) {
-    // kind 1: DELETED, 5: FILES_REMOVED; see MessageRows.
+    // Kind 1 is DELETED, and kind 5 is FILES_REMOVED; see `MessageRows.KINDS`.
     return main.query(
             """
             SELECT substr(file, 1, 2) FROM file WHERE id > ?1

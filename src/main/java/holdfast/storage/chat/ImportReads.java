@@ -56,7 +56,7 @@ public final class ImportReads {
     return main.number("SELECT command_version FROM state");
   }
 
-  /// Returns the sources that have items, ascending.
+  /// Returns the ids of the exports from which items have been imported, in ascending order.
   public List<Long> sources(int limit) {
     return main.query("SELECT DISTINCT source FROM import_item ORDER BY source LIMIT ?")
         .with(limit)

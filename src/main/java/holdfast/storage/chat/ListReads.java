@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
 
 /// The queries for lists in the main database, such as users, rooms, members and bans.
 public final class ListReads {
-  /// Sorts after every possible name.
+  /// A string that sorts after every possible name.
   private static final String AFTER_ALL_NAMES = Character.toString(Character.MAX_CODE_POINT);
 
-  /// Longer than any name.
+  /// An upper bound on the length of any name.
   private static final int NAME_CHARS_MAX = 64;
 
   private static final Pattern STARS = Pattern.compile("\\*+");

@@ -145,7 +145,8 @@ public final class MissedEventsScan {
         break;
       }
       int to = from + 1;
-      // A removal of files has one event for each row.
+      // The rows of one command form one event, except for FILES_REMOVED, where each row is an
+      // event.
       while (to < found.size()
           && found.get(to).id() == found.get(from).id()
           && found.get(to).kind() != MessageChange.Kind.FILES_REMOVED) {

@@ -140,7 +140,8 @@ public final class TimelineReads {
     return LongStream.rangeClosed(first, last).boxed().filter(s -> !skipped.contains(s)).toList();
   }
 
-  /// Returns the rows of the ascending `seqs`, newest first.
+  /// Returns the rows of the messages with these seqs, newest first. `seqs` must be in ascending
+  /// order.
   private List<Row> rows(ConversationId conversation, List<Long> seqs) {
     if (seqs.isEmpty()) {
       return List.of();
