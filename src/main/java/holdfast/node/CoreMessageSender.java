@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// Sends the core's messages to the other servers. Heartbeats and their answers also carry what the
-/// servers report about themselves. Owned by the replica thread.
+/// Sends the core's messages to the other servers, and attaches status reports to heartbeats and
+/// heartbeat acks. Owned by the replica thread.
 final class CoreMessageSender {
-  /// The STATUS table is sent with every n-th heartbeat round.
+  /// The STATUS table is attached to one in this many heartbeat rounds.
   private static final long STATUS_EVERY_ROUNDS = 5;
 
   private final Peers peers;
@@ -27,7 +27,7 @@ final class CoreMessageSender {
   /// to the same backup has carried the commit index.
   private final Map<ServerId, PeerMessage.Commit> commits = new TreeMap<>();
 
-  /// @param report what this server reports about itself
+  /// @param report supplies this server's report for heartbeat acks
   CoreMessageSender(
       Peers peers, ClusterClock clock, Supplier<PeerFrame.Report> report, ClusterViews views) {
     this.peers = peers;
@@ -67,7 +67,6 @@ final class CoreMessageSender {
     commits.clear();
   }
 
-  /// Sends what is queued.
   void flush() {
     peers.flush();
   }

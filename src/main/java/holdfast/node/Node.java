@@ -31,10 +31,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This server's replica of the cluster, as the rest of the server sees it. It assembles the
-/// replica thread and everything that this thread owns, starts it and stops it. Thread-safe.
+/// This server's replica, as seen by the rest of the server. Creates, starts and stops the replica
+/// thread and everything that it owns. Thread-safe.
 public final class Node {
-  /// Time for the replica thread to finish its current pass.
+  /// How long `stop` waits for the replica thread to finish its current pass.
   private static final Duration REPLICA_END_MAX = Duration.ofSeconds(30);
 
   private static final Logger log = LoggerFactory.getLogger(Node.class);
@@ -73,73 +73,72 @@ public final class Node {
                 store.trust()));
   }
 
-  /// The id of this server.
   public ServerId self() {
     return self;
   }
 
   // ---- for requests
 
-  /// The published state of the cluster.
+  /// Returns the published cluster state.
   public ClusterViews views() {
     return driver.views();
   }
 
-  /// Reads this server's copy, which may lag; see `consistency`.
+  /// Returns read access to the local database, which may lag behind the primary; see
+  /// [#consistency].
   public Reads reads() {
     return store.reads();
   }
 
-  /// Waits until this server's copy is recent enough.
+  /// Returns the means to wait until the local database is recent enough for a read.
   public ReadConsistency consistency() {
     return consistency;
   }
 
-  /// Runs writes and other tasks on the replica thread.
+  /// Returns the executor that runs writes and other tasks on the replica thread.
   public ReplicaExecutor executor() {
     return executor;
   }
 
-  /// Submits a membership change to the current primary. Completes within about ten seconds, or
-  /// never if this server stops.
+  /// Submits a membership change to the current primary. The future completes within about ten
+  /// seconds, or never if this server stops.
   public CompletableFuture<ChangeResult> changeMembers(MemberChange change) {
     return executor.change((_, result) -> driver.changeMembers(change, result));
   }
 
   // ---- for operators
 
-  /// The servers whose databases are damaged, or less likely to be right than others.
+  /// Returns the servers whose databases are corrupt, or less likely to be correct than the others.
   public List<ServerId> suspects() {
     return driver.snapshots().suspects();
   }
 
-  /// The comparisons of all rows that this server has led.
+  /// Returns the number of scrub rounds that this server has completed as primary.
   public Scrubber.Counts scrubs() {
     return scrubber.counts();
   }
 
-  /// Warnings about damage to this server's indexes, for STATUS.
+  /// Returns warnings about corrupt indexes on this server, for STATUS.
   public List<Condition> warnings() {
     return indexRepair.warnings(views().current().membership().members().size() == 1);
   }
 
-  /// The measurements of the replica thread.
   public NodeMetrics metrics() {
     return new NodeMetrics(executor.loop(), store);
   }
 
   // ---- for the links to other servers
 
-  /// Creates what the links report to.
+  /// Creates the handler for the events of peer links.
   ///
-  /// @param identity who this server is
-  /// @param files receives the frames about files
+  /// @param identity supplies this server's identity
+  /// @param files receives the frames about uploaded files
   public PeerLinks.Handler newLinkHandler(
       Supplier<PeerIdentity> identity, BiConsumer<ServerId, PeerFrame.FileFrame> files) {
     return new PeerLinkHandler(self, identity, executor::postFromPeer, driver, files);
   }
 
-  // ---- start and end
+  // ---- lifecycle
 
   /// Starts the replica thread, and waits until it has recovered.
   public void start() {
@@ -156,16 +155,16 @@ public final class Node {
     }
   }
 
-  /// Gives up a damaged database if the cluster can spare this server. Otherwise the rest of it is
-  /// better than none.
+  /// Marks a corrupt database for replacement and restarts, if the cluster can tolerate the loss of
+  /// this server. Otherwise a partly readable database is better than none.
   private void onReadFailure(DiskFailedException failure) {
     if (views().current().failuresTolerated() > 0 && DatabaseFile.markIfCorrupt(failure)) {
       host.restart();
     }
   }
 
-  /// Waits until the database has what was committed before this start, or the replica thread makes
-  /// no progress with that.
+  /// Waits until the entries committed before this start are applied, or until applying stops
+  /// making progress.
   private void awaitRecovery(long committed) {
     long applied = -1;
     while (applied != store.reads().appliedId()
@@ -183,10 +182,12 @@ public final class Node {
     }
   }
 
-  /// Ends the replica thread and waits for it. Halts the process if it does not end.
+  /// Stops the replica thread and waits for it. Halts the process if the thread does not exit in
+  /// time.
   public void stop() {
     if (!executor.stop(REPLICA_END_MAX)) {
-      // Only the replica thread may use the store. Its writes are in the log.
+      // The store cannot be closed while the replica thread uses it. Halting is safe: the log has
+      // all writes.
       log.error(
           "the replica thread has not stopped within {} s, probably because the disk does not"
               + " respond: halting the process",
@@ -195,7 +196,7 @@ public final class Node {
     }
   }
 
-  /// After `stop`: ends the other threads that read the store, and waits for each.
+  /// Stops the other threads that read the store, and waits for each. Must be called after `stop`.
   public void close(Duration atMost) {
     driver.snapshots().close(atMost);
     scrubber.close(atMost);

@@ -6,7 +6,7 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The measurements of the replica thread. Any thread may read them.
+/// The metrics of the replica thread. Thread-safe.
 public final class NodeMetrics {
   private final ReplicaLoop loop;
   private final ReplicaDriver driver;
@@ -18,17 +18,18 @@ public final class NodeMetrics {
     this.store = store;
   }
 
-  /// How often a primary was elected, as far as this server has noticed since its start.
+  /// Returns the number of primary elections that this server has observed since it started.
   public int primaryChanges() {
     return driver.views().primaryChanges();
   }
 
-  /// On the primary, the number of servers whose databases differ from its own.
+  /// Returns the number of servers whose databases differ from this one's, or 0 if this server is
+  /// not primary.
   public int differing() {
     return driver.snapshots().differing();
   }
 
-  /// How far each voter's clock is from the median, in ms, where that is known.
+  /// Returns the offset of each voter's clock from the median in ms, omitting unknown clocks.
   public Map<ServerId, Long> clockOffsetsMs() {
     Map<ServerId, Long> offsets = new TreeMap<>();
     for (ServerId voter : driver.views().current().membership().voters()) {
@@ -37,27 +38,27 @@ public final class NodeMetrics {
     return offsets;
   }
 
-  /// How long the writes of this server's clients took until they were answered.
+  /// Returns the response times of writes from this server's clients.
   public Histogram writeTimes() {
     return driver.pendingWrites().writeTimes();
   }
 
-  /// How long writes waited for the replica thread.
+  /// Returns the time that writes waited before they were proposed or forwarded.
   public Histogram queueTimes() {
     return driver.pendingWrites().queueTimes();
   }
 
-  /// How long syncs of the log took.
+  /// Returns the durations of the log's fsync calls.
   public Histogram syncTimes() {
     return store.syncTimes();
   }
 
-  /// How long entries of this primary took until a quorum had them.
+  /// Returns the time that this primary's entries took to reach a quorum.
   public Histogram commitTimes() {
     return driver.requests().slowWrites().commitTimes();
   }
 
-  /// How long it took to apply the entries of each step.
+  /// Returns the time taken to apply each batch of entries.
   public Histogram applyTimes() {
     return loop.applyTimes();
   }

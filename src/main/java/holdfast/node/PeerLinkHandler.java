@@ -11,8 +11,8 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.FrameException;
-import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.HandshakeFrame.Versions;
+import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
@@ -28,10 +28,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles events of the links to other servers and decides which servers may connect. Called on
-/// the links' threads, which decode frames and pass everything on to the replica thread.
+/// Handles the events of peer links, and decides which servers may connect. Runs on the links'
+/// threads, where it decodes frames before it passes them to the replica thread.
 public final class PeerLinkHandler implements PeerLinks.Handler {
-  /// Codes of refusals, as sent to the other server.
+  /// The rejection codes below are sent to the other server.
   static final String OTHER_CLUSTER = "OTHER_CLUSTER";
 
   public static final String LOST_DISK = "LOST_DISK";
@@ -52,8 +52,9 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   /// The members that belonged to another cluster when they were last seen.
   private final Set<ServerId> inOtherCluster = ConcurrentHashMap.newKeySet();
 
-  /// @param identity who this server is
-  /// @param tasks runs tasks on the replica thread, in order; each with the bytes that it holds
+  /// @param identity supplies this server's identity
+  /// @param tasks runs tasks on the replica thread, in order; its second argument is the number of
+  ///   bytes that the task holds
   public PeerLinkHandler(
       ServerId self,
       Supplier<PeerIdentity> identity,
@@ -80,7 +81,8 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     return refusal;
   }
 
-  /// Refuses a server that cannot read this cluster's log. It would stop at the first new command.
+  /// Rejects the link if one of the two servers cannot read this cluster's log. That server would
+  /// stop at the first newer command.
   private Optional<PeerLinks.Rejection> versionRefusal(int peer, PeerIdentity shown) {
     Versions own = views.commandVersions();
     Versions other = shown.commandVersions();
@@ -89,7 +91,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     }
     return refusal(
         VERSION,
-        "server %s runs an older version of Holdfast, which cannot read the log of this cluster: install the version of the other servers there"
+        "server %s runs an older version of Holdfast, which cannot read this cluster's log: upgrade it to the version of the other servers"
             .formatted(other.max() < own.min() ? Integer.toString(peer) : self.toString()));
   }
 
@@ -101,63 +103,64 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
         && view.clusterId().isPresent()
         && !clusterId.equals(view.clusterId())) {
       onStranger(id, other);
-      // Without amounts, which change with every message, so that the log has it once.
+      // Omit the data counts: they change with every message, and the line should be logged only
+      // once.
       return refusal(
           OTHER_CLUSTER,
-          "server %d belongs to %s, server %s to %s; `status` says how much data each has"
+          "server %d belongs to %s, but server %s belongs to %s; `status` shows how much data each has"
               .formatted(peer, other.clusterName(), self, identity.get().clusterName()));
     }
     if (view.retired().contains(id)) {
       return refusal(
           PeerLinks.Rejection.REMOVED,
-          "server %d was removed from the cluster, and its id cannot be used again. Start a new server with an empty data directory and an id never used before"
+          "server %d was removed from the cluster, and its id cannot be used again. Start a new server with an empty data directory and an unused id"
               .formatted(peer));
     }
     Optional<Member> member =
         view.membership().member(id).or(() -> view.views().before().member(id));
     if (member.isEmpty()) {
-      // This server's membership may be outdated: a server that belongs to the cluster is accepted.
+      // This server's membership may be outdated, so accept any server with the same cluster id.
       return clusterId.isPresent()
           ? Optional.empty()
           : refusal(
               PeerLinks.Rejection.NOT_A_MEMBER,
               view.clusterId().isPresent()
-                  ? "server %d is not a member of the cluster of server %s; to add it: `holdfast add`"
+                  ? "server %d is not a member of the cluster of server %s; add it with `holdfast add`"
                       .formatted(peer, self)
-                  : "server %d is not in servers.properties of server %s: use the same file everywhere"
+                  : "server %d is not in servers.properties of server %s: use the same file on all machines"
                       .formatted(peer, self));
     }
     Optional<String> known = member.get().key();
     if (known.isPresent() && !known.get().equals(other.memberKey())) {
       return refusal(
           LOST_DISK,
-          "server %d has another data directory than the one it joined the cluster with. %s"
+          "server %d has a different data directory from the one it joined the cluster with. %s"
               .formatted(peer, lostDiskAdvice(id, view)));
     }
     return Optional.empty();
   }
 
-  /// What to do about a member with another data directory. After a restore, that member is the
-  /// healthy one, and this server is left over from the old cluster. So the command to replace it
-  /// is given only if this cluster works, and no member is known to have left it for another.
+  /// Returns advice about a member whose data directory has changed. After a restore, that member
+  /// is the healthy one, and this server is left over from the old cluster. So `replace` is
+  /// recommended only if this cluster has a primary and no member is known to have moved to another
+  /// cluster.
   private String lostDiskAdvice(ServerId peer, ClusterView view) {
     String restored =
-        "If the cluster was restored from a backup, server %s still has the old data: stop it, rename its data directory, and start it again"
+        "If the cluster was restored from a backup, server %s still has the old data: stop it, rename its data directory, and restart it"
             .formatted(self);
     String unmounted =
-        "If the disk of server %s is not mounted, mount it and start the server again"
-            .formatted(peer);
+        "If the disk of server %s is not mounted, mount it and restart the server".formatted(peer);
     Optional<ServerId> moved =
         view.membership().members().stream()
             .map(Member::id)
             .filter(id -> !id.equals(peer) && inOtherCluster.contains(id))
             .findFirst();
     if (moved.isPresent()) {
-      return "Server %s belongs to another cluster than server %s. %s. Otherwise see `status`"
+      return "Server %s belongs to another cluster, not to that of server %s. %s. Otherwise see `status`"
           .formatted(moved.get(), self, restored);
     }
     return view.primary().isPresent()
-        ? "%s. If the disk is lost, replace it with `replace %s --by M HOST:CLIENT_PORT:PEER_PORT`, where M is an id never used before"
+        ? "%s. If the disk is lost, replace it with `replace %s --by M HOST:CLIENT_PORT:PEER_PORT`, where M is an unused id"
             .formatted(unmounted, peer)
         : "%s. %s. If nothing was restored and the disk is lost, see `replace --help`"
             .formatted(unmounted, restored);
@@ -167,7 +170,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     return Optional.of(new PeerLinks.Rejection(code, sentence));
   }
 
-  /// Passes the frames on as one task, so that they share a step of the core and a sync.
+  /// Queues the frames as one task, so that they share one step of the core and one fsync.
   @Override
   public void onFrames(int peer, String memberKey, List<byte[]> lines) throws FrameException {
     ServerId from = new ServerId(peer);
@@ -206,7 +209,8 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     tasks.accept(task, 0);
   }
 
-  /// No frame from a peer may stop this server.
+  /// Decodes a frame. Unexpected exceptions become protocol errors, so that no peer can crash this
+  /// server.
   private static PeerCodec.PeerReceived decode(byte[] line) throws FrameException {
     try {
       return PeerCodec.decode(line);
@@ -247,12 +251,13 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     ServerId id = new ServerId(peer);
     by.ifPresent(other -> post(() -> driver.founding().onRefused(id, other, refusal)));
     switch (refusal.code()) {
-      // Sent repeatedly until this server stops, which `MembershipManager` decides.
+      // The peer repeats these rejections until this server stops. MembershipManager decides when
+      // it does.
       case PeerLinks.Rejection.REMOVED, LOST_DISK, PeerLinks.Rejection.COPY ->
           post(() -> driver.members().onRefusedBy(id, refusal));
       case OTHER_CLUSTER -> by.ifPresent(other -> onStranger(id, other));
-      // The link has logged the reason and tries again. A server with an outdated membership
-      // refuses new members until it catches up.
+      // The link logs the reason and reconnects. A server with an outdated membership rejects new
+      // members only until it catches up.
       default -> {}
     }
   }
@@ -272,14 +277,14 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
       return CompletableFuture.completedFuture(
           new HandshakeFrame.JoinRejected(
               NOT_FOUNDED,
-              "server %s belongs to no cluster yet: name a server that does, see `status`"
+              "server %s belongs to no cluster yet: join through a server that does (see `status`)"
                   .formatted(self)));
     }
     if (shown.isPresent() && !shown.equals(own)) {
       return CompletableFuture.completedFuture(
           new HandshakeFrame.JoinRejected(
               OTHER_CLUSTER,
-              "this data directory belongs to %s, but server %s to %s"
+              "this data directory belongs to %s, but server %s belongs to %s"
                   .formatted(join.identity().clusterText(), self, identity.get().clusterText())));
     }
     Optional<PeerLinks.Rejection> tooOld = versionRefusal(newcomer, join.identity());

@@ -13,11 +13,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Makes this server's copy recent enough for a read, and for a refusal that may be due to a
-/// lagging copy. Thread-safe; most methods block the calling (virtual) thread.
+/// Waits until the local database is recent enough for a read, or for a rejection that could be
+/// caused by replication lag. Thread-safe. Most methods block the calling (virtual) thread.
 public final class ReadConsistency {
-  /// Time to wait for a primary to confirm a refusal, or for this server to catch up with a cursor
-  /// or an index.
+  /// How long to wait for a primary to confirm a read index before a rejection, or for this server
+  /// to catch up with a cursor or an index.
   public static final Duration CATCH_UP = Duration.ofSeconds(2);
 
   private final ReplicaExecutor replicaExecutor;
@@ -28,14 +28,14 @@ public final class ReadConsistency {
     this.reads = reads;
   }
 
-  // ---- refusals
+  // ---- rejections
 
-  /// Reads this server's copy.
+  /// A read of the local database.
   public interface Query<T> {
     T answer() throws RequestRejectedException, InterruptedException;
   }
 
-  /// Runs `query`. If it is refused because something is absent, confirms a read index and runs it
+  /// Runs `query`. If its rejection could be caused by lag, confirms a read index and runs it
   /// again.
   public <T> T confirmed(Query<T> query) throws RequestRejectedException, InterruptedException {
     try {
@@ -49,8 +49,7 @@ public final class ReadConsistency {
     }
   }
 
-  /// Looks something up. If `isDoubtful` holds for the result, confirms a read index and looks
-  /// again.
+  /// Runs `lookup`. If `mayBeStale` accepts the result, confirms a read index and runs it again.
   public <T> T confirmed(Supplier<T> lookup, Predicate<T> isDoubtful)
       throws RequestRejectedException, InterruptedException {
     T found = lookup.get();
@@ -61,9 +60,9 @@ public final class ReadConsistency {
     return lookup.get();
   }
 
-  /// Waits until everything acknowledged anywhere before this call is applied here (thesis §6.4).
-  /// Fails with NO_PRIMARY if no primary confirms the read index within `within`, or with BEHIND if
-  /// this server does not catch up by then.
+  /// Waits until every write that any server acknowledged before this call is applied locally
+  /// (thesis §6.4). Fails with NO_PRIMARY if no primary confirms the read index before the timeout,
+  /// or with BEHIND if this server does not catch up in time.
   public void confirm(Duration within) throws RequestRejectedException, InterruptedException {
     CompletableFuture<Void> done = new CompletableFuture<>();
     long deadline = System.nanoTime() + within.toNanos();
@@ -71,20 +70,20 @@ public final class ReadConsistency {
     ReplicaExecutor.await(done, within);
   }
 
-  /// Called before a refusal due to something being absent: ensures that no acknowledged write is
-  /// missing here. Fails with BEHIND if no primary confirms that.
+  /// Ensures that no acknowledged write is missing locally. Call this before rejecting a request
+  /// because something does not exist. Fails with BEHIND if no primary confirms the read index.
   public void confirmAbsence() throws RequestRejectedException, InterruptedException {
     try {
       confirm(CATCH_UP);
     } catch (RequestRejectedException e) {
       throw new RequestRejectedException(
           ErrorCode.BEHIND,
-          "not found on this server, and no primary confirmed that; repeat the request, or use another server");
+          "not found on this server, which may be out of date because it cannot reach a primary; retry, or use another server");
     }
   }
 
-  /// Waits until the write with this `index` is applied here, as `awaitApplied` does. Returns at
-  /// once if it was made in another cluster: a restore has replaced its history by this one.
+  /// Waits until the write with the given `index` is applied locally; see `awaitApplied`. Returns
+  /// immediately if the index belongs to another cluster, whose history a restore has replaced.
   public void awaitMinIndex(String index) throws RequestRejectedException, InterruptedException {
     Optional<Long> id = idOf(index);
     if (id.isPresent()) {
@@ -92,14 +91,15 @@ public final class ReadConsistency {
     }
   }
 
-  /// Waits until the command `id` is applied here. If its timeline was lost, waits for the start of
-  /// the timeline that replaced it. Fails with BEHIND after `within`. Also returns if the command's
-  /// timeline does not arrive in that time and a primary confirms that this server is up to date:
-  /// the servers of that timeline may be gone for good.
+  /// Waits until the command `id` is applied locally. If its timeline was lost, waits for the start
+  /// of the timeline that replaced it. Fails with BEHIND after the timeout.
+  ///
+  /// Also returns if the command's timeline has not arrived by then and a primary confirms that
+  /// this server is up to date, because the servers of that timeline may never return.
   public void awaitApplied(long id, Duration within)
       throws RequestRejectedException, InterruptedException {
     try {
-      // A new timeline is committed at once, so readers know all of them.
+      // A new timeline is committed to the database immediately, so readers know all timelines.
       awaitIndex(() -> reads.timelines().indexOf(id), within);
     } catch (RequestRejectedException e) {
       if (e.code() != ErrorCode.BEHIND || !reads.timelines().isAhead(id)) {
@@ -109,23 +109,24 @@ public final class ReadConsistency {
     }
   }
 
-  /// The `index` of the command `id` as clients see it.
+  /// Returns the `index` token that clients see for the command `id`.
   public String indexOf(long id) {
     return IndexToken.text(reads.clusterId(), id);
   }
 
-  /// The last applied command as clients see it; empty until this server belongs to a cluster. Does
-  /// not wait.
+  /// Returns the `index` token of the last applied command, or empty if this server has no cluster
+  /// yet. Does not block.
   public Optional<String> appliedIndexToken() {
     return reads.clusterId().isEmpty() ? Optional.empty() : Optional.of(indexOf(reads.appliedId()));
   }
 
-  /// The `since` of a request's key.
+  /// Returns the command id in the request's `since` field, or 0 if that belongs to another
+  /// cluster.
   public Optional<Long> since(RequestHeader header) {
     return header.since().map(index -> idOf(index).orElse(0L));
   }
 
-  /// The command that an `index` stands for; empty if it is of another cluster.
+  /// Returns the command id in an `index` token, or empty if the token belongs to another cluster.
   public Optional<Long> idOf(String index) {
     return IndexToken.idIn(reads.clusterId(), index);
   }
@@ -135,7 +136,7 @@ public final class ReadConsistency {
     reads.awaitVisible(connection.visibleId());
   }
 
-  /// Waits until the log is applied here up to `index`. Fails with BEHIND after `within`.
+  /// Waits until the log is applied locally up to `index`. Fails with BEHIND after the timeout.
   public void awaitIndex(long index, Duration within)
       throws RequestRejectedException, InterruptedException {
     awaitIndex(() -> index, within);

@@ -47,16 +47,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/// Connects the replication core with the subjects around it: requests, members, repair, the last
-/// survivor and status. Turns frames into events for the core, passes the core's effects on, and
-/// does the periodic work. Disk, network and clocks are passed in, so the simulation runs this code
-/// in virtual time. `ReplicaLoop` calls it; tasks of other threads use its public methods. Owned by
-/// the replica thread.
+/// Connects the replication core to the components around it: request routing, membership, repair,
+/// survivor take-over and status. Turns frames into events for the core, dispatches the core's
+/// effects, and runs the periodic work. Disk, network and clocks are injected, so the simulation
+/// runs this code in virtual time.
+///
+/// Owned by the replica thread. [ReplicaLoop] drives it, and tasks queued by other threads use its
+/// public methods.
 public final class ReplicaDriver {
   /// Ticks between two runs of the periodic work.
   private static final int PERIOD_TICKS = 5;
 
-  /// Ticks between two runs of the periodic work while nobody waits for anything.
+  /// Ticks between two runs of the periodic work while no request is pending.
   private static final int IDLE_PERIOD_TICKS = 20;
 
   private final NodeSettings settings;
@@ -83,21 +85,22 @@ public final class ReplicaDriver {
   private final PrimaryTransfers transfers;
   private final StatusPublisher status;
 
-  /// Empty in the simulation, whose disks have no tables to read.
+  /// Empty in the simulation, whose disks have no tables, and while this server has no database.
   private Optional<Scrubber> scrubber = Optional.empty();
 
-  /// The members whose last link showed that they have lost their database.
+  /// The members that reported a lost database in their last handshake.
   private final Set<ServerId> databaseLost = new HashSet<>();
 
   private final List<Event> events = new ArrayList<>();
   private Role role = Role.BACKUP;
   private boolean diskFull;
 
-  /// Whether the core has been told that applying has stopped.
+  /// Whether the core has been notified that applying has stopped.
   private boolean applyStopped;
 
-  /// Rescued writes that are marked as done were committed up to here. The next one may refer to
-  /// what they created, so after a start or a rollback it waits until that is applied again.
+  /// The commit index when the last rescued write was marked as done. The next rescued write may
+  /// refer to something that an earlier one created, so after a restart or a rollback it waits
+  /// until this index is applied again.
   private long rescuedIndex;
 
   /// Ticks until the periodic work is due.
@@ -186,84 +189,86 @@ public final class ReplicaDriver {
     return store.rescuedWrites().waiting() > 0 || statusTable.mayRescue(replica);
   }
 
-  // ---- for tasks of other threads
+  // ---- for tasks queued by other threads
 
-  /// The replication core, only to be asked: its events come from this class.
+  /// Returns the replication core, for queries only. All of its events must come from this class.
   public Replica core() {
     return replica;
   }
 
-  /// Any thread: the published state of the cluster.
+  /// Returns the published cluster state. May be called from any thread.
   public ClusterViews views() {
     return views;
   }
 
-  /// The unanswered writes of this server's clients.
+  /// Returns the pending writes of this server's clients.
   public PendingWrites pendingWrites() {
     return requests.writes();
   }
 
-  /// The reads that wait for a read index, or for the log to be applied.
+  /// Returns the reads that wait for a read index or for the log to be applied.
   public ReadIndexWaiters readIndexes() {
     return requests.readIndexes();
   }
 
-  /// The writes of lost timelines that this server logs again.
+  /// Returns the component that replays the writes of lost timelines.
   public RescuedWriteReplayer rescue() {
     return rescueReplayer;
   }
 
-  /// The index of the last entry that is applied here.
   public long appliedIndex() {
     return applier.appliedIndex();
   }
 
-  /// The running digest up to `index`, if it is still known.
+  /// Returns the running digest at `index`, if it is still cached.
   public Optional<byte[]> digestAt(long index) {
     return applier.digestAt(index);
   }
 
-  /// Begins the next comparison of all rows soon.
+  /// Starts the next scrub round as soon as possible.
   public void hurryScrubber() {
     scrubber.ifPresent(Scrubber::hurry);
   }
 
-  /// See `Scrubber.yieldTo`. A server without a database needs a copy anyway.
+  /// See [Scrubber#yieldTo]. Returns true if this server has no database, because it then needs a
+  /// snapshot anyway.
   public boolean yieldDatabaseTo(ServerId chosen) {
     return scrubber.map(one -> one.yieldTo(chosen)).orElse(true);
   }
 
   /// Transfers the primary role, if this server has it.
   ///
-  /// @param target empty: the best successor
+  /// @param target the successor, or empty to choose the best one
   public void transferPrimary(Optional<ServerId> target) {
     events.add(new Event.TakeOverRequested(target));
   }
 
-  /// Submits a change of the members to the current primary, until it is done or times out.
+  /// Submits a membership change to the current primary, and retries until it completes or times
+  /// out.
   public void changeMembers(MemberChange change, CompletableFuture<ChangeResult> result) {
     members.request(change, result);
   }
 
-  /// Founds a cluster at an operator's order, although some servers do not answer.
+  /// Bootstraps a cluster at an operator's request, even if some servers are unreachable.
   public void foundCluster(CompletableFuture<ChangeResult> result) {
     founding.order(result);
   }
 
-  /// Ends the doubt after a damaged log record; see `Replica.mayHaveLostEntries`.
+  /// Accepts that entries may have been lost with a corrupt log record, so that this server takes
+  /// part in elections again.
   public void acceptLoss() {
     events.add(new Event.LossAccepted());
   }
 
-  /// Continues alone at an operator's order (survivor rule 12).
+  /// Makes this server continue alone at an operator's request (survivor rule 12).
   public void continueAlone(CompletableFuture<ChangeResult> result) {
     takeover.survive(result);
   }
 
   // ---- for this package
 
-  /// Adds the scrubber. Called once, before the replica thread starts. Without a database it stays
-  /// idle.
+  /// Creates the scrubber. Must be called once, before the replica thread starts. The scrubber
+  /// stays idle if this server has no database.
   Scrubber addScrubber(Scrubber.Settings schedule, Scrubber.Database database) {
     Scrubber made = snapshots.newScrubber(schedule, database);
     scrubber = Optional.of(made).filter(_ -> store.hasState());
@@ -327,13 +332,13 @@ public final class ReplicaDriver {
     return taken;
   }
 
-  /// @param listened how many of the ticks the replica thread waited for input
+  /// @param listened the number of elapsed ticks during which the replica thread waited for input
   void onTick(int elapsed, int listened) {
     events.add(new Event.Tick(elapsed, listened, founding.mayStand()));
     periodTicks -= elapsed;
   }
 
-  /// The number of ticks until a pass is due if there is no input.
+  /// Returns the number of ticks until the next pass is due if no input arrives.
   int ticksToWork() {
     return Math.min(replica.ticksToTimer(), Math.max(1, periodTicks));
   }
@@ -377,7 +382,7 @@ public final class ReplicaDriver {
     scrubber.ifPresent(Scrubber::afterPass);
     boolean isIdle =
         route.primary().isPresent() && requests.isIdle() && !members.hasPendingChanges();
-    // A run scheduled while the server was idle comes earlier once it is not.
+    // When work arrives, cut the longer idle interval short.
     if (!isIdle) {
       periodTicks = Math.min(periodTicks, PERIOD_TICKS);
     }
@@ -408,7 +413,8 @@ public final class ReplicaDriver {
     requests.onApplyStopped();
   }
 
-  /// The disk is full. The store's transaction was rolled back, and the applier with it.
+  /// Handles a full disk. The caller has already rolled back the store's transaction and the
+  /// applier.
   void onDiskFull() {
     // Entries that were rolled back can no longer be read.
     requests.readIndexes().onApplied(applier.appliedIndex());
@@ -419,7 +425,7 @@ public final class ReplicaDriver {
     requests.onDiskFull();
   }
 
-  /// The disk has space again.
+  /// Resumes normal operation after a full disk.
   void onDiskSpaceFreed() {
     diskFull = false;
     status.publish();
@@ -430,7 +436,7 @@ public final class ReplicaDriver {
     peers.send(peer, new PeerFrame.DiskFull(0, diskFull));
   }
 
-  /// Whether this server has rows of its own to write.
+  /// Returns true if there are updates to the rescued writes to store.
   boolean hasRows() {
     return rescueReplayer.hasRows();
   }
@@ -440,12 +446,12 @@ public final class ReplicaDriver {
     rescuedIndex = replica.commitIndex();
   }
 
-  /// Deletes old log files, if that is due.
+  /// Deletes old log files if compaction is due.
   void compact() {
     snapshots.compact();
   }
 
-  // ---- periodic work, which no single message or request starts
+  // ---- periodic work
 
   private void onTime(long now) {
     if (role == Role.PRIMARY) {
@@ -467,7 +473,8 @@ public final class ReplicaDriver {
     status.pushCluster();
   }
 
-  /// A server without a database stops if no other member has one that this log can complete.
+  /// Stops this server if it has lost its database and no other member can send a snapshot that
+  /// matches its log.
   private void stopIfNoCopyCanCome() {
     if (!store.hasState()
         && replica.membership().members().stream()
@@ -486,7 +493,7 @@ public final class ReplicaDriver {
 
   // ---- frames and links
 
-  /// Handles a frame from `from`, whose link showed `memberKey`.
+  /// Handles a frame from the server `from`, which presented `memberKey` in its handshake.
   public void onFrame(ServerId from, String memberKey, PeerFrame frame) {
     if (!replica.acceptsMessagesFrom(from, memberKey)) {
       return;
@@ -529,7 +536,7 @@ public final class ReplicaDriver {
       case PeerFrame.Presence presence -> clients.onPresence(from, presence);
       case PeerFrame.Obsolete _ -> {}
       case PeerFrame.ScrubFrame scrub -> scrubber.ifPresent(one -> one.onFrame(from, scrub));
-      // The link handler passes these to the files.
+      // PeerLinkHandler passes these to the file service.
       case PeerFrame.FileFrame _ -> {}
     }
   }
@@ -557,7 +564,7 @@ public final class ReplicaDriver {
     return statusTable.conditions();
   }
 
-  /// A link to `peer` is open and authenticated.
+  /// Called when an authenticated link to `peer` has opened.
   void onLinkUp(ServerId peer, PeerIdentity identity) {
     members.onShown(peer, identity);
     if (identity.content().databaseLost()) {
@@ -570,7 +577,7 @@ public final class ReplicaDriver {
     founding.onLinkUp(peer, identity);
     events.add(new Event.PeerAlive(peer));
     clients.onLinkUp(peer);
-    // Also that there is room: the message that said so may be lost with the last link.
+    // Send this even if the disk is not full: the last update may have been lost with the old link.
     tellDisk(peer);
     requests.onLinkUp(peer);
   }

@@ -28,12 +28,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
-/// The replica thread, and the only way for other threads to reach what it owns: the
-/// `ReplicaDriver` and the `SessionRegistry`. A task is given both. Tasks run in the order in which
-/// they were queued. Only `call` and `await` block. Thread-safe.
+/// Runs the replica thread, and is the only way for other threads to reach the objects that it
+/// owns. Each task receives the `ReplicaDriver` and the `SessionRegistry`. Tasks run in the order
+/// in which they were queued. Only `call` and `await` block. Thread-safe.
 public final class ReplicaExecutor {
-  /// Additional time for the replica thread to respond after a wait's own deadline. A thread that
-  /// is later than that is blocked by its disk.
+  /// Extra time that the replica thread gets to respond after a deadline. If it takes longer, it is
+  /// probably blocked on the disk.
   private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
 
   private final ReplicaDriver driver;
@@ -42,7 +42,7 @@ public final class ReplicaExecutor {
   private final ReplicaLoop loop;
   private final Thread thread;
 
-  /// A read waits for the store's open transaction to be committed.
+  /// Set while a read waits for the store's open transaction to be committed.
   private volatile boolean commitRequested;
 
   ReplicaExecutor(
@@ -56,13 +56,14 @@ public final class ReplicaExecutor {
 
   // ---- tasks
 
-  /// Queues the task of a request. Refuses if the server is stopping or the queue is full.
+  /// Queues a task for a request. Rejects the request if the server is stopping or the queue is
+  /// full.
   public void run(BiConsumer<ReplicaDriver, SessionRegistry> task) throws RequestRejectedException {
     tasks.offer(() -> task.accept(driver, sessions), 0);
   }
 
-  /// Runs the task of a request and returns its result. If this throws, the task has not run and
-  /// never will.
+  /// Runs a task for a request, and returns its result. If this method throws, the task has not run
+  /// and never will.
   public <T> T call(BiFunction<ReplicaDriver, SessionRegistry, T> task)
       throws RequestRejectedException, InterruptedException {
     return tasks.call(() -> task.apply(driver, sessions), RESPONSE_MAX);
@@ -74,14 +75,15 @@ public final class ReplicaExecutor {
     return tasks.add(() -> task.accept(driver, sessions), 0);
   }
 
-  /// Queues a frame or a link's event, ahead of all other tasks. Waits while too many are queued.
+  /// Queues a task for a peer frame or link event, ahead of all client tasks. Blocks while the
+  /// peers' queue is full.
   ///
   /// @param bytes the memory that the task holds
   void postFromPeer(Runnable task, int bytes) {
     tasks.addFromPeer(task, bytes);
   }
 
-  /// Waits for a result that the replica thread provides `within` the given time.
+  /// Waits for a future that the replica thread is expected to complete before the timeout.
   public static <T> T await(CompletableFuture<T> future, Duration within)
       throws RequestRejectedException, InterruptedException {
     try {
@@ -98,8 +100,7 @@ public final class ReplicaExecutor {
 
   static RequestRejectedException timedOut() {
     return new RequestRejectedException(
-        ErrorCode.BUSY,
-        "timed out: this server is overloaded; repeat the request, or use another server");
+        ErrorCode.BUSY, "timed out: this server is overloaded; retry, or use another server");
   }
 
   // ---- writes
@@ -113,7 +114,7 @@ public final class ReplicaExecutor {
     }
   }
 
-  /// Fails a write that was not submitted, in its place among the connection's writes. The
+  /// Fails a write that was never submitted, in order with the connection's other writes. The
   /// connection's request window bounds the number of these tasks.
   public void failEarly(
       WriteSession session,
@@ -125,15 +126,15 @@ public final class ReplicaExecutor {
     }
   }
 
-  /// Submits a command of this server itself, which may be lost. Does nothing if a member cannot
-  /// read it.
+  /// Proposes a command on behalf of this server, with no guarantee of delivery. Does nothing if a
+  /// member cannot read the command.
   public void propose(Command command) {
     byte[] body = CommandCodec.body(command);
     tasks.tryOffer(() -> driver.requests().proposeIfReadable(body), body.length);
   }
 
-  /// Requests a change of the cluster. Completes within `MembershipManager.CHANGE_NANOS_MAX`, or
-  /// never if the server stops.
+  /// Requests a change to the cluster. The future completes within
+  /// `MembershipManager.CHANGE_TIMEOUT_NANOS`, or never if the server stops.
   public CompletableFuture<ChangeResult> change(
       BiConsumer<ReplicaDriver, CompletableFuture<ChangeResult>> request) {
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
@@ -145,7 +146,7 @@ public final class ReplicaExecutor {
     return result;
   }
 
-  /// Replica thread: ends the login of `connection`.
+  /// Logs `connection` out. Must be called on the replica thread.
   public void logOut(ClientConnection connection) {
     sessions.logOut(connection);
   }
@@ -160,8 +161,8 @@ public final class ReplicaExecutor {
     thread.start();
   }
 
-  /// Accepts no more tasks, and waits for the thread to end. Returns false if it still runs. An
-  /// interrupt does not end the wait, because the caller then closes what the thread uses.
+  /// Stops accepting tasks, and waits for the thread to exit. Returns false if it is still running.
+  /// The wait is uninterruptible, because the caller then closes resources that the thread uses.
   boolean stop(Duration within) {
     tasks.close();
     long deadlineNanos = System.nanoTime() + within.toNanos();
@@ -179,7 +180,8 @@ public final class ReplicaExecutor {
     return !thread.isAlive();
   }
 
-  /// Restarts the server if a damaged file can be discarded, and the next start can do without it.
+  /// Runs the loop. If it fails on a corrupt file that can be discarded, restarts the server
+  /// without that file.
   private void runUntilDamage(SqliteStore store, Host host) {
     try {
       runLoop(store.reads());
@@ -194,7 +196,7 @@ public final class ReplicaExecutor {
     }
   }
 
-  /// Waits for tasks or the next tick, then makes a pass.
+  /// Alternates between waiting for a task or timer and running a pass, until the queue is closed.
   private void runLoop(Reads reads) {
     sessions.bindToCurrentThread();
     reads.onWaiting(this::onReadWaiting);
@@ -213,12 +215,12 @@ public final class ReplicaExecutor {
       }
       loop.pass();
     }
-    // Reads that arrived after the last pass may wait for it.
+    // Reads that arrived after the last pass may be waiting for this commit.
     loop.commitStore();
   }
 
   private void onReadWaiting() {
-    // The replica thread itself reads: it must commit now.
+    // The replica thread cannot wait for itself, so it commits immediately.
     if (Thread.currentThread().equals(thread)) {
       loop.commitStore();
     } else {

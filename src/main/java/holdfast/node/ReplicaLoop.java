@@ -4,8 +4,8 @@ import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.log.Applier;
 import holdfast.node.pending.RequestRouter;
-import holdfast.replication.Effects;
 import holdfast.replication.Effects.Envelope;
+import holdfast.replication.Effects;
 import holdfast.replication.Event;
 import holdfast.replication.Replica;
 import holdfast.replication.ReplicaResponse;
@@ -29,30 +29,36 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One pass of the replica thread. It passes all waiting input to the core as one batch and carries
-/// out the effects in the only safe order: (1) send messages that claim nothing about this server's
-/// disk; (2) apply committed entries, and save hard state and entries with one sync; (3) send the
-/// remaining messages; (4) answer. Several steps share one SQL transaction, which is committed when
-/// due. The replica thread owns the core, the store's writing connection, and everything in
-/// `ReplicaDriver`.
+/// The event loop of the replica thread. Each iteration, called a *pass*, feeds all pending input
+/// to the core as one batch, and executes the effects in the only safe order:
+///
+/// 1. Send the messages that claim nothing about this server's disk.
+/// 2. Apply committed entries, and save hard state and new entries with one fsync.
+/// 3. Send the remaining messages.
+/// 4. Respond to requests.
+///
+/// Several steps share one SQL transaction, which is committed when it is due. The replica thread
+/// owns the core, the store's write connection, and everything in `ReplicaDriver`.
 public final class ReplicaLoop {
-  /// Maximum duration of a pass, half a heartbeat interval: then heartbeats are due and frames from
-  /// peers must be read.
+  /// Maximum duration of a pass: half a heartbeat interval, so that heartbeats are sent and peer
+  /// frames are read in time.
   private static final long PASS_NANOS_MAX = 50_000_000L;
 
-  /// Maximum ticks without a pass, so that the watchdog sees that the thread is not blocked.
+  /// Maximum number of ticks between passes, so that the watchdog can tell an idle thread from a
+  /// blocked one.
   private static final int REST_TICKS_MAX = 10;
 
-  /// Pause before the next attempt to write to a full disk.
+  /// Initial delay before a write to a full disk is retried.
   private static final long DISK_FULL_RETRY_NANOS = 1_000_000_000L;
 
-  /// Maximum pause. It doubles while the disk has space for the log, but not for applied data.
+  /// Maximum retry delay. The delay doubles while the disk has space for the log but not for the
+  /// database.
   private static final long DISK_FULL_RETRY_NANOS_MAX = 32 * DISK_FULL_RETRY_NANOS;
 
-  /// After this long without a failure the pause starts at its minimum again.
+  /// The retry delay is reset after this long without a failure.
   private static final long DISK_RETRY_RESET_NANOS = 60 * DISK_FULL_RETRY_NANOS;
 
-  /// A pass that is late by this much is logged.
+  /// A pass that starts this late is logged.
   private static final long LATE_NANOS = 1_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(ReplicaLoop.class);
@@ -74,7 +80,8 @@ public final class ReplicaLoop {
           "Time to apply a batch of committed entries to the database");
   private long ticks;
 
-  /// The ticks that the thread meant to wait for input since the last pass, at least 1.
+  /// The number of ticks that the thread intended to wait for input since the last pass; at least
+  /// 1.
   private int restTicks = 1;
 
   private final UnsavedState unsaved = new UnsavedState();
@@ -82,15 +89,15 @@ public final class ReplicaLoop {
   private long diskTriedNanos;
   private long diskRetryNanos = DISK_FULL_RETRY_NANOS;
 
-  /// The previous step only synced; this one must apply.
+  /// True if the previous step skipped applying, so that this step must apply.
   private boolean applyPending;
 
-  /// The last entry whose outcome and events were sent.
+  /// The index of the last entry whose outcome and events were sent to clients.
   private long announcedIndex;
 
   /// Creates the loop and everything that it owns.
   ///
-  /// @param input processes the input from peers and clients, until a deadline of `Host.nanoTime`
+  /// @param input processes input from peers and clients until the given `Host.nanoTime` deadline
   public ReplicaLoop(
       NodeSettings settings,
       Store store,
@@ -112,12 +119,11 @@ public final class ReplicaLoop {
     this.startNanos = nanoTime.getAsLong();
   }
 
-  /// What the input of this loop works on.
   public ReplicaDriver driver() {
     return driver;
   }
 
-  /// Time until the next pass is due if there is no input, ns.
+  /// Returns the time until the next pass is due if no input arrives.
   public long restNanos() {
     if (hasWork()) {
       return 0;
@@ -131,12 +137,12 @@ public final class ReplicaLoop {
     return Math.min(toTick, store.commitDueNanos().orElse(toTick));
   }
 
-  /// When `count` ticks have passed since the last pass.
+  /// Returns the time at which `count` ticks will have elapsed since the last pass.
   private long tickTime(int count) {
     return startNanos + (ticks + count) * tickNanos;
   }
 
-  /// Processes all waiting input.
+  /// Runs one pass.
   public void pass() {
     long deadline = nanoTime.getAsLong() + PASS_NANOS_MAX;
     boolean isFirst = ticks == 0;
@@ -168,19 +174,22 @@ public final class ReplicaLoop {
     compact();
   }
 
-  /// Logs a pause before its consequences: this server may lose the primary role, and links.
+  /// Logs a stall before its consequences, such as the loss of the primary role or of links, are
+  /// logged.
   private void logIfLate(int lateTicks) {
     long lateNanos = lateTicks * tickNanos;
     if (lateNanos >= LATE_NANOS) {
       log.warn(
-          "this server stood still for {}: its process or machine was paused, or its disk was slow",
+          "this server stalled for {}: its process or machine was paused, or its disk was slow",
           Durations.format(lateNanos));
     }
   }
 
   /// Commits the store's open transaction, if there is one.
   void commitStore() {
-    Check.that(unsaved.isEmpty() || diskFull, "a commit before the entries of the step are saved");
+    Check.that(
+        unsaved.isEmpty() || diskFull,
+        "transaction committed before the step's entries were saved");
     try {
       store.commit();
     } catch (DiskFullException e) {
@@ -188,7 +197,7 @@ public final class ReplicaLoop {
     }
   }
 
-  /// Undoes the open transaction after the last pass has failed, so that no read waits for it.
+  /// Rolls back the open transaction after a failed pass, so that no read waits for it.
   void abandon() {
     store.rollback();
   }
@@ -201,7 +210,7 @@ public final class ReplicaLoop {
     }
   }
 
-  /// Whether there is work besides new input.
+  /// Returns true if there is work to do even without new input.
   private boolean hasWork() {
     return driver.hasEvents() || ((applier.hasWork(replica) || driver.hasRows()) && !diskFull);
   }
@@ -250,22 +259,23 @@ public final class ReplicaLoop {
     messages.flush();
   }
 
-  /// Writes the state and entries of a step, and applies committed entries, now or with the next
-  /// step. Returns false if the disk is full. Then no message is sent at all, not even one that
-  /// depends on no write, so that the other servers treat this one as down and continue without it.
+  /// Saves a step's hard state and entries, and applies committed entries, either now or in the
+  /// next step. Returns false if the disk is full. The caller then sends no messages at all, even
+  /// those that depend on no write, so that the other servers treat this one as down and continue
+  /// without it.
   private boolean persist(Effects effects, List<AppliedEntry> applied) {
     unsaved.add(effects);
     if (diskFull && !retrySaving()) {
       return false;
     }
-    // A membership must be saved as committed before removed members are disconnected, and a
-    // rescued write before it is marked as done.
+    // The commit index must be on disk before removed members are disconnected, and before a
+    // rescued write is marked as done.
     boolean hasRows = driver.hasRows();
     boolean savesCommit =
         hasRows || replica.committedMembership().index() > store.savedCommitIndex();
     boolean saves = savesCommit || !unsaved.isEmpty();
-    // If no client of this server waits for an outcome, apply in the next step: the other servers
-    // first need to know that this disk has the entries.
+    // If no local client is waiting for an outcome, defer applying to the next step: acknowledging
+    // the entries to the other servers is more urgent.
     boolean applies = !savesCommit && (!saves || applyPending || !requests.writes().isEmpty());
     try {
       if (applies && applier.hasWork(replica)) {
@@ -280,7 +290,7 @@ public final class ReplicaLoop {
         driver.writeRows();
       }
       if (!replica.mayHaveLostEntries()) {
-        store.clearLostTail(); // only now that the entry which ended it is on disk
+        store.clearLostTail(); // safe now: the entry that resolved the possible loss is on disk
       }
     } catch (DiskFullException e) {
       onDiskFull(applied);
@@ -297,7 +307,7 @@ public final class ReplicaLoop {
     }
   }
 
-  /// Any thread: how long it took to apply the entries of each step.
+  /// Returns the time taken to apply each batch of entries. May be called from any thread.
   Histogram applyTimes() {
     return applyTimes;
   }
@@ -310,9 +320,9 @@ public final class ReplicaLoop {
     }
   }
 
-  /// Sends outcomes and events of applied entries before the SQL transaction commits: the cluster
-  /// has committed them, so they are final even if this disk fails. Entries applied again after a
-  /// rollback were sent already.
+  /// Sends the outcomes and events of applied entries before the SQL transaction commits. The
+  /// cluster has committed the entries, so they are final even if this disk fails. Skips entries
+  /// that are being applied again after a rollback.
   private void announce(List<AppliedEntry> applied) {
     store.announceApplied();
     for (AppliedEntry entry : applied) {
@@ -341,7 +351,7 @@ public final class ReplicaLoop {
     driver.onDiskFull();
   }
 
-  /// Tries to save the state that a full disk has not accepted. Returns true if the disk has space
+  /// Retries saving the state that did not fit on the disk. Returns true if the disk has space
   /// again.
   private boolean retrySaving() {
     long now = nanoTime.getAsLong();
@@ -398,7 +408,7 @@ public final class ReplicaLoop {
       return hardState.isEmpty() && entries.isEmpty();
     }
 
-    /// Everything is on disk.
+    /// Clears the state after it has been saved.
     void saved() {
       hardState = Optional.empty();
       entries = List.of();

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/// The input of the replica thread: tasks from other threads, in two queues. Those from other
-/// servers run first, so that a primary sees its heartbeats answered under any client load. A full
-/// queue refuses a client's task, and makes a link's thread wait.
+/// The input of the replica thread: one queue of tasks from peers, and one from clients. Peer tasks
+/// run first, so that a primary sees its heartbeat acks under any client load. When its queue is
+/// full, a client's task is rejected, and a link's thread blocks.
 final class TaskQueue {
   /// Capacity of the clients' queue in tasks.
   static final int QUEUE_MAX = 65_536;
@@ -27,10 +27,10 @@ final class TaskQueue {
   /// Capacity of the peers' queue in bytes of frames.
   static final int PEER_BYTES_MAX = 4 << 20;
 
-  /// The memory of a task besides its frame.
+  /// Estimated memory overhead of a task, excluding its frame.
   private static final int TASK_BYTES = 128;
 
-  /// Tasks run from each queue per call.
+  /// Maximum number of tasks that one `runUntil` call takes from each queue.
   static final int BATCH_MAX = 4_096;
 
   /// Interval at which a waiting `addFromPeer` checks whether the queue is closed.
@@ -40,12 +40,13 @@ final class TaskQueue {
   private final Semaphore peerBytes = new Semaphore(PEER_BYTES_MAX, true);
   private final Queue<Queued> fromClients = new ConcurrentLinkedQueue<>();
 
-  /// The content of `fromClients`. Concurrent callers may exceed a limit by one task each.
+  /// The size of `fromClients`, in tasks and in bytes. Concurrent callers may exceed a limit by one
+  /// task each.
   private final AtomicLong queuedTasks = new AtomicLong();
 
   private final AtomicLong queuedBytes = new AtomicLong();
 
-  /// Has a permit if `await` must not wait.
+  /// Holds a permit if the next `await` must return immediately.
   private final Semaphore signal = new Semaphore(0);
 
   private volatile boolean closed;
@@ -53,7 +54,7 @@ final class TaskQueue {
   private record Queued(Runnable task, int bytes) {}
 
   /// Queues a client's task that holds `bytes` of memory, even if the queue is full. Returns false
-  /// if it is closed.
+  /// if the queue is closed.
   boolean add(Runnable task, int bytes) {
     if (closed) {
       return false;
@@ -70,19 +71,20 @@ final class TaskQueue {
     return queuedTasks.get() < QUEUE_MAX && queuedBytes.get() < BYTES_MAX && add(task, bytes);
   }
 
-  /// Like `tryOffer`, but throws the refusal for a client.
+  /// Like `tryOffer`, but throws the client's rejection instead of returning false.
   void offer(Runnable task, int bytes) throws RequestRejectedException {
     if (!tryOffer(task, bytes)) {
       throw closed
           ? RequestRejectedException.shuttingDown()
           : new RequestRejectedException(
               ErrorCode.BUSY,
-              "not done: this server is overloaded; repeat the request, or use another server");
+              "request rejected: this server is overloaded; retry, or use another server");
     }
   }
 
-  /// Runs `task` and returns its result. Withdraws it if it has not begun `within` the given time.
-  /// One that has begun is awaited: it may have answered its request.
+  /// Runs `task` and returns its result. Cancels the task if it has not started before the timeout.
+  /// A task that has started is always awaited, because it may already have responded to its
+  /// request.
   <T> T call(Supplier<T> task, Duration within)
       throws RequestRejectedException, InterruptedException {
     AtomicBoolean claimed = new AtomicBoolean();
@@ -109,8 +111,7 @@ final class TaskQueue {
     return result.join();
   }
 
-  /// Queues a task from a link to another server, which holds `bytes` of memory. Waits while the
-  /// queue is full.
+  /// Queues a peer's task that holds `bytes` of memory. Blocks while the queue is full.
   void addFromPeer(Runnable task, int bytes) {
     int permits = Math.min(TASK_BYTES + bytes, PEER_BYTES_MAX);
     try {
@@ -126,7 +127,6 @@ final class TaskQueue {
     }
   }
 
-  /// Whether tasks are still accepted.
   boolean isOpen() {
     return !closed;
   }
@@ -137,14 +137,14 @@ final class TaskQueue {
     wakeUp();
   }
 
-  /// Ends an `await`, or the next one unless `runUntil` comes first.
+  /// Makes the current `await` return, or the next one unless `runUntil` is called first.
   void wakeUp() {
     if (signal.availablePermits() == 0) {
       signal.release();
     }
   }
 
-  /// Replica thread: waits for a task, at most `nanos`. An interrupt closes the queue.
+  /// Waits at most `nanos` for a task. An interrupt closes the queue. Called by the replica thread.
   void await(long nanos) {
     try {
       if (fromPeers.isEmpty() && fromClients.isEmpty()) {
@@ -158,8 +158,8 @@ final class TaskQueue {
     }
   }
 
-  /// Replica thread: runs queued tasks, those from peers first. Starts none after `deadlineNanos`
-  /// (System.nanoTime).
+  /// Runs queued tasks, those from peers first, and starts none after `deadlineNanos`
+  /// (`System.nanoTime`). Called by the replica thread.
   void runUntil(long deadlineNanos) {
     signal.drainPermits();
     for (int i = 0;

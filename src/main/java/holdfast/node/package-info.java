@@ -1,8 +1,8 @@
-/// The replica thread. It drives the replication core, owns the store's writing connection, and
-/// tracks the unanswered writes of this server's clients. The simulation runs this code.
+/// The replica thread. It drives the replication core, owns the store's write connection, and
+/// tracks the pending writes of this server's clients. The simulation runs this code.
 ///
-/// [Node] assembles it, and is all that the rest of a server is given. Other threads queue tasks
-/// with [ReplicaExecutor], and use [ReadConsistency] before they read. For the thread itself, start
-/// with [ReplicaLoop], then [ReplicaDriver]. Imports `session`, and neither `service` nor a
-/// gateway.
+/// [Node] is the facade for the rest of the server. Other threads queue tasks through
+/// [ReplicaExecutor], and use [ReadConsistency] before they read. To understand the thread itself,
+/// start with [ReplicaLoop], then [ReplicaDriver]. This package may import `session`, but neither
+/// `service` nor `gateway`.
 package holdfast.node;

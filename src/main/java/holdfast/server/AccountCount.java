@@ -8,10 +8,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The number of accounts as of a moment ago. Counted when it is created, so that no server calls
-/// itself empty that has data. Thread-safe.
+/// A cached count of the accounts. The constructor takes the first count, so that a server with
+/// data never reports itself as empty. Thread-safe.
 final class AccountCount {
-  /// Minimum time between two counts. Accounts are counted only on request.
+  /// Minimum interval between two counts. Accounts are counted only on demand.
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
   private static final Logger log = LoggerFactory.getLogger(AccountCount.class);
@@ -27,7 +27,7 @@ final class AccountCount {
     this.nextCount = new AtomicLong(System.nanoTime() + INTERVAL.toNanos());
   }
 
-  /// The last count. Never blocks; begins another count if this one is old.
+  /// Returns the cached count, and refreshes it in the background if it is stale. Never blocks.
   long last() {
     long now = System.nanoTime();
     long next = nextCount.get();
@@ -41,7 +41,7 @@ final class AccountCount {
     try {
       last = accounts.getAsLong();
     } catch (RejectedReadException | DiskFailedException e) {
-      log.debug("accounts not counted: {}", e.getMessage());
+      log.debug("cannot count the accounts: {}", e.getMessage());
     }
   }
 }

@@ -25,24 +25,25 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the ports for protocols of lines, on which each connection has a virtual thread. Owns the
-/// budget and the limit that all client connections share, including those of the web port.
+/// Opens the ports for line-based protocols, which use one virtual thread per connection. Owns the
+/// memory budget and the connection limit that all client connections share, including those of the
+/// web port.
 final class ClientPorts implements AutoCloseable {
-  /// Bytes that one client may leave unread; beyond: SLOW_CONSUMER.
+  /// Maximum bytes that a client may leave unread before it is disconnected with SLOW_CONSUMER.
   private static final int QUEUE_BYTES_MAX = 4 << 20;
 
-  /// All connections together may use 3/8 of the heap, those that have not signed in 2/8.
+  /// All connections together may use 3/8 of the heap, and unauthenticated ones 2/8.
   private static final int EIGHTHS_OF_HEAP = 3;
 
   private static final int EIGHTHS_OF_STRANGERS = 2;
 
-  /// The heap per connection that the limit allows, with TLS and without. Idle connections then
-  /// take about three quarters of the budget.
+  /// The heap required per allowed connection, with and without TLS. At the limit, idle connections
+  /// use about three quarters of the budget.
   private static final int HEAP_PER_TLS_CONNECTION = 104 << 10;
 
   private static final int HEAP_PER_PLAIN_CONNECTION = 22 << 10;
 
-  /// At most one line about refused connections in this time.
+  /// Minimum interval between two log lines about rejected connections.
   private static final Duration REJECTED_LOG_PAUSE = Duration.ofMinutes(1);
 
   private static final Logger log = LoggerFactory.getLogger(ClientPorts.class);
@@ -55,17 +56,17 @@ final class ClientPorts implements AutoCloseable {
   private final LogThrottle rejectedLog = new LogThrottle(REJECTED_LOG_PAUSE);
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-  /// What a port speaks.
+  /// The protocol of a port.
   ///
-  /// @param lineBytesMax the longest line of a client, the newline not counted
-  /// @param open opens the protocol on a new connection
-  /// @param refusal encodes why a connection is refused
+  /// @param lineBytesMax the maximum length of a client's line, excluding the newline
+  /// @param open creates the handler for a new connection
+  /// @param rejection encodes the error for a rejected connection
   record Protocol(
       int lineBytesMax,
       Function<ClientChannel, LineHandler> open,
       Function<Response.Rejected, byte[]> refusal) {}
 
-  /// @param certificates empty: connections are not encrypted
+  /// @param certificates empty if TLS is off
   ClientPorts(
       ServerConfig config,
       ClientConnections connections,
@@ -100,8 +101,8 @@ final class ClientPorts implements AutoCloseable {
 
   /// Opens a port, and returns its number.
   ///
-  /// @param port 0: any free one
-  /// @throws IOException if it cannot be opened
+  /// @param port the port number, or 0 for any free port
+  /// @throws IOException if the port cannot be opened
   int open(String host, int port, Protocol protocol) throws IOException {
     Listener listener =
         new Listener(
@@ -116,37 +117,37 @@ final class ClientPorts implements AutoCloseable {
     return listener.port();
   }
 
-  /// The limit and the budget of all client ports.
+  /// Returns the connection limit and memory budget that all client ports share.
   ConnectionLimit limit() {
     return limit;
   }
 
-  /// The encryption of the web port; empty if this server has no certificates.
+  /// Returns the TLS settings of the web port, or empty if this server has no certificates.
   Optional<HttpServer.Tls> browserTls() {
     return tls.map(
         port -> new HttpServer.Tls(certificates.orElseThrow()::browserEngine, port::allowsPlain));
   }
 
-  /// Whether browsers get the cluster's own certificate, because there is no public one.
+  /// Returns true if browsers get the cluster's own certificate, because there is no public one.
   boolean showsOwnCertificate() {
     return certificates.filter(all -> all.expiry().publicCertificate().isEmpty()).isPresent();
   }
 
-  /// Logs and counts a connection beyond the limit, and returns its refusal.
+  /// Logs and counts a connection beyond the limit, and returns its rejection.
   Response.Rejected reject() {
     rejectedLog
         .next(System.nanoTime())
         .ifPresent(more ->
             log.warn(
-                "{} clients are connected, which is the limit: others are refused{}",
+                "{} clients are connected, which is the limit: further connections are rejected{}",
                 connections.size(),
                 more));
     connections.responseCounts().error(ErrorCode.BUSY);
     return new Response.Rejected(
-        ErrorCode.BUSY, "this server has reached its limit of connections; use another server");
+        ErrorCode.BUSY, "this server has reached its connection limit; use another server");
   }
 
-  /// Accepts no more connections. Open ones continue.
+  /// Stops accepting connections. Existing connections stay open.
   void stopListening() {
     listeners.forEach(Listener::close);
   }

@@ -25,16 +25,16 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Loads jackson-databind while the store opens, once per process. On the replica thread its first
-/// use would delay heartbeats, and could cause an election. Other records take a few milliseconds
-/// each when they are first used.
+/// Loads jackson-databind once per process, while the store is opening. Its first use on the
+/// replica thread would delay heartbeats and could cause an election. Records that are not warmed
+/// up take only a few milliseconds each on first use.
 final class CodecWarmUp {
   private static final CompletableFuture<Void> DONE = new CompletableFuture<>();
   private static final AtomicBoolean BEGUN = new AtomicBoolean();
 
   private CodecWarmUp() {}
 
-  /// Starts the warm-up on a thread of its own, unless it has begun.
+  /// Starts the warm-up on a separate thread, unless it has already started.
   static void begin() {
     if (!BEGUN.getAndSet(true)) {
       CompletableFuture<Void> _ =
@@ -44,7 +44,7 @@ final class CodecWarmUp {
     }
   }
 
-  /// Waits for the end of the warm-up.
+  /// Waits for the warm-up to finish.
   static void await() {
     begin();
     DONE.join();
@@ -61,7 +61,8 @@ final class CodecWarmUp {
     return null;
   }
 
-  /// Runs the codecs on the path of one message. Jackson links accessors only at their first call.
+  /// Runs the codecs that a chat message passes through. Jackson links accessors only at their
+  /// first call.
   private static void encodeAndDecodeAWrite()
       throws FrameException, CommandCodec.UnreadableCommandException {
     ClientRequest request =
@@ -94,7 +95,8 @@ final class CodecWarmUp {
         new ServerEvent.Message("#a", 1, "a", "a", 1, Optional.empty(), Optional.empty(), ""));
   }
 
-  /// Runs the codec on the commands that servers log unasked, beside the first writes.
+  /// Runs the codec on the commands that servers log on their own around the time of the first
+  /// writes.
   private static void encodeAndDecodeOwnCommands() throws CommandCodec.UnreadableCommandException {
     for (Command command :
         List.of(

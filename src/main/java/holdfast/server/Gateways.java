@@ -28,9 +28,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens and closes the ports for clients: JSON, the web page, IRC and metrics. Only the first is
-/// necessary; the server goes on without another that cannot be opened, with a warning.
-/// Thread-safe, except that one thread opens and closes it.
+/// Opens and closes the client-facing ports: JSON, web, IRC and metrics. Only the JSON port is
+/// required. If another port cannot be opened, the server runs without it and raises a warning.
+/// Thread-safe, except that a single thread must open and close the ports.
 final class Gateways {
   private static final Logger log = LoggerFactory.getLogger(Gateways.class);
 
@@ -52,9 +52,9 @@ final class Gateways {
     this.connections = connections;
   }
 
-  /// Opens the client port, which speaks JSON. Called before any other port is opened.
+  /// Opens the client port, which speaks JSON. Must be called before any other port is opened.
   ///
-  /// @param certificates empty: connections are not encrypted
+  /// @param certificates empty if TLS is off
   void openJson(ChatService chat, Optional<ServerCertificates> certificates) throws IOException {
     clientPorts = Optional.of(new ClientPorts(config, connections, certificates));
     open(
@@ -85,7 +85,7 @@ final class Gateways {
 
   /// Opens the port for metrics and health checks.
   ///
-  /// @param isBusy whether clients wait for this server's threads
+  /// @param isBusy whether the threads that serve clients are starved
   void openMetrics(
       Services services,
       Node node,
@@ -110,7 +110,7 @@ final class Gateways {
 
   /// Opens a port on this server's address, and returns its number.
   ///
-  /// @param port 0: any free one
+  /// @param port the port number, or 0 for any free port
   int open(int port, ClientPorts.Protocol protocol) throws IOException {
     return clientPorts.orElseThrow().open(config.listening(own).host(), port, protocol);
   }
@@ -120,38 +120,38 @@ final class Gateways {
     closedPorts.add(new Condition.PortClosed(own.id(), why));
   }
 
-  /// Why optional ports are not open, for STATUS.
+  /// Returns warnings about optional ports that are not open.
   List<Condition> warnings() {
     return Stream.concat(closedPorts.stream(), webFault().stream()).toList();
   }
 
-  /// Why the web port does not work although it should. Never blocks.
+  /// Returns why the web port is not working, if it should be. Never blocks.
   Optional<Condition> webFault() {
     return webPort.flatMap(WebPort::fault);
   }
 
-  /// Where browsers reach this server, if they do.
+  /// Returns the URL of this server's web client, if it serves one.
   Optional<String> web() {
     return webPort.flatMap(WebPort::url);
   }
 
-  /// The port for IRC clients, if it is open.
+  /// Returns the IRC port, if it is open.
   Optional<Long> ircPort() {
     return ircPort;
   }
 
-  /// The address of the metrics, if they are served.
+  /// Returns the URL of the metrics, if they are served.
   Optional<URI> metrics() {
     return httpPort.map(http -> http.address("/metrics"));
   }
 
-  /// Closes the web port while clients are sent to other servers, and opens it afterwards. Never
+  /// Closes the web port while clients are sent to other servers, and reopens it afterwards. Never
   /// blocks.
   void setAvoided(boolean avoided) {
     webPort.ifPresent(port -> port.setAvoided(avoided));
   }
 
-  /// Accepts no more connections. Those that are open continue.
+  /// Stops accepting connections. Existing connections stay open.
   void stopListening() {
     webPort.ifPresent(WebPort::stopListening);
     clientPorts.ifPresent(ClientPorts::stopListening);

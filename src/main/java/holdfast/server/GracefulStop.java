@@ -15,15 +15,15 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Takes leave of the clients before a server closes: transfers the primary role, lets clients move
-/// to other servers while this one still serves them, and answers the remaining requests.
+/// Drains a server before it closes: transfers the primary role, lets clients move to other servers
+/// while this one still serves them, and completes the remaining requests.
 final class GracefulStop {
-  /// Time for the transfer of the primary role, and then for clients to leave by themselves.
+  /// Timeouts for the transfer of the primary role, and then for clients to disconnect voluntarily.
   private static final Duration HAND_OVER_MAX = Duration.ofSeconds(2);
 
   private static final Duration LEAVE_MAX = Duration.ofSeconds(2);
 
-  /// After clients have left: time for open requests to finish.
+  /// Timeout for the requests that are still in flight after that.
   private static final Duration DRAIN_MAX = Duration.ofSeconds(3);
 
   private static final Duration POLL = Duration.ofMillis(2);
@@ -42,10 +42,10 @@ final class GracefulStop {
     this.gateways = gateways;
   }
 
-  /// Returns when all clients are disconnected, or a few seconds later.
+  /// Returns when all clients are disconnected, or after a few seconds at most.
   ///
-  /// @param removed the server is no member any more. It disconnects its clients at once: nobody
-  ///   accepts what it forwards
+  /// @param removed whether this server is no longer a member. It then disconnects its clients
+  ///   immediately, because no primary accepts its forwarded writes.
   void run(boolean removed) {
     if (removed) {
       gateways.stopListening();
@@ -55,7 +55,7 @@ final class GracefulStop {
       gateways.stopListening();
       connections.forEach(connection ->
           connection.requestReconnect(
-              "this server is stopping; connect to another. Requests sent here until then are still answered"));
+              "this server is stopping; connect to another server. This one handles requests until you do"));
       await(connections::isEmpty, LEAVE_MAX);
       gate.beginShutdown();
       await(this::isAnswered, DRAIN_MAX);

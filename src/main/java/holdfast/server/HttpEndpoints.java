@@ -14,14 +14,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the HTTP port for metrics and health checks. A server that cannot have it serves its
-/// clients without.
+/// Opens the HTTP port for metrics and health checks. If that fails, the server runs without it.
 final class HttpEndpoints {
   private static final Logger log = LoggerFactory.getLogger(HttpEndpoints.class);
 
   private HttpEndpoints() {}
 
-  /// @param isBusy whether clients wait for this server's threads
+  /// @param isBusy whether the threads that serve clients are starved
   static Optional<HttpPort> open(
       ServerConfig config,
       Member own,
@@ -36,7 +35,9 @@ final class HttpEndpoints {
     int port = address.portFor(own.clientPort());
     if (address.port().isEmpty() && isPortOfMember(config, port)) {
       onFault.accept(
-          "no metrics and health: port " + port + " belongs to a server; set http.address");
+          "metrics and health checks unavailable: port "
+              + port
+              + " is a server's client or peer port; set http.address");
       return Optional.empty();
     }
     try {
@@ -49,14 +50,14 @@ final class HttpEndpoints {
               () ->
                   isBusy.getAsBoolean()
                       ? new ServerHealth(
-                          false, "server %s is busy: its clients wait".formatted(own.id()))
+                          false, "server %s is busy: its clients are waiting".formatted(own.id()))
                       : ServerHealth.of(own, Optional.of(sources.status().get()), false),
               new ServerMetrics(sources)::text);
       log.info("metrics at {}, health at /readyz and /healthz", http.address("/metrics"));
       return Optional.of(http);
     } catch (IOException e) {
       onFault.accept(
-          "no metrics and health: %s; set http.address to another HOST:PORT, or to off"
+          "metrics and health checks unavailable: %s; set http.address to another HOST:PORT, or to off"
               .formatted(e.getMessage()));
       return Optional.empty();
     }

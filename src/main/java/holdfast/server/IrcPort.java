@@ -12,12 +12,12 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the port for IRC clients. A server that cannot have it serves its other clients without.
+/// Opens the port for IRC clients. If that fails, the server runs without IRC.
 final class IrcPort {
   private static final Logger log = LoggerFactory.getLogger(IrcPort.class);
 
-  /// Ports that are tried one after the other where several servers share a machine: when one of
-  /// them was replaced, the others keep theirs until they are started again.
+  /// How many further ports to try if several servers share a machine. After one server is
+  /// replaced, the others keep their ports until they restart, so the computed port may be taken.
   private static final int NEIGHBOURS_MAX = 16;
 
   private static final int PORT_MAX = 65_535;
@@ -29,9 +29,9 @@ final class IrcPort {
     int open(int port, Function<ChatService, ClientPorts.Protocol> protocol) throws IOException;
   }
 
-  /// Returns the port, if clients reach it.
+  /// Opens the port and returns its number, or returns empty if IRC is off or no port is available.
   ///
-  /// @param onFault told why there is none
+  /// @param onFault receives the reason if no port can be opened
   static Optional<Long> open(
       ServerConfig config, Member own, String version, Opener opener, Consumer<String> onFault) {
     OptionalInt port = config.ircPort(own);
@@ -61,7 +61,7 @@ final class IrcPort {
         why = e.getMessage();
       }
     }
-    onFault.accept("no IRC: " + why + "; set irc.port to another port, or to off");
+    onFault.accept("IRC unavailable: " + why + "; set irc.port to another port, or to off");
     return Optional.empty();
   }
 }

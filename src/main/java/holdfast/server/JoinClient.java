@@ -22,20 +22,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// Asks a cluster to accept this server as a new member, or a returning one at its new address.
+/// Asks a cluster to accept this server as a new member, or as a returning member with a new
+/// address.
 public final class JoinClient {
   private static final int REFUSED = 4;
   private static final int FAILED = 1;
 
-  /// Attempts if the member does not answer.
+  /// Maximum number of attempts if the seed does not respond.
   private static final int ATTEMPTS_MAX = 3;
 
   private final Member own;
   private final String seedHost;
   private final int seedPort;
 
-  /// The members as of the first successful attempt. This server may restart to install a snapshot
-  /// while the seed is down.
+  /// The members returned by the first successful attempt. They are cached because this server may
+  /// restart to install a snapshot while the seed is down.
   private Optional<List<Member>> members = Optional.empty();
 
   private JoinClient(Member own, String seedHost, int seedPort) {
@@ -44,11 +45,11 @@ public final class JoinClient {
     this.seedPort = seedPort;
   }
 
-  /// Creates it from the command line.
+  /// Creates a client from command-line arguments.
   ///
   /// @param address HOST:CLIENT_PORT:PEER_PORT of this server
   /// @param seed HOST:PEER_PORT of any member
-  /// @throws ConfigException if one of them is malformed, or the host is another machine and there
+  /// @throws ConfigException if an argument is malformed, or the host is another machine and there
   ///   is no secret
   public static JoinClient of(ServerConfig config, ServerId id, String address, String seed)
       throws ConfigException {
@@ -62,11 +63,11 @@ public final class JoinClient {
         own, seed.substring(0, colon).replaceAll("[\\[\\]]", ""), port.getAsInt());
   }
 
-  /// The new member, with the address from the command line.
+  /// Returns the new member with the address from the command line.
   ///
   /// @param address HOST:CLIENT_PORT:PEER_PORT
-  /// @throws ConfigException if it is malformed, or the host is another machine and there is no
-  ///   secret
+  /// @throws ConfigException if the address is malformed, or the host is another machine and there
+  ///   is no secret
   public static Member at(ServerConfig config, ServerId id, String address) throws ConfigException {
     return MemberReader.newMember(
         new ConfigValue("server " + id, address, "on the command line"),
@@ -74,7 +75,7 @@ public final class JoinClient {
         config.secret().isPresent());
   }
 
-  /// The new member and its addresses.
+  /// Returns the joining member.
   public Member own() {
     return own;
   }
@@ -102,12 +103,12 @@ public final class JoinClient {
           HandshakeFrame.Identity _,
           HandshakeFrame.Rejected _,
           HandshakeFrame.Join _ ->
-          throw new IllegalStateException("JOIN was answered with " + reply);
+          throw new IllegalStateException("unexpected response to JOIN: " + reply);
     };
   }
 
-  /// Retries after a failure: the member may still be starting, and a JVM that has just started may
-  /// be too slow for the handshake's time limit.
+  /// Sends JOIN, and retries after a failure. The seed may still be starting, and a cold JVM may be
+  /// too slow for the handshake timeout.
   private HandshakeFrame reply(
       ServerConfig config, ClusterSecret secret, SqliteStore store, int attempt)
       throws StartException {
@@ -136,8 +137,8 @@ public final class JoinClient {
         .linkSettings(own, Optional.empty());
   }
 
-  /// What keeps servers with the configuration `config` from linking with `member`, other than its
-  /// secret: its version, for example. Empty if nothing does, or it does not answer.
+  /// Returns what, apart from the secret, keeps servers with `config` from connecting to `member`,
+  /// such as its version. Returns empty if they are compatible or `member` does not respond.
   public static Optional<String> difference(ServerConfig config, Member member) {
     try {
       return PeerJoin.findIncompatibility(

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps leftovers of a first installation from serving. The package founds a cluster of one server
-/// on every machine; its directory is a *leftover* if it has no accounts and never had another
-/// member. Leftovers are renamed, never deleted.
+/// Keeps a leftover from the initial installation from serving clients. The package bootstraps a
+/// single-server cluster on every machine. Its directory is a *leftover* if it has no accounts and
+/// never had another member. Leftovers are renamed, never deleted.
 public final class Leftovers {
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss").withZone(ZoneOffset.UTC);
@@ -48,8 +48,8 @@ public final class Leftovers {
     }
   }
 
-  /// Refuses to run an empty cluster beside the data of a server that the file does not name. That
-  /// happens when the packaged file has replaced the operator's.
+  /// Fails if this server would run an empty cluster next to the data of a server that is not in
+  /// the config file. That happens when the packaged config file has overwritten the operator's.
   ///
   /// @throws StartException with exit status 4
   static void checkNoDataIsIgnored(ServerConfig config, ServerId self) throws StartException {
@@ -66,13 +66,14 @@ public final class Leftovers {
     } catch (IOException e) {
       throw new StartException(1, FileOwner.describe(e));
     }
-    // With servers on other machines, an empty one may be a replacement, and founds nothing alone.
+    // If there are servers on other machines, an empty server may be a replacement, and it cannot
+    // bootstrap a cluster alone.
     if (!ignored.isEmpty()
         && named.stream().noneMatch(Leftovers::isUsed)
         && config.servers().stream().allMatch(config::isLocal)) {
       throw new StartException(
           4,
-          "server %s would run an empty cluster beside the data in %s, which %s does not name. If that file was replaced, copy the cluster's file from another machine. To start empty, move that data away"
+          "server %s would run an empty cluster next to the data in %s, whose server is not listed in %s. If that file was overwritten, copy the cluster's config file from another machine. To start empty, move that data away"
               .formatted(
                   self,
                   ignored.stream().map(Path::toString).collect(Collectors.joining(", ")),
@@ -89,9 +90,12 @@ public final class Leftovers {
             && !isLocal(config, directory)
             && DirectorySummary.hasData(directory)
             && !isUsed(directory)
-            // Last, because it takes the lock for a moment.
+            // Check this last, because it briefly takes the lock.
             && !DataDirectory.isLocked(directory)) {
-          log.info("renamed {} to {}: a cluster without accounts", directory, rename(directory));
+          log.info(
+              "renamed {} to {}: it holds an unused cluster without accounts",
+              directory,
+              rename(directory));
         }
       }
     } catch (IOException e) {
@@ -112,12 +116,13 @@ public final class Leftovers {
     return aside;
   }
 
-  /// Moves the database and the log out of a starting server's own directory, and returns where to.
-  /// The directory itself stays, because it has the server's pid file and output.
+  /// Moves the database and the log out of a starting server's directory, and returns their new
+  /// location. The directory itself stays, because it contains the server's pid file and output.
   static Path moveOut(DataDirectory data) throws IOException {
     Path aside = OwnerOnly.createDirectories(newName(data.directory()));
     DataDirectory.sync(aside.getParent());
-    // The log moves last: after a crash the database is rebuilt from it, and this is repeated.
+    // Move the log last. After a crash, the database is then rebuilt from the log, and the move is
+    // retried.
     for (String name :
         List.of(
             DataDirectory.MAIN,
@@ -142,7 +147,7 @@ public final class Leftovers {
     return free;
   }
 
-  /// Whether `directory` has accounts, has had other members, or cannot be read.
+  /// Returns true if `directory` has accounts, has had other members, or cannot be read.
   private static boolean isUsed(Path directory) {
     try {
       return DirectorySummary.inspect(directory)
@@ -153,8 +158,8 @@ public final class Leftovers {
     }
   }
 
-  /// A new member whose copy of the log is incomplete may know a list of one, too: of another
-  /// server.
+  /// Returns true if the directory's own server was always the only member. The id matters: the
+  /// incomplete log of a new member may also list a single member, but a different one.
   private static boolean wasAlone(Path directory) {
     try {
       List<Membership> memberships =

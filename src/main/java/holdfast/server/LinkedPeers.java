@@ -14,15 +14,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The links to the other servers: creates them, and encodes the frames that are sent on them.
+/// Creates the links to the other servers, and encodes the frames that are sent on them.
 final class LinkedPeers implements Peers, FileService.Links {
   private final Member listening;
   private final ServerId self;
   private final ServerAddresses addresses;
   private volatile PeerLinks links;
 
-  /// A REPLICATE to several backups is usually identical, and is encoded once. Only the replica
-  /// thread sends it.
+  /// The last REPLICATE, cached because the same one usually goes to several backups. Only the
+  /// replica thread sends it.
   private Optional<PeerMessage.Replicate> lastReplicate = Optional.empty();
 
   private byte[] lastReplicateFrame = new byte[0];
@@ -33,8 +33,8 @@ final class LinkedPeers implements Peers, FileService.Links {
     this.addresses = new ServerAddresses(config);
   }
 
-  /// Creates the links. Called once, before `start`: they report to the node, which is created with
-  /// this object.
+  /// Creates the links. Must be called once, before `start`. The constructor cannot do this,
+  /// because the links report to the node, and the node needs this object first.
   void connect(PeerLinks.Settings settings, OwnIdentity identity, Node node, FileService files) {
     links =
         new PeerLinks(settings, identity, node.newLinkHandler(identity, files::onFrame), addresses);

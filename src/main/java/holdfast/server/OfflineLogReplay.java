@@ -13,22 +13,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /// Applies the whole log of a stopped server, committed or not. A cluster that has lost its quorum
-/// is founded again from the result.
+/// is bootstrapped again from the result.
 public final class OfflineLogReplay {
   private OfflineLogReplay() {}
 
-  /// Applies the rest of the log in `directory`, a copy of a server's data directory, and writes
-  /// the resulting state to `target`.
+  /// Applies the rest of the log in `directory`, which is a copy of a server's data directory, and
+  /// writes the resulting state to `target`.
   ///
-  /// @throws StoreException the directory cannot be opened, or a log entry was written by a newer
-  ///   version
+  /// @throws StoreException if the directory cannot be opened, or a log entry was written by a
+  ///   newer version
   public static StateFile run(Path directory, Path target) throws IOException, StoreException {
     try (SqliteStore store =
         SqliteStore.open(
             directory, StoreSettings.defaults(), new CommandCodec(), new CommandCodec())) {
       if (!store.hasState()) {
         throw StoreException.rejected(
-            "the most advanced directory has a damaged database: leave it out");
+            "the directory with the newest log has a corrupt database: retry without that directory");
       }
       Applier applier = new Applier(store, ChatLimits.defaults());
       applier.applyRest();

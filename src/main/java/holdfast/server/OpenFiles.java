@@ -24,8 +24,8 @@ final class OpenFiles {
 
   private OpenFiles() {}
 
-  /// Returns the allowed number of client connections: `wanted`, or fewer if the process may not
-  /// open enough files, which is logged.
+  /// Returns the allowed number of client connections. This is `wanted`, unless the process's file
+  /// descriptor limit is too low, which is logged.
   static int connectionsMax(int wanted) {
     int limit = limit().orElse(Integer.MAX_VALUE);
     int most = Math.min(wanted, besidesReserved(limit));
@@ -40,8 +40,9 @@ final class OpenFiles {
     return most;
   }
 
-  /// Where there are so few that the reserve would leave clients less, half; below some 600 those
-  /// that are turned away may then take what a server needs, for as long as they take to leave.
+  /// Returns the descriptors available to clients: all but the reserve, and at least half of
+  /// `limit`. With a limit below about 600, connections that are being rejected can therefore
+  /// briefly use descriptors that the server needs.
   static int besidesReserved(int limit) {
     return Math.max(limit / 2, limit - RESERVED);
   }
@@ -58,7 +59,7 @@ final class OpenFiles {
     }
   }
 
-  /// Parses the soft limit from /proc/self/limits; empty: unlimited.
+  /// Parses the soft limit from /proc/self/limits. Returns empty if it is unlimited.
   static OptionalInt softLimit(List<String> lines) {
     return lines.stream()
         .map(SOFT::matcher)

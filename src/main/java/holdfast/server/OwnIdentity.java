@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Who this server is, as it tells other servers. Thread-safe; never blocks.
+/// Supplies the identity that this server presents to other servers. Thread-safe; never blocks.
 final class OwnIdentity implements Supplier<PeerIdentity> {
   private static final int BOOT_ID_BYTES = 8;
 
@@ -23,7 +23,7 @@ final class OwnIdentity implements Supplier<PeerIdentity> {
   private final ClusterViews views;
   private final AccountCount accounts;
 
-  /// @param putAside older data beside this server's directory (`DirectoryContent`)
+  /// @param oldData describes older data next to this server's directory (`DirectoryContent`)
   OwnIdentity(Member own, SqliteStore store, Optional<String> putAside, ClusterViews views) {
     this.address = new PeerIdentity.Address(own.host(), own.clientPort(), own.peerPort());
     this.memberKey = store.memberKey();
@@ -40,7 +40,7 @@ final class OwnIdentity implements Supplier<PeerIdentity> {
     return HexFormat.of().formatHex(bytes);
   }
 
-  /// The identity of a server that does not run yet.
+  /// Returns the identity of a server that is not running yet.
   static PeerIdentity stored(DirectorySummary summary, String bootId) {
     return new PeerIdentity(
         Optional.of(summary.clusterId()),

@@ -1,7 +1,7 @@
 package holdfast.server;
 
-/// The sizes of the files that a server fills with zeros in advance, because syncing a growing file
-/// is slow. Tests that start many servers use smaller ones.
+/// The sizes of the files that a server fills with zeros in advance, because fsync is slow on a
+/// growing file. Tests that start many servers use smaller sizes.
 ///
 /// @param logFileBytesMax the size of a log file, unless `log.keep` requires a smaller one
 /// @param walBytes the initial size of the database's write-ahead log

@@ -23,8 +23,8 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This process, as the node sees it: real clocks, randomness and threads, and the status with
-/// which the server ends.
+/// The [Host] of a real server: system clocks, random sources and threads, and the server's exit
+/// status.
 final class ProcessHost implements Host {
   private static final Logger log = LoggerFactory.getLogger(ProcessHost.class);
 
@@ -54,12 +54,13 @@ final class ProcessHost implements Host {
     this.warnings = warnings;
   }
 
-  /// The salt of this server's keys until it has a cluster, and of a cluster that it founds.
+  /// Returns the salt of this server's keys until it has a cluster. It also becomes the salt of a
+  /// cluster that this server bootstraps.
   KeySalt ownSalt() {
     return ownSalt;
   }
 
-  /// The server is closed: its exit status is 0, unless it has another already.
+  /// Sets the exit status to 0, unless it is already set.
   void onClosed() {
     exit.complete(0);
   }
@@ -135,7 +136,7 @@ final class ProcessHost implements Host {
   public void onDatabaseLost() {
     if (exit.complete(Server.REMOVED)) {
       log.error(
-          "this server must stop: it has lost its database, and no other server has one that fits the log. Put the newest backup{} in the place of holdfast.db in {}; if you just did, it is older than the log: run `restore` with it. Without a backup, run `restore` with the damaged-….db there, to save what can be read",
+          "this server must stop: it has lost its database, and no other server has one that matches its log. Copy the newest backup{} to holdfast.db in {}. If you have already done that, the backup is older than the log: run `restore` with it. Without a backup, run `restore` with the damaged-….db file in that directory to salvage the readable data",
           config.backups().map(schedule -> " in " + schedule.folder()).orElse(""),
           config.directory(self));
     }

@@ -11,15 +11,16 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A file in the data directory of a server that was removed from its cluster. Without it the
-/// server would go on after its next start if nobody is there to refuse it (survivor rule 13).
+/// A marker file in the data directory of a server that was removed from its cluster. Without it,
+/// the server would resume after a restart if no other server is running to reject it (survivor
+/// rule 13).
 final class RemovalNote {
   private static final Logger log = LoggerFactory.getLogger(RemovalNote.class);
   private static final String FILE = "removed";
 
   private RemovalNote() {}
 
-  /// @param sentence what the others said
+  /// @param message the cluster's rejection message
   static void write(Path directory, String sentence) {
     Path file = directory.resolve(FILE);
     try {
@@ -32,11 +33,11 @@ final class RemovalNote {
       }
       DataDirectory.sync(directory);
     } catch (IOException e) {
-      log.warn("{} cannot be written: do not start this server again: {}", file, e.toString());
+      log.warn("cannot write {} ({}); do not restart this server", file, e.toString());
     }
   }
 
-  /// What the others said, if the server of this directory was removed.
+  /// Returns the cluster's rejection message if the server of this directory was removed.
   static Optional<String> read(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     return Files.exists(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/// Tells whether virtual threads, which serve the clients, get their turn. They have no time
-/// slices: as many endless loops as there are processors stop all of them. Only such loops spend
-/// processor time without end; a paused or overloaded machine gives none. Owned by one thread.
+/// Detects starvation of the virtual threads that serve clients. Virtual threads are not preempted,
+/// so one infinite loop per CPU blocks them all. CPU time distinguishes such loops from a paused or
+/// overloaded machine, where the process consumes none. Not thread-safe.
 final class SchedulerProbe {
   enum State {
     WORKS,
@@ -14,10 +14,11 @@ final class SchedulerProbe {
     HANGS
   }
 
-  /// Checks in a row that find the probe still waiting before the scheduler counts as busy.
+  /// The scheduler counts as busy after this many consecutive checks find the probe still waiting.
   static final int BUSY_CHECKS = 10;
 
-  /// No probe waits while the process spends this much processor time.
+  /// The scheduler counts as hung if the process consumes this much CPU time while a probe is
+  /// waiting.
   static final Duration CPU_MAX = Duration.ofSeconds(60);
 
   private final Executor threads;
@@ -32,7 +33,7 @@ final class SchedulerProbe {
         () -> ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO));
   }
 
-  /// @param cpu the processor time of the process
+  /// @param cpu supplies the CPU time of the process
   SchedulerProbe(Executor threads, Supplier<Duration> cpu) {
     this.threads = threads;
     this.cpu = cpu;

@@ -52,8 +52,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One running server: creates its parts, connects them, and starts and ends them in order. Each
-/// part assembles its own. docs/DESIGN.md lists the threads.
+/// A running server. Creates its components, connects them, and starts and stops them in order.
+/// docs/DESIGN.md lists the threads.
 public final class Server implements AutoCloseable {
   /// Exit statuses that ask the caller to act; see `awaitExit`.
   public static final int RESTART = -1;
@@ -64,12 +64,12 @@ public final class Server implements AutoCloseable {
   private static final String VERSION =
       Optional.ofNullable(Server.class.getPackage().getImplementationVersion()).orElse("dev");
 
-  /// Time to wait for each reader of the store when the process ends.
+  /// How long to wait for each reader of the store when the process exits.
   private static final Duration READERS_END_MAX = Duration.ofSeconds(2);
 
-  /// Time to wait when this process opens the directory again: a file closed later would release
-  /// the new locks of SQLite (POSIX locks belong to the process). The threads check for
-  /// interruption after each step, so this bound is never reached.
+  /// How long to wait for each reader when this process will reopen the directory. POSIX locks
+  /// belong to the process, so a file that is closed late would release SQLite's new locks. The
+  /// threads check for interruption after each step, so this timeout is never reached.
   private static final Duration READERS_END_ANEW_MAX = Duration.ofDays(1);
 
   private static final Logger log = LoggerFactory.getLogger(Server.class);
@@ -91,10 +91,10 @@ public final class Server implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private Optional<Workers.Worker> acme = Optional.empty();
 
-  /// What tests replace.
+  /// The dependencies that tests replace.
   ///
-  /// @param limits the same on all servers
-  /// @param hashKib the memory, and so the time, that hashing a password takes
+  /// @param limits must be the same on all servers
+  /// @param hashKib the memory cost of hashing a password, which also determines its duration
   public record Surroundings(
       InstantSource wallClock,
       ChatLimits limits,
@@ -112,8 +112,8 @@ public final class Server implements AutoCloseable {
             Preallocation.DEFAULT);
   }
 
-  /// @param configured the members until the log has a membership
-  /// @param putAside older data beside this server's directory (`DirectoryContent`)
+  /// @param configured the members to use until the log contains a membership
+  /// @param oldData describes older data next to this server's directory (`DirectoryContent`)
   private Server(
       ServerConfig config,
       Member own,
@@ -178,15 +178,15 @@ public final class Server implements AutoCloseable {
     return node.views();
   }
 
-  /// Starts the server `self`: a member, or one of the founders in the configuration file. Returns
-  /// when both ports listen.
+  /// Starts the server `self`, which is either a member or listed in the config file. Returns when
+  /// the client and peer ports are listening.
   ///
-  /// @throws StartException if a port or the directory is in use, or the database is refused
+  /// @throws StartException if a port or the directory is in use, or the database is rejected
   public static Server start(ServerConfig config, ServerId self) throws StartException {
     return start(config, self, Surroundings.USUAL);
   }
 
-  /// Starts it with other surroundings.
+  /// Starts the server `self` with the given dependencies.
   public static Server start(ServerConfig config, ServerId self, Surroundings surroundings)
       throws StartException {
     CodecWarmUp.begin();
@@ -211,9 +211,9 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  /// Asks a cluster to accept a new member, unless it is one already, and starts it.
+  /// Asks a cluster to accept this server as a new member, unless it is one already, and starts it.
   ///
-  /// @throws StartException as above, or with the cluster's reason for refusing
+  /// @throws StartException if the server cannot start, or the cluster rejects it
   public static Server join(ServerConfig config, JoinClient joinClient) throws StartException {
     requireLocal(config, joinClient.own().id());
     ClusterSecret secret = secret(config);
@@ -230,7 +230,7 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  /// Refuses another machine's server before its directory is created.
+  /// Rejects a server that belongs on another machine, before its directory is created.
   private static void requireLocal(ServerConfig config, ServerId self) throws StartException {
     Optional<ServerId> declared = config.local().map(LocalServer::id);
     if (declared.isPresent() && !declared.get().equals(self)) {
@@ -241,15 +241,15 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  /// Without a secret there is no peer port.
+  /// Returns the cluster secret, without which the peer port cannot be opened.
   private static ClusterSecret secret(ServerConfig config) throws StartException {
     try {
       return LocalSecret.forServer(config);
     } catch (IOException e) {
-      // Another user's file does not change by itself; a full disk may.
+      // A permission error is permanent, but another error such as a full disk may go away.
       throw new StartException(
           e instanceof AccessDeniedException ? 4 : 1,
-          "no secret for the cluster: " + FileOwner.describe(e));
+          "cannot load the cluster secret: " + FileOwner.describe(e));
     }
   }
 
@@ -327,15 +327,15 @@ public final class Server implements AutoCloseable {
         encryption.certificates());
   }
 
-  /// Opens a port for a further protocol on this server's address, and returns its number.
+  /// Opens a port for an additional protocol on this server's address, and returns its number.
   ///
-  /// @param port 0: any free one
-  /// @param protocol makes the protocol for the chat of this server
+  /// @param port the port number, or 0 for any free port
+  /// @param protocol creates the protocol for this server's chat service
   int open(int port, Function<ChatService, ClientPorts.Protocol> protocol) throws IOException {
     return gateways.open(port, protocol.apply(services.chat()));
   }
 
-  /// Warnings about this server, for STATUS.
+  /// Returns the warnings about this server, for STATUS.
   private List<Condition> warnings() {
     List<Condition> certificates =
         Stream.of(encryption.warning(), acmeOrders.flatMap(AcmeOrders::warning))
@@ -357,7 +357,8 @@ public final class Server implements AutoCloseable {
     return gateways.webFault().map(Condition::text).map(status::withFaultIfAbsent).orElse(status);
   }
 
-  /// Whether it knows a primary and has everything that the cluster has committed.
+  /// Returns true if this server knows a primary and has applied everything that the cluster has
+  /// committed.
   public boolean isServing() {
     OkPayload.Status status = status();
     return status.primary().isPresent()
@@ -367,30 +368,30 @@ public final class Server implements AutoCloseable {
             .orElse(false);
   }
 
-  /// The comparisons of all rows that this server has led.
+  /// Returns the number of scrub rounds that this server has completed as primary.
   public Scrubber.Counts scrubs() {
     return node.scrubs();
   }
 
-  /// Where browsers reach this server, if they do.
+  /// Returns the URL of this server's web client, if it serves one.
   public Optional<String> web() {
     return gateways.web();
   }
 
-  /// The address of the metrics, if they are served.
+  /// Returns the URL of the metrics, if they are served.
   public Optional<URI> metrics() {
     return gateways.metrics();
   }
 
-  /// Submits a membership change to the current primary. Completes within about ten seconds, or
-  /// never if this server stops.
+  /// Submits a membership change to the current primary. The future completes within about ten
+  /// seconds, or never if this server stops.
   public CompletableFuture<ChangeResult> change(MemberChange change) {
     return node.changeMembers(change);
   }
 
   // ---- shutdown
 
-  /// Shuts down in order: takes leave of the clients (`GracefulStop`), and closes.
+  /// Shuts down gracefully: moves clients to other servers ([GracefulShutdown]), and then closes.
   public void stop() {
     log.info("server {} is stopping", own.id());
     new GracefulStop(node, clients, gateways).run(host.exitsWith(REMOVED));
@@ -411,7 +412,7 @@ public final class Server implements AutoCloseable {
     node.stop();
     gateways.close();
     encryption.close();
-    // Their threads read the store, so they must end before it is closed.
+    // These components' threads read the store, so they must exit before it is closed.
     Duration readersMax = host.exitsWith(RESTART) ? READERS_END_ANEW_MAX : READERS_END_MAX;
     services.close(readersMax);
     node.close(readersMax);
@@ -421,9 +422,10 @@ public final class Server implements AutoCloseable {
     host.onClosed();
   }
 
-  /// Waits for the exit status: 0 after `stop`. Two statuses ask the caller to close this server,
-  /// which still runs: `RESTART`, to start it again with a received snapshot; `REMOVED`, for good,
-  /// because the cluster refuses it or no member has a database.
+  /// Waits for the exit status, which is 0 after `stop`. For two statuses the server is still
+  /// running, and the caller must close it. `RESTART` asks the caller to start it again, for
+  /// example to install a snapshot. `REMOVED` means that it must stay down, because the cluster
+  /// rejects it or no member has a database.
   public int awaitExit() throws InterruptedException {
     return host.awaitExit();
   }

@@ -20,24 +20,25 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where this server listens, and where it looks for the others.
+/// Decides where this server listens, and where it dials the other servers.
 ///
-/// Members are dialled at the addresses of the cluster's member list. A server that has another one
-/// in its own file listens there and says so. A server that reaches it there, with the key that it
-/// had before, uses that address from then on, and the member list follows (`MembershipManager`).
-/// Addresses that a machine merely has, such as those of a VPN or of containers, change nothing.
-/// While a member answers nowhere, it is also looked for at the address in the file, for the case
-/// that all have moved.
+/// Members are dialled at their addresses in the cluster's membership. A server whose own config
+/// file has a different address listens there and advertises it. A peer that reaches it there, with
+/// its known key, uses that address from then on, and `MembershipManager` updates the membership.
+/// Other addresses of the machine, such as those of a VPN or of containers, have no effect. While a
+/// member is unreachable, it is also dialled at its address in the config file, in case all servers
+/// have moved.
 final class ServerAddresses implements PeerLinks.AlternateAddresses {
   private static final Logger log = LoggerFactory.getLogger(ServerAddresses.class);
 
-  /// Prefix of the system properties by which tests put proxies between servers: the port of the
-  /// proxy to server N, on this machine, until that moves.
+  /// Prefix of the system properties with which tests put proxies between servers.
+  /// `holdfast.route.N` is the local port of the proxy to server N, and applies until that server
+  /// moves.
   private static final String ROUTE = "holdfast.route.";
 
   private final ServerConfig config;
 
-  /// The members as they are dialled.
+  /// The members being dialled, by id.
   private final Map<Integer, Member> listed = new ConcurrentHashMap<>();
 
   private final Map<Integer, PeerIdentity.Address> named = new ConcurrentHashMap<>();
@@ -46,7 +47,7 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
     this.config = config;
   }
 
-  /// The address at which `member` is dialled.
+  /// Returns the address at which to dial `member`.
   PeerLinks.PeerAddress of(Member member) {
     int id = member.id().value();
     listed.put(id, member);
@@ -82,10 +83,10 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
                 .map(line -> new PeerLinks.PeerAddress(peer, line.host(), line.peerPort())));
   }
 
-  /// The address at which the others reach `self`: that in the file if it is this machine's, or
-  /// else the one in the member list.
+  /// Returns the address at which other servers reach `self`. This is the address in the config
+  /// file if it belongs to this machine, and otherwise the one in the membership.
   ///
-  /// @throws ConfigException if neither the log nor the file has `self`
+  /// @throws ConfigException if neither the log nor the config file lists `self`
   static Member own(ServerConfig config, ServerId self, StoredLog stored) throws ConfigException {
     Membership latest =
         stored.memberships().isEmpty()
@@ -101,7 +102,7 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
     Member own = here.orElse(inFile.orElse(known.get()));
     if (!own.sameAddress(known.get())) {
       log.info(
-          "server {} is at {} now, and was at {}: the others follow when they have reached it",
+          "server {} has moved to {} from {}: the other servers will adopt the new address once they reach it",
           self,
           MemberReader.text(own),
           MemberReader.text(known.get()));
@@ -109,7 +110,8 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
     return own;
   }
 
-  /// Tells clients the address of a server without others, which nobody else can.
+  /// Updates the address of a single server in the membership, so that clients learn it. In a
+  /// larger cluster, the other servers do this.
   static void adopt(
       Member own,
       Membership known,
@@ -124,7 +126,9 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
               .apply(new MemberChange.Move(own.id(), own.host(), own.clientPort(), own.peerPort()))
               .whenComplete((_, failure) -> {
                 if (failure != null) {
-                  log.warn("clients are told the old address of this server", failure);
+                  log.warn(
+                      "cannot update this server's address: clients still get the old one",
+                      failure);
                 }
               });
     }

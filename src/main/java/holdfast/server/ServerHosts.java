@@ -19,7 +19,8 @@ final class ServerHosts {
     this.views = views;
   }
 
-  /// Names and addresses under which browsers reach the servers, the same at all of them.
+  /// Returns the names and addresses under which browsers reach the servers. The list is the same
+  /// on all servers.
   List<String> forBrowsers() {
     return Stream.of(
             views.current().membership().members().stream().map(Member::host),
@@ -31,12 +32,12 @@ final class ServerHosts {
         .toList();
   }
 
-  /// Accepts only HTTP requests that name one of the servers.
+  /// Returns a check that accepts only HTTP requests whose Host header names one of the servers.
   HostCheck check() {
     return new HostCheck(this::all);
   }
 
-  /// The hosts and URLs under which the operator has made the servers known.
+  /// Returns all host names and addresses that the operator has configured for the servers.
   private Stream<String> all() {
     return Stream.of(
             forBrowsers().stream(),

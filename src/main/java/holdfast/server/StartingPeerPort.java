@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The peer port of a server that has data and is still opening it, which takes minutes if the
-/// index must be built. It tells other servers which cluster this one belongs to, so that they
-/// found none, and refuses every link.
+/// Serves the peer port while a server opens its data, which takes minutes if the index must be
+/// rebuilt. It rejects every link, but reports this server's cluster, so that other servers do not
+/// bootstrap a new one.
 final class StartingPeerPort implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StartingPeerPort.class);
 
@@ -35,12 +35,12 @@ final class StartingPeerPort implements AutoCloseable {
     this.links = links;
   }
 
-  /// Opens the port, if there is data and the port can be had. If not, the other servers wait for
-  /// this one without knowing why.
+  /// Opens the port if this server has data and the port is available. Otherwise the other servers
+  /// wait for this one without knowing why.
   static Optional<StartingPeerPort> open(
       ServerConfig config, ServerId self, ClusterSecret secret, InstantSource clock) {
     try {
-      // Without accounts there is little to open, and the server may yet give its cluster up.
+      // A directory without accounts opens quickly, and the server may still discard its cluster.
       Optional<DirectorySummary> summary =
           DirectorySummary.inspect(config.directory(self)).filter(found -> found.accounts() > 0);
       if (summary.isEmpty()) {
@@ -71,7 +71,7 @@ final class StartingPeerPort implements AutoCloseable {
         throw e;
       }
     } catch (ConfigException | StoreException | IOException e) {
-      log.debug("the peer port is not open before the data is: {}", e.getMessage());
+      log.debug("cannot open the peer port during start-up: {}", e.getMessage());
       return Optional.empty();
     }
   }
@@ -82,7 +82,7 @@ final class StartingPeerPort implements AutoCloseable {
     encryption.close();
   }
 
-  /// Refuses every server.
+  /// Rejects every server.
   private record Refusing(ServerId self) implements PeerLinks.Handler {
     private String sentence() {
       return "server %s is starting".formatted(self);
@@ -96,8 +96,7 @@ final class StartingPeerPort implements AutoCloseable {
     @Override
     public CompletableFuture<HandshakeFrame> onJoin(int newcomer, HandshakeFrame.Join join) {
       return CompletableFuture.completedFuture(
-          new HandshakeFrame.JoinRejected(
-              PeerLinks.Rejection.STARTING, sentence() + ": repeat this later"));
+          new HandshakeFrame.JoinRejected(PeerLinks.Rejection.STARTING, sentence() + ": retry later"));
     }
 
     @Override

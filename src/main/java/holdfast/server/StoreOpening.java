@@ -21,20 +21,22 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens a server's data directory. Meanwhile other servers are told which cluster it belongs to.
+/// Opens a server's data directory, and meanwhile reports its cluster to other servers through a
+/// [StartingPeerPort].
 final class StoreOpening {
-  /// Messages that are indexed in memory. More means less work per message and a longer start. They
-  /// take about 30 MB if each is in another conversation.
+  /// Maximum number of messages indexed in memory. A higher value means less work per message, but
+  /// a slower start. They take about 30 MB if each is in a different conversation.
   private static final int INDEX_TAIL_MAX = 524_288;
 
-  /// Reads queued for the read pool; beyond: BUSY.
+  /// Maximum number of reads queued for the read pool. Further reads fail with BUSY.
   private static final int READS_WAITING_MAX = 1_024;
 
   /// `log.keep` is divided into at least this many files.
   private static final int LOG_FILES_MIN = 8;
 
-  /// Maximum time between SQL commits. A commit's cost is shared by all writes in the transaction,
-  /// and a read that needs them ends it early. Decision 12 has measurements.
+  /// Maximum time between SQL commits. All writes in a transaction share the cost of its commit,
+  /// and a read that needs them commits it early. Decision 12 in docs/DECISIONS.md has
+  /// measurements.
   private static final Duration SETTLE_AFTER = Duration.ofMillis(20);
 
   private static final Logger log = LoggerFactory.getLogger(StoreOpening.class);
@@ -43,7 +45,7 @@ final class StoreOpening {
 
   /// Opens the directory of server `self`.
   ///
-  /// @throws StartException if it is in use or refused
+  /// @throws StartException if the directory is in use or rejected
   static SqliteStore open(
       ServerConfig config,
       ServerId self,
@@ -66,7 +68,7 @@ final class StoreOpening {
       store.close();
       try (DataDirectory data = DataDirectory.lock(config.directory(self))) {
         log.info(
-            "server {} was alone in an unused cluster, which is now in {}: it starts empty, with the servers of {}",
+            "server {} was alone in an unused cluster, whose data was moved to {}: it starts empty, with the servers in {}",
             self,
             Leftovers.moveOut(data),
             config.file());
@@ -99,7 +101,7 @@ final class StoreOpening {
   private static void completeRestore(Path directory) throws IOException {
     if (!DataDirectory.isLocked(directory)) {
       NewDirectories.install(directory, Instant.now())
-          .ifPresent(old -> log.warn("completed a restore; the data before it is in {}", old));
+          .ifPresent(old -> log.warn("completed a restore; the previous data is in {}", old));
     }
   }
 

@@ -14,16 +14,17 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends clients to other servers while this one cannot serve them: it cannot apply its log, its
-/// disk is full, or its replica thread is blocked, usually by a disk that does not respond. Also
-/// watches the scheduler of virtual threads. Runs on a thread of its own that never uses the disk.
+/// Sends clients to other servers while this one cannot serve them. That happens if it cannot apply
+/// its log, its disk is full, or its replica thread is blocked, usually by an unresponsive disk.
+/// Also monitors the virtual thread scheduler. Runs on a dedicated thread that never accesses the
+/// disk.
 final class Watchdog implements AutoCloseable {
   /// Interval between two checks.
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
   /// The replica thread counts as blocked if this many consecutive checks find it in the same pass.
-  /// Checks are counted instead of time, because a process that was paused resumes with an old
-  /// heartbeat.
+  /// The watchdog counts checks instead of measuring time, because a paused process resumes with an
+  /// old heartbeat.
   private static final int HANGING_LOOKS = 10;
 
   private static final Logger log = LoggerFactory.getLogger(Watchdog.class);
@@ -39,7 +40,8 @@ final class Watchdog implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread;
 
-  /// @param requestTimeout a request without an answer after this time closes its connection
+  /// @param requestTimeout how long a request may wait for the blocked replica thread before its
+  ///   connection is closed
   Watchdog(ClusterViews views, Clients clients, Gateways gateways, Duration requestTimeout) {
     this.heartbeat = views.heartbeat();
     this.views = views;
@@ -54,7 +56,7 @@ final class Watchdog implements AutoCloseable {
     thread.start();
   }
 
-  /// Whether the threads of client connections have not had their turn for two seconds.
+  /// Returns true if the threads of client connections have been starved for two seconds.
   boolean isBusy() {
     return isBusy;
   }
@@ -69,7 +71,7 @@ final class Watchdog implements AutoCloseable {
       long now = heartbeat.lastPass();
       looks = now == pass ? looks + 1 : 0;
       pass = now;
-      // The only server of a cluster has no other to send its clients to: they wait.
+      // A single server has nowhere to send its clients, so they wait.
       boolean alone = views.current().membership().members().size() == 1;
       boolean hangs = looks >= HANGING_LOOKS && !alone;
       if (hangs != gate.isStalled()) {
@@ -81,8 +83,7 @@ final class Watchdog implements AutoCloseable {
               INTERVAL.toMillis() * looks);
         } else {
           log.info(
-              "replica thread runs again after {}",
-              Durations.format(System.nanoTime() - blockedNanos));
+              "replica thread resumed after {}", Durations.format(System.nanoTime() - blockedNanos));
         }
       }
       boolean avoided = hangs || views.current().avoided();
@@ -103,7 +104,7 @@ final class Watchdog implements AutoCloseable {
     SchedulerProbe.State state = scheduler.check();
     isBusy = state != SchedulerProbe.State.WORKS;
     if (state == SchedulerProbe.State.HANGS) {
-      ProcessEnd.onHang("the threads of client connections are in endless loops");
+      ProcessEnd.onHang("the threads of client connections are in infinite loops");
     }
   }
 
@@ -115,13 +116,14 @@ final class Watchdog implements AutoCloseable {
     }
   }
 
-  /// Closes connections with open requests, which only the blocked replica thread could answer.
+  /// Closes connections with pending requests, which only the blocked replica thread could
+  /// complete.
   private void closeWaiting() {
     connections.forEach(connection -> {
       if (!connection.hasNoOpenRequests()) {
         connection.closeWith(
             ErrorCode.TIMEOUT,
-            "timed out: the disk of this server does not respond. Open requests may still take effect; repeat them with the"
+            "timed out: the disk of this server does not respond. Pending requests may still take effect; retry them with the"
                 + " same request_id at another server");
       }
     });

@@ -29,23 +29,24 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The port for browsers. It is closed while this server sends its clients away: browsers try the
-/// next address of a name only if the first one refuses. If it cannot be opened, or fails, the
-/// server reports a `fault`, serves its other clients, and tries again every second.
+/// The port for browsers. It is closed while this server sends its clients elsewhere, because
+/// browsers try a host name's next address only if the connection is refused. If the port cannot be
+/// opened or fails, the server reports a `fault`, keeps serving its other clients, and retries
+/// every second.
 ///
-/// Servers of one machine can have a second port together, beside one for each: an address that
-/// works as long as one of them runs, and for which browsers accept one certificate. Thread-safe.
+/// Servers on the same machine can share a second port, in addition to their own. It works as long
+/// as any of them is running, and browsers have to accept only one certificate for it. Thread-safe.
 final class WebPort implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WebPort.class);
 
   /// Time without input or output after which an HTTP connection is closed.
   private static final Duration HTTP_IDLE_MAX = Duration.ofSeconds(60);
 
-  /// Jetty starts at the first connection, or after this time: not while the first election needs
-  /// the processors, but before a failover brings browsers here.
+  /// Jetty starts at the first connection, or after this delay. That keeps it from competing with
+  /// the first election for CPU, but has it ready before a failover sends browsers here.
   private static final Duration START_DELAY = Duration.ofSeconds(15);
 
-  /// Interval between two checks of the port, and two attempts to open it.
+  /// Interval between checks of the port, and between attempts to open it.
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /// Minimum time between two log lines about faults.
@@ -61,9 +62,11 @@ final class WebPort implements AutoCloseable {
   private final Workers.Worker worker;
   private volatile boolean isAvoided;
 
-  // Written under this object's lock, which is held while a port is opened or closed.
+  // The fields below are written under this object's lock, which is held while a port is opened or
+  // closed.
 
-  /// The own port first; empty: closed.
+  /// The listener of this server's own port, followed by that of the shared port. Empty while the
+  /// port is closed.
   private volatile List<Listener> listeners = List.of();
 
   /// Why the port is closed although it should be open.
@@ -71,7 +74,7 @@ final class WebPort implements AutoCloseable {
 
   private volatile Optional<String> url = Optional.empty();
 
-  /// The own port. If the configuration says 0, the one that was opened first.
+  /// This server's own port. If the configured port is 0, this is the port that was assigned first.
   private int port;
 
   private boolean isClosed;
@@ -142,14 +145,14 @@ final class WebPort implements AutoCloseable {
     }
   }
 
-  /// Those of all servers, and the one that this machine's servers share.
+  /// Returns the web client URLs of all servers, and the URL that this machine's servers share.
   private List<String> addresses(ClusterViews views) {
     return Stream.concat(
             views.current().web().values().stream(), sharedPort.stream().mapToObj(this::localUrl))
         .toList();
   }
 
-  /// @param onFault told why there will be no page until the server is restarted
+  /// @param onFault receives the reason if the web client is unavailable until the next restart
   static Optional<WebPort> open(
       ServerConfig config,
       Member own,
@@ -164,7 +167,8 @@ final class WebPort implements AutoCloseable {
     boolean isShared = address.sharedPort(config.hasNeighbours(own)).isPresent();
     int port = address.portFor(own.clientPort(), isShared);
     if ((isShared || address.port().isEmpty()) && HttpEndpoints.isPortOfMember(config, port)) {
-      onFault.accept("no web page: port " + port + " belongs to a server; set web.address");
+      onFault.accept(
+          "no web page: port " + port + " is a server's client or peer port; set web.address");
       return Optional.empty();
     }
     try {
@@ -178,8 +182,9 @@ final class WebPort implements AutoCloseable {
     }
   }
 
-  /// Where browsers reach this server. Empty if only those on its machine do, and other machines
-  /// have servers, too: the address would mean another server there.
+  /// Returns the URL of this server's web client. Returns empty if it is reachable only locally and
+  /// the cluster spans several machines, because the URL would refer to a different server on those
+  /// machines.
   Optional<String> url() {
     return url;
   }
@@ -202,7 +207,7 @@ final class WebPort implements AutoCloseable {
         .or(server::failure);
   }
 
-  /// Has the port closed while clients are sent to other servers. Never blocks.
+  /// Asks the worker to close the port while clients are sent to other servers. Never blocks.
   void setAvoided(boolean avoided) {
     if (isAvoided != avoided) {
       isAvoided = avoided;
@@ -224,7 +229,7 @@ final class WebPort implements AutoCloseable {
       openListeners();
     } else if (isAvoided && !listeners.isEmpty()) {
       closeListeners();
-      log.info("the web page is closed while clients are sent to other servers");
+      log.info("the web port is closed while clients are sent to other servers");
     }
   }
 
@@ -233,7 +238,8 @@ final class WebPort implements AutoCloseable {
       server.recover();
       listeners = listen(port);
     } catch (IOException e) {
-      onFault(e.getMessage() + "; if this lasts, set web.address to another HOST:PORT, or to off");
+      onFault(
+          e.getMessage() + "; if this persists, set web.address to another HOST:PORT, or to off");
       return;
     }
     port = listeners.getFirst().port();
@@ -248,13 +254,13 @@ final class WebPort implements AutoCloseable {
     faultLog.next(System.nanoTime()).ifPresent(more -> log.warn("no web page: {}{}", why, more));
   }
 
-  /// Connections continue.
+  /// Closes the listeners. Existing connections stay open.
   private void closeListeners() {
     listeners.forEach(Listener::close);
     listeners = List.of();
   }
 
-  /// Closes the port for good. Connections continue.
+  /// Closes the port permanently. Existing connections stay open.
   synchronized void stopListening() {
     isClosed = true;
     worker.end();

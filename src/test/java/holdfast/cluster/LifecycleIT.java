@@ -118,7 +118,7 @@ final class LifecycleIT {
       servers.awaitPrimary();
       DeathsIT.remove(servers.directory(1));
       assertEquals(1, servers.awaitExit(1));
-      assertTrue(servers.logText(1).contains("removed or replaced while the server ran"));
+      assertTrue(servers.logText(1).contains("removed or replaced"));
       servers.passed();
     }
   }

@@ -238,7 +238,7 @@ final class SnapshotIT {
         writers.awaitMore(20);
         assertTrue(
             hasInstalled(servers, away), "writes were possible before the snapshot was installed");
-        assertTrue(servers.logText(away).contains("a part of it is here already"));
+        assertTrue(servers.logText(away).contains("resuming a partial transfer"));
         servers.start(primary);
         writers.awaitMore(20);
         writers.stop();

@@ -63,7 +63,7 @@ final class SurvivorIT {
                 .status(servers.awaitPrimary())
                 .path("warning")
                 .asString("")
-                .contains("being logged again"));
+                .contains("being replayed"));
   }
 
   /// Reads a room from all three servers, which must agree.

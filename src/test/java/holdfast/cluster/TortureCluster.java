@@ -304,8 +304,7 @@ public final class TortureCluster implements AutoCloseable {
       voters.add(Integer.parseInt(server.path("server_id").asString()));
       applied.add(server.path("applied_index").asLong());
     }
-    boolean rescuing =
-        servers.status(primary).path("warning").asString("").contains("logged again");
+    boolean rescuing = servers.status(primary).path("warning").asString("").contains("replayed");
     return !rescuing && voters.equals(members) && (!level || applied.size() == 1);
   }
 

@@ -224,7 +224,7 @@ final class BitFlipTest {
     NewCluster.here(cluster.config()).begin(_ -> StateFile.verified(saved), Instant.now());
     cluster.startAll();
     await("the start").until(() -> cluster.isServing(1));
-    assertFalse(cluster.warning(1).contains("damaged"), "the restored database is sound");
+    assertFalse(cluster.warning(1).contains("corrupt"), "the restored database is sound");
     return losses;
   }
 }

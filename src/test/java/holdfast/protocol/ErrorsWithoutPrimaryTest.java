@@ -204,7 +204,7 @@ final class ErrorsWithoutPrimaryTest {
       String again = rid(afterTwo.get(door).requestId());
       JsonNode refused = client.error("NO_PRIMARY", "SEND", say("x"), again);
       String sentence = refused.path("message").asString();
-      assertTrue(sentence.startsWith("not done this time"), sentence);
+      assertTrue(sentence.contains("An earlier attempt"), sentence);
       assertTrue(sentence.contains("may still be committed"), sentence);
     }
   }

@@ -116,10 +116,11 @@ final class MetricsTest {
       HttpResponse<String> ready =
           await().until(() -> get(servers, 1, "/readyz"), response -> response.statusCode() != 200);
       assertEquals(503, ready.statusCode());
-      assertTrue(ready.body().startsWith("server 1 answers but accepts no writes: "), ready.body());
+      assertTrue(
+          ready.body().startsWith("server 1 responds but accepts no writes: "), ready.body());
       HttpResponse<String> alive = get(servers, 1, "/healthz");
       assertEquals(200, alive.statusCode());
-      assertTrue(alive.body().startsWith("server 1 answers, as "), alive.body());
+      assertTrue(alive.body().startsWith("server 1 responds, as "), alive.body());
     }
   }
 

@@ -48,7 +48,7 @@ final class RestoredElsewhereTest {
             await()
                 .until(
                     () -> empty.ok("STATUS", "{}").path("why").asString(""),
-                    text -> text.contains("another data directory"));
+                    text -> text.contains("different data directory"));
         assertTrue(why.contains("restored") && !why.contains("`replace 2"), why);
       }
       servers.restart(1);

@@ -153,7 +153,7 @@ public final class BadLines {
   /// Whether a server says that its process did nothing for a second or more.
   private boolean stoodStill() throws IOException {
     for (int server : servers.all()) {
-      if (servers.logText(server).contains("this server stood still")) {
+      if (servers.logText(server).contains("this server stalled")) {
         return true;
       }
     }

@@ -14,14 +14,15 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The port for operators: health checks and metrics over HTTP. It has threads and a budget of its
-/// own, so that it answers however many clients the server has. A connection is for one request.
+/// The HTTP port for health checks and metrics. It has its own threads and memory budget, so that
+/// it responds regardless of client load. Each connection serves one request.
 public final class HttpPort implements AutoCloseable {
-  /// Connections at once. Of more, the oldest give way, of the address that has most: slow clients
-  /// cannot take the port from quick ones, such as a load balancer's health check.
+  /// Maximum number of connections. Beyond it, the oldest connection of the address with the most
+  /// connections is evicted, so that slow clients cannot lock out fast ones such as a load
+  /// balancer's health check.
   static final int CONNECTIONS_MAX = 64;
 
-  /// What each connection counts in the budget.
+  /// The amount that each connection is charged in the budget.
   private static final int CONNECTION_BYTES = 64 << 10;
 
   /// Time without input or output after which a connection is closed.
@@ -36,12 +37,12 @@ public final class HttpPort implements AutoCloseable {
 
   /// Opens the port.
   ///
-  /// @param port 0: any free one
-  /// @param hosts may be asked for
-  /// @param alive whether the server answers
-  /// @param ready whether it can serve clients
-  /// @param metrics in the text format of Prometheus
-  /// @throws IOException if the port cannot be had; the message is a sentence for the operator
+  /// @param port the port number, or 0 for any free port
+  /// @param hosts validates the Host header
+  /// @param alive the liveness check
+  /// @param ready the readiness check
+  /// @param metrics supplies the metrics in Prometheus text format
+  /// @throws IOException if the port cannot be opened; the message is meant for the operator
   public HttpPort(
       String host,
       int port,
@@ -73,9 +74,7 @@ public final class HttpPort implements AutoCloseable {
     this.port = server.listen(host, port, false);
   }
 
-  /// The address of a page.
-  ///
-  /// @param path begins with a slash
+  /// Returns the URL of `path`, which must begin with a slash.
   public URI address(String path) {
     return URI.create(
         "http://%s:%d%s"
@@ -93,7 +92,7 @@ public final class HttpPort implements AutoCloseable {
           exchange
               .with("Content-Type", PrometheusTextFormatWriter.CONTENT_TYPE)
               .respond(200, metrics.get());
-      default -> exchange.respondText(404, "there is no such page");
+      default -> exchange.respondText(404, "not found");
     }
   }
 

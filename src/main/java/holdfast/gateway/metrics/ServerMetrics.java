@@ -22,21 +22,21 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// The metrics of a server, in the text format of Prometheus. They are read from the parts of the
-/// server when a page is made; docs/OPERATING.md lists them. Thread-safe.
+/// Exposes a server's metrics in Prometheus text format. Values are read from the server's
+/// components at each scrape. docs/OPERATING.md lists the metrics. Thread-safe.
 public final class ServerMetrics {
   private static final double MS_A_SECOND = TimeUnit.SECONDS.toMillis(1);
 
   private final Sources from;
 
-  /// Created for the first page, so that a server that nobody asks does not pay for it.
+  /// Created at the first scrape, so that a server that is never scraped does not pay for it.
   private Optional<PrometheusRegistry> registry = Optional.empty();
 
-  /// The parts of the server that are measured.
+  /// The components that supply the values.
   ///
-  /// @param diskBytes the size of the disk, or 0 if unknown; must not use the disk
+  /// @param diskBytes the size of the disk, or 0 if unknown; must not access the disk
   /// @param status the payload of STATUS
-  /// @param certificates empty: nothing is encrypted
+  /// @param certificates empty if TLS is off
   public record Sources(
       ServerId self,
       String version,
@@ -59,7 +59,7 @@ public final class ServerMetrics {
     }
   }
 
-  /// Takes the values of a metric, each with its labels.
+  /// Receives the values of a metric, each with its labels.
   private interface Values {
     void add(double value, String... labels);
 
@@ -72,7 +72,7 @@ public final class ServerMetrics {
     this.from = from;
   }
 
-  /// The present values of all metrics.
+  /// Returns the current values of all metrics.
   public byte[] text() {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try {
@@ -99,7 +99,7 @@ public final class ServerMetrics {
     gauge(
         to,
         "holdfast_has_primary",
-        "1 if this server knows a primary, else 0: nobody can write",
+        "1 if this server knows a primary, 0 if it does not and rejects writes",
         value -> value.add(from.status().get().primary().isPresent() ? 1 : 0));
     gauge(
         to,
@@ -109,22 +109,22 @@ public final class ServerMetrics {
     counter(
         to,
         "holdfast_primary_changes_total",
-        "Elections of a primary that this server noticed since its start",
+        "Primary elections that this server has observed since it started",
         value -> value.add(from.node().primaryChanges()));
     gauge(
         to,
         "holdfast_failures_tolerated",
-        "How many more servers may fail without stopping writes or losing a file",
+        "Number of further servers that can fail without stopping writes or losing a file",
         value -> value.add(from.status().get().failuresTolerated()));
     gauge(
         to,
         "holdfast_warning",
-        "1 while STATUS of this server has a warning for operators",
+        "1 if this server's status has a warning",
         value -> value.add(from.status().get().warning().isPresent() ? 1 : 0));
     gauge(
         to,
         "holdfast_member_up",
-        "1 if the member answers the primary, as far as this server knows",
+        "1 if the member responds to the primary, as far as this server knows",
         value ->
             from.status()
                 .get()
@@ -134,7 +134,7 @@ public final class ServerMetrics {
     gauge(
         to,
         "holdfast_member_lag_seconds",
-        "How long ago the member last had everything; 0: up to date",
+        "Time since the member was last up to date, or 0 if it is up to date",
         value ->
             from.status()
                 .get()
@@ -150,7 +150,7 @@ public final class ServerMetrics {
     gauge(
         to,
         "holdfast_databases_differing",
-        "On the primary: members whose database differs from its own",
+        "On the primary: number of members whose database differs from its own",
         value -> value.add(from.node().differing()));
   }
 
@@ -171,7 +171,7 @@ public final class ServerMetrics {
     gauge(
         to,
         "holdfast_log_applied_index",
-        "The last log entry that is applied",
+        "Index of the last applied log entry",
         value -> from.own().ifPresent(own -> value.add(own.appliedIndex())));
   }
 
@@ -184,19 +184,19 @@ public final class ServerMetrics {
     counter(
         to,
         "holdfast_replies_total",
-        "Replies to clients: OK, or the code of the ERROR",
+        "Responses to clients, by result (OK or the error code)",
         value -> from.replies().totals().forEach((result, count) -> value.add(count, result)),
         "result");
     counter(
         to,
         "holdfast_logins_total",
-        "Logins: OK, or the code of the ERROR",
+        "Sign-in attempts, by result (OK or the error code)",
         value -> from.logins().totals().forEach((result, count) -> value.add(count, result)),
         "result");
     gauge(
         to,
         "holdfast_certificate_expiry_timestamp_seconds",
-        "When the certificate ends: `own` is the cluster's, `public` that of an authority",
+        "Expiry time of the certificate: `own` is issued by the cluster, `public` by a public CA",
         this::certificates,
         "certificate");
   }
@@ -225,7 +225,7 @@ public final class ServerMetrics {
     gauge(
         to,
         "holdfast_backup_timestamp_seconds",
-        "When the newest complete daily backup of this server was begun; 0: there is none",
+        "Start time of this server's newest complete daily backup, or 0 if there is none",
         value ->
             from.stats()
                 .flatMap(ServerStats::lastBackup)
@@ -254,7 +254,7 @@ public final class ServerMetrics {
     }
   }
 
-  // ---- kinds
+  // ---- metric types
 
   private static void gauge(
       PrometheusRegistry to, String name, String help, Consumer<Values> values, String... labels) {

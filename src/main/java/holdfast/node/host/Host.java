@@ -10,39 +10,41 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/// The process that a replica runs in: its clocks, its randomness, its threads and its end. A
-/// server provides the real ones, the simulation virtual ones.
+/// The process that a replica runs in: its clocks, random sources, threads and lifecycle. A server
+/// provides real ones, and the simulation provides virtual ones.
 public interface Host extends Workers {
   InstantSource wallClock();
 
-  /// The monotonic clock, as `System.nanoTime`.
+  /// Returns a monotonic clock such as `System.nanoTime`.
   LongSupplier nanoTime();
 
   RandomGenerator random();
 
-  /// A random generator suitable for secrets.
+  /// Returns a random generator suitable for secrets.
   RandomGenerator secrets();
 
-  /// The id of a cluster that this server founds: 128 random bits, hex.
+  /// Returns the id for a cluster that this server bootstraps: 128 random bits in hex.
   String newClusterId();
 
-  /// The number of connected clients.
+  /// Returns the number of connected clients.
   int connections();
 
   ServerStats stats();
 
-  /// Where browsers reach `member`, according to the configuration.
+  /// Returns the configured URL of `member`'s web client.
   Optional<String> page(Member member);
 
-  /// Warnings that the replica thread does not find itself.
+  /// Returns the warnings of components outside the replica thread.
   List<Condition> warnings();
 
-  /// Any thread: restarts this server with a received snapshot.
+  /// Restarts this server, for example to install a received snapshot. May be called from any
+  /// thread.
   void restart();
 
-  /// Ends this server for good: it has lost its database, and no other member can send one.
+  /// Stops this server permanently, because it has lost its database and no other member can send
+  /// one.
   void onDatabaseLost();
 
-  /// Stops this server, because the cluster refuses it.
+  /// Stops this server, because the cluster rejects it.
   void onRefused(PeerLinks.Rejection refusal);
 }

@@ -12,15 +12,15 @@ import java.util.Optional;
 
 /// The settings of a node.
 ///
-/// @param configured the members until the log has a membership
+/// @param configured the members to use until the log contains a membership
 /// @param tickNanos duration of one tick of the core
-/// @param logKeepBytes from `log.keep`
-/// @param survivorTakeover from `survivor.takeover`
-/// @param requestTimeout after which an unanswered write fails
-/// @param clockSkewMax the difference between clocks at which STATUS warns
-/// @param preference from `primary.preference`
-/// @param commandVersion the newest version of commands that this server can read
-/// @param putAside older data beside this server's directory (`DirectoryContent`)
+/// @param logKeepBytes the value of `log.keep`
+/// @param survivorTakeover the value of `survivor.takeover`
+/// @param requestTimeout how long a write may be pending before it fails
+/// @param clockSkewMax the clock skew above which STATUS warns
+/// @param preference the value of `primary.preference`
+/// @param commandVersion the newest command version that this server can read
+/// @param oldData describes older data next to this server's directory (`DirectoryContent`)
 public record NodeSettings(
     ServerId self,
     Membership configured,
@@ -38,7 +38,7 @@ public record NodeSettings(
   private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(10);
   private static final long TICK_NANOS = 10_000_000;
 
-  /// The settings of the server `self` according to its configuration.
+  /// Returns the settings of server `self` according to `config`.
   public static NodeSettings of(
       ServerConfig config,
       ServerId self,

@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a worker on a thread of its own.
+/// Runs a worker on a dedicated thread.
 public final class WorkerThread implements Workers.Worker {
   private static final Logger log = LoggerFactory.getLogger(WorkerThread.class);
 
@@ -55,7 +55,7 @@ public final class WorkerThread implements Workers.Worker {
     thread.interrupt();
     try {
       if (thread.isAlive() && !thread.join(atMost)) {
-        log.warn("{} has not ended after {} ms", thread.getName(), atMost.toMillis());
+        log.warn("{} has not stopped after {} ms", thread.getName(), atMost.toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /// Starts background work that would block the replica thread.
 public interface Workers {
-  /// Work done in steps.
+  /// Background work that is performed in steps.
   interface Work {
     /// Return value of `step`: the work is finished.
     long OVER = -1;
@@ -12,24 +12,25 @@ public interface Workers {
     /// Return value of `step`: wait until `Worker.wake`.
     long IDLE = Long.MAX_VALUE;
 
-    /// Does what is due. Returns the time until the next step, ns, or `IDLE` or `OVER`.
+    /// Performs the work that is due. Returns the delay until the next step in nanoseconds, or
+    /// `IDLE` or `DONE`.
     long step() throws InterruptedException;
 
-    /// Always called last, also after a failure.
+    /// Releases resources. Always called last, even after a failure.
     void close();
   }
 
-  /// Handle of started work. Thread-safe.
+  /// A handle to running work. Thread-safe.
   interface Worker {
-    /// Makes the next step due now.
+    /// Triggers the next step immediately.
     void wake();
 
-    /// Asks the work to end. Does not wait.
+    /// Asks the work to stop, without waiting.
     void end();
 
     boolean hasEnded();
 
-    /// Asks the work to end and waits for it.
+    /// Asks the work to stop, and waits for it.
     void close(Duration atMost);
   }
 

@@ -1,3 +1,4 @@
-/// What a node needs from its process: its settings ([NodeSettings]), and clocks, randomness and
-/// background threads ([Host]). A server provides the real ones, the simulation virtual ones.
+/// What a node needs from its process: settings ([NodeSettings]), and clocks, random sources and
+/// background threads ([Host]). A server provides real ones, and the simulation provides virtual
+/// ones.
 package holdfast.node.host;

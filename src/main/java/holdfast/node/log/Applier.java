@@ -21,34 +21,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Applies committed entries to the chat machine, in log order, inside the store's open
-/// transaction. Also computes the running digest with which replicas detect that their tables
-/// differ. Owned by the replica thread.
+/// Applies committed entries to the chat state machine, in log order, inside the store's open
+/// transaction. Also computes the running digest that replicas use to detect divergence. Owned by
+/// the replica thread.
 public final class Applier {
   /// Digests are reported and compared at multiples of this log index.
   public static final long DIGEST_EVERY = 1_000;
 
-  /// Limits of one transaction: entries, and bytes of their commands.
+  /// Limits of one batch: the number of entries, and the bytes of their commands.
   private static final int ENTRIES_MAX = 1_024;
 
   private static final long BYTES_MAX = 4L << 20;
 
-  /// Digests remembered, to compare with backups that are a little behind.
+  /// The number of periodic digests kept for comparison with backups that lag a little.
   private static final int DIGESTS_KEPT = 256;
 
-  /// The number of latest entries whose digests are remembered, too: a snapshot that another
-  /// primary began is continued if the digest at its last entry is known to be the same.
+  /// The number of most recent entries whose digests are also kept. A new primary can resume
+  /// another primary's snapshot transfer only if it has the same digest at the snapshot's last
+  /// entry.
   private static final int RECENT_DIGESTS = 1 << 14;
 
-  /// The most bytes of commands that wait in decoded form.
+  /// Maximum total size of the commands in `decoded`.
   private static final long DECODED_BYTES_MAX = 2L << 20;
 
-  /// A committed entry that this server cannot read. It is never skipped: this replica would differ
-  /// from the others.
+  /// A committed entry that this server cannot decode. It is never skipped, because this replica
+  /// would diverge from the others.
   ///
   /// @param isNewer see `UnreadableCommandException.isNewer`
   public record UnreadableEntry(long index, String cause, boolean isNewer) {
-    /// Names the entry and the cause.
     public String text() {
       return "log entry %d is %s".formatted(index, cause);
     }
@@ -58,7 +58,7 @@ public final class Applier {
   private final ChatLimits limits;
   private final Map<Long, byte[]> digests = new LinkedHashMap<>();
 
-  /// By index modulo the length.
+  /// A ring buffer, indexed by log index modulo its length.
   private final byte[][] recentDigests = new byte[RECENT_DIGESTS][];
 
   /// Entries that were decoded on arrival and are not applied yet, by index. This is only a cache:
@@ -98,25 +98,26 @@ public final class Applier {
     return machine;
   }
 
-  /// Whether remembered requests are kept from being forgotten, now and at the next entry. False
-  /// while a membership entry is not applied yet, since it may end that.
+  /// Returns true if expiry of deduplication entries is frozen, and will still be frozen at the
+  /// next entry. Returns false while a membership entry is unapplied, because that entry may end
+  /// the freeze.
   public boolean isHeld(Replica replica) {
     return store.chat().dedupFreeze().outside() && replica.membership().index() <= appliedIndex;
   }
 
-  /// The last multiple of `DIGEST_EVERY` with a known digest; 0: none yet.
+  /// Returns the last multiple of `DIGEST_INTERVAL` with a known digest, or 0 if there is none.
   public long digestIndex() {
     return digestIndex;
   }
 
-  /// The running digest at `index`, if it is remembered.
+  /// Returns the running digest at `index`, if it is still cached.
   public Optional<byte[]> digestAt(long index) {
     boolean isRecent = index <= appliedIndex && index > appliedIndex - RECENT_DIGESTS;
     return Optional.ofNullable(isRecent ? recentDigests[slot(index)] : null)
         .or(() -> Optional.ofNullable(digests.get(index)));
   }
 
-  /// The time of the newest log entry that has one, applied or not.
+  /// Returns the timestamp of the newest log entry that has one, whether or not it is applied.
   public long newestTime(Replica replica) {
     long known = Math.max(appliedIndex, replica.compactedPosition().index());
     for (long index = replica.last().index(); index > known; index--) {
@@ -129,7 +130,7 @@ public final class Applier {
     return store.chat().time();
   }
 
-  /// The entry at which applying has stopped for good, if it has.
+  /// Returns the unreadable entry at which applying has stopped permanently, if any.
   public Optional<UnreadableEntry> stopped() {
     return stopped;
   }
@@ -145,8 +146,8 @@ public final class Applier {
         && appliedIndex < Math.min(replica.commitIndex(), stopIndex);
   }
 
-  /// Applies the next committed entries, up to the limits of one transaction. Everything up to the
-  /// commit index must be saved before the transaction is committed.
+  /// Applies the next batch of committed entries. The caller must save everything up to the commit
+  /// index before it commits the transaction.
   public List<AppliedEntry> apply(Replica replica) {
     long last = Math.min(replica.commitIndex(), stopIndex);
     int wanted = (int) Math.min(ENTRIES_MAX, last - appliedIndex);
@@ -158,8 +159,8 @@ public final class Applier {
     return applied;
   }
 
-  /// Applies the whole log, committed or not, in transactions of its own. For a stopped server
-  /// whose cluster has lost its quorum.
+  /// Applies the rest of the log, committed or not, and commits each batch. Used on a stopped
+  /// server whose cluster has lost its quorum.
   public void applyRest() {
     long last = store.lastIndex();
     while (appliedIndex < last && stopped.isEmpty()) {
@@ -193,7 +194,7 @@ public final class Applier {
     }
   }
 
-  /// Keeps the command of a received entry, so that it is not decoded again when it is applied.
+  /// Caches the command of a received entry, so that it is not decoded again when it is applied.
   public void onDecoded(DecodedEntry received) {
     if (decodedBytes > DECODED_BYTES_MAX) {
       decoded.clear();
@@ -213,7 +214,8 @@ public final class Applier {
     return taken;
   }
 
-  /// Uses a cached command only if it was decoded from exactly the bytes that the log has.
+  /// Returns the entry's command. Uses the cache only if the cached command was decoded from
+  /// exactly the same bytes.
   private Command commandOf(LogEntry entry) throws UnreadableCommandException {
     Optional<DecodedEntry> cached =
         takeDecoded(entry.index()).filter(received -> received.entry().equals(entry));

@@ -9,17 +9,17 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-/// Deletes log files beyond `log.keep`, and old ones, as `LogCut` decides; also damaged ones. Owned
-/// by the replica thread.
+/// Deletes log files that exceed `log.keep`, are old, or are corrupt. [CompactionDecision] decides
+/// which entries may be deleted. Owned by the replica thread.
 public final class LogCompaction {
-  /// The pause between two attempts to shorten a log that is too long.
+  /// Interval between attempts to shorten a log that is too long.
   private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
-  /// How often old entries are looked for.
+  /// Interval between checks for old entries.
   static final long AGE_CHECK_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /// Older entries are deleted from a short log, too, in command time. The log has the text of
-  /// messages that were deleted since (docs/OPERATING.md).
+  /// Entries older than this, in cluster time, are deleted even from a short log, because the log
+  /// still contains the text of deleted messages (docs/OPERATING.md).
   static final long AGE_MS_MAX = Duration.ofDays(3).toMillis();
 
   private final Store store;
@@ -30,14 +30,14 @@ public final class LogCompaction {
   private final TimeToReturn timeToReturn = new TimeToReturn();
   private long pinnedIndex = Long.MAX_VALUE;
 
-  /// When to try again to shorten a log that is too long, and when to look for old entries.
+  /// The times of the next length check and the next age check.
   private long lengthCheckNanos;
 
   private long ageCheckNanos;
 
   /// @param appliedByAll the last log index that every member is known to have applied
-  /// @param heldByVoters the last log index that every voter holds which follows the primary
-  /// @param nanoTime as `System.nanoTime`
+  /// @param heldByVoters the last log index held by every voter that follows the primary
+  /// @param nanoTime the monotonic clock
   public LogCompaction(
       Store store,
       long keepBytes,
@@ -53,7 +53,8 @@ public final class LogCompaction {
     this.ageCheckNanos = lengthCheckNanos;
   }
 
-  /// Keeps the entries after `index` until the next call; `Long.MAX_VALUE`: keeps none.
+  /// Retains the entries after `index` until the next call. Pass `Long.MAX_VALUE` to release the
+  /// pin.
   public void pin(long index) {
     pinnedIndex = index;
   }
@@ -63,16 +64,18 @@ public final class LogCompaction {
     timeToReturn.onTime(nowNanos, replica.primary().isPresent(), replica.commitIndex());
   }
 
-  /// Whether the log has grown by `log.keep` since a member lost its vote. None of that may be
-  /// deleted, because the member may return with a log of its own to compare it with (survivor rule
-  /// 8). Computed at each call: while writes are refused for this reason, no step runs that would
-  /// update a stored result.
+  /// Returns true if the log has grown by more than `log.keep` since a member lost its vote. Those
+  /// entries must be retained, because the member may return with a divergent log that has to be
+  /// compared with them (survivor rule 8).
+  ///
+  /// The result is not cached: while writes are rejected for this reason, no step runs that could
+  /// refresh it.
   public boolean isFull() {
     return store.logBytesSinceFreeze() > keepBytes;
   }
 
-  /// Deletes what may be deleted, if a check is due. Only whole files are deleted, so a log that
-  /// was too long once stays a little longer than `log.keep`, and still has old entries to delete.
+  /// Compacts the log if a check is due. Only whole files are deleted, so the log can stay slightly
+  /// longer than `log.keep`, and must then still be checked for old entries.
   public void run(Replica replica) {
     store.corruptUpTo().ifPresent(last -> dropDamaged(replica, last));
     long now = nanoTime.getAsLong();
@@ -88,8 +91,9 @@ public final class LogCompaction {
     }
   }
 
-  /// Drops the entries up to `last` as far as they are applied. The core gives them up even before
-  /// their file can go: its last entries may wait for the very member that now needs a snapshot.
+  /// Drops the applied entries up to `last`. The core discards them even before their file can be
+  /// deleted, because the file's last entries may not commit until the member that needs them has
+  /// received a snapshot.
   private void dropDamaged(Replica replica, long last) {
     long upTo = Math.min(last, applied(replica));
     var _ = store.compact(upTo, 0);
@@ -122,7 +126,8 @@ public final class LogCompaction {
             timeToReturn.fetchable()));
   }
 
-  /// The last old entry from `first` to `last`; 0: none. Entry times never decrease.
+  /// Returns the index of the last old entry between `first` and `last`, or 0 if there is none. A
+  /// binary search works because entry times never decrease.
   private long lastOld(long first, long last) {
     if (first > last || !isOld(first, last)) {
       return 0;
@@ -140,8 +145,9 @@ public final class LogCompaction {
     return old;
   }
 
-  /// An entry without a time counts as the one after it. A damaged one counts as old: it is
-  /// applied, and of no use to any member.
+  /// Returns true if the entry is older than `AGE_MS_MAX`. An entry without a timestamp takes that
+  /// of the next entry. A corrupt entry counts as old, because it is already applied and no member
+  /// can use it.
   private boolean isOld(long index, long last) {
     try {
       for (long next = index; next <= last; next++) {

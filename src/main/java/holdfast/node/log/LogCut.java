@@ -1,9 +1,9 @@
 package holdfast.node.log;
 
-/// The decision which log entries may be deleted.
+/// Decides which log entries may be deleted.
 ///
-/// @param upTo the last entry that may be deleted; entries that are already deleted if there is
-///   nothing to do
+/// @param upTo the last index that may be deleted; at most the start of the log if there is nothing
+///   to delete
 record LogCut(long upTo, Reason reason) {
   enum Reason {
     /// The log is not longer than `log.keep`, and has no old entries.
@@ -12,23 +12,23 @@ record LogCut(long upTo, Reason reason) {
     TOO_LONG,
     /// The entries are old, and every member has applied them.
     APPLIED_BY_ALL,
-    /// The entries are old, and members that lack them had time to fetch them.
+    /// The entries are old, and the grace period for members that lack them has ended.
     TIME_TO_RETURN_OVER,
     /// The entries are old, but a member lacks them and may still fetch them.
     KEPT_FOR_MEMBER
   }
 
-  /// What the decision depends on. Each index is that of the last entry of its kind.
+  /// The inputs of the decision.
   ///
   /// @param logBytes the size of the log
-  /// @param keepBytes from `log.keep`
-  /// @param deleted the start of the log
-  /// @param applied applied here, for good
-  /// @param unpinned not needed by a member that is getting a snapshot
-  /// @param heldByVoters held by every voter that follows the primary
-  /// @param old older than the maximum age; 0: none
-  /// @param appliedByAll known to be applied by every member
-  /// @param fetchable members that were away had time to fetch it
+  /// @param keepBytes the value of `log.keep`
+  /// @param deleted the last index that is already deleted
+  /// @param applied the last index that is durably applied on this server
+  /// @param unpinned the last index not needed by a member that is receiving a snapshot
+  /// @param heldByVoters the last index held by every voter that follows the primary
+  /// @param old the last index that exceeds the maximum age, or 0 if there is none
+  /// @param appliedByAll the last index that every member is known to have applied
+  /// @param fetchable the last index that absent members have had enough time to fetch
   record Facts(
       long logBytes,
       long keepBytes,
@@ -40,12 +40,12 @@ record LogCut(long upTo, Reason reason) {
       long appliedByAll,
       long fetchable) {}
 
-  /// While a member is getting a snapshot, the log may grow to this multiple of `log.keep`.
+  /// While a member is receiving a snapshot, the log may grow to this multiple of `log.keep`.
   static final int PINNED_FACTOR = 4;
 
-  /// The log may exceed `log.keep` by this much for voters that follow the primary: a few seconds
-  /// of writing at full speed, which is more than a voter in sync lags. The next commit may need
-  /// such a voter, and must not wait for a snapshot.
+  /// How far the log may exceed `log.keep` to retain entries for voters that follow the primary.
+  /// This is a few seconds of writes at full speed, which is more than an in-sync voter lags. The
+  /// next commit may need such a voter, and must not wait for a snapshot.
   static final long FOR_VOTERS_BYTES_MAX = 32L << 20;
 
   static LogCut of(Facts facts) {

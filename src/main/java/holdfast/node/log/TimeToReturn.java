@@ -3,21 +3,21 @@ package holdfast.node.log;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
-/// Finds the log entries that members which were away had time to fetch. Only time counts in which
-/// this server ran and knew a primary; clocks also advance while the whole cluster is off or
-/// suspended. Resets at each start. Owned by the replica thread.
+/// Tracks which log entries absent members have had enough time to fetch. Only time during which
+/// this server was running and knew a primary counts, because clocks also advance while the whole
+/// cluster is off or suspended. A restart resets the count. Owned by the replica thread.
 final class TimeToReturn {
-  /// How long an entry can be fetched before it may be deleted.
+  /// How long an entry must have been available before it may be deleted.
   static final Duration MIN = Duration.ofDays(3);
 
-  /// How often the end of the log is recorded.
+  /// Interval between two samples of the commit index.
   private static final long MARK_NANOS = Duration.ofHours(1).toNanos();
 
-  /// Calls are less than a second apart. After a longer gap only this much counts, because the
-  /// process did not run.
+  /// The most that one gap between calls can count. Calls are normally less than a second apart, so
+  /// a longer gap means that the process was not running.
   private static final long GAP_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
-  /// The last entry when the cluster had run for `ranNanos`.
+  /// A sample: the commit index after the cluster had run for `ranNanos`.
   private record Mark(long index, long ranNanos) {}
 
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
@@ -26,7 +26,7 @@ final class TimeToReturn {
   private boolean hadPrimary;
   private long fetchable;
 
-  /// @param lastIndex the last entry that is committed
+  /// @param lastIndex the commit index
   void onTime(long nowNanos, boolean hasPrimary, long lastIndex) {
     if (hadPrimary && hasPrimary) {
       ranNanos += Math.min(nowNanos - calledNanos, GAP_NANOS_MAX);
@@ -41,7 +41,7 @@ final class TimeToReturn {
     }
   }
 
-  /// The last entry that could be fetched for `MIN`; 0: none.
+  /// Returns the last index that has been available for at least `MIN`, or 0 if there is none.
   long fetchable() {
     return fetchable;
   }

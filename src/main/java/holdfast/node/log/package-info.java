@@ -1,3 +1,3 @@
-/// What happens to committed entries: [Applier] gives them to the chat, and [LogCompaction] deletes
-/// old ones as [LogCut] decides.
+/// Handles committed entries: [Applier] applies them to the chat state machine, and [LogCompaction]
+/// deletes old ones.
 package holdfast.node.log;

@@ -1,13 +1,13 @@
 package holdfast.node.members;
 
-/// The result of a membership change that was requested.
+/// The result of a requested change to the cluster.
 public sealed interface ChangeResult {
   /// The change is committed.
   record Done() implements ChangeResult {}
 
-  /// The change was not made. `sentence` gives the reason, with numbers.
+  /// The change was rejected for the reason in `message`.
   record Refused(String sentence) implements ChangeResult {}
 
-  /// The change may or may not take effect. `sentence` says what it waits for.
+  /// The change may or may not take effect. `message` says what it is waiting for.
   record Unknown(String sentence) implements ChangeResult {}
 }

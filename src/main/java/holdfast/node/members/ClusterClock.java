@@ -13,26 +13,26 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The cluster's time, which the primary writes into log entries. It continues from the last
-/// entry's time by the monotonic clock, and follows the median of the voters' wall clocks. If some
-/// clocks are unknown, the median could be one of several; the nearest to the current time is used,
-/// so that a single wrong clock has no effect. The time never goes back: if it is ahead of the
-/// median, it runs slower (DESIGN, "Determinism and time"). Owned by the replica thread.
+/// The cluster time, which the primary writes into log entries. It advances from the last entry's
+/// time by the monotonic clock, and follows the median of the voters' wall clocks. If some clocks
+/// are unknown, several medians are possible; the one nearest to the cluster time is used, so that
+/// a single wrong clock has no effect. The time never goes backwards: if it is ahead of the median,
+/// it runs slower (DESIGN, "Determinism and time"). Owned by the replica thread.
 public final class ClusterClock {
   /// A voter's clock reading is valid for this long.
   private static final long READING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-  /// If the time is further ahead of the median than this, it runs `SLOW_PACE` times slower.
+  /// If the time is ahead of the median by more than this, it runs `SLOWDOWN_FACTOR` times slower.
   private static final long AHEAD_MAX_MS = 100;
 
   private static final int SLOW_PACE = 10;
 
-  /// The time may jump forward by more than this only while remembered requests are kept from
-  /// expiring. Half of `ChatLimits.requestAgeMs`.
+  /// The time may jump forward by this much or more only while expiry of deduplication entries is
+  /// frozen. The value is half of `ChatLimits.requestAgeMs`.
   private static final long JUMP_MIN_MS = Duration.ofHours(12).toMillis();
 
-  /// A last survivor has one clock only, so it does not follow it further than this. It may have
-  /// been off for days, but not for months.
+  /// The largest jump that a last survivor makes, because it has only its own clock to rely on. It
+  /// may have been switched off for days, but not for months.
   private static final long JUMP_ALONE_MAX_MS = Duration.ofDays(30).toMillis();
 
   private static final long NANOS_A_MS = 1_000_000;
@@ -42,7 +42,7 @@ public final class ClusterClock {
   private final LongSupplier monotonicNanos;
   private final Map<ServerId, Reading> others = new ConcurrentSkipListMap<>();
 
-  /// The time was `timeMs` at `timeNanos`, and has run at 1/`pace` of normal speed since.
+  /// The time was `timeMs` at `timeNanos`, and has advanced at 1/`slowdown` of normal speed since.
   private long timeMs;
 
   private long timeNanos;
@@ -51,7 +51,7 @@ public final class ClusterClock {
   /// The time of the last entry that this server created or saw in its log.
   private long entryMs;
 
-  /// The median of the clocks; `timeMs` while no majority's clocks are known.
+  /// The median of the voters' clocks, or `timeMs` while fewer than a majority of them are known.
   private volatile long medianMs;
 
   /// See `waitsToJump()`.
@@ -64,8 +64,8 @@ public final class ClusterClock {
     }
   }
 
-  /// @param wallClock the wall clock of this server
-  /// @param monotonicNanos as `System.nanoTime`
+  /// @param wallClock this server's wall clock
+  /// @param monotonicNanos a monotonic clock such as `System.nanoTime`
   public ClusterClock(ServerId self, InstantSource wallClock, LongSupplier monotonicNanos) {
     this.self = self;
     this.wallClock = wallClock;
@@ -73,7 +73,7 @@ public final class ClusterClock {
     this.timeNanos = monotonicNanos.getAsLong();
   }
 
-  /// This server's wall clock as sent to others: ms since the epoch, never negative.
+  /// Returns this server's wall clock as it is sent to peers: ms since the epoch, never negative.
   public long wallMs() {
     return Math.max(0, wallClock.millis());
   }
@@ -93,11 +93,11 @@ public final class ClusterClock {
     }
   }
 
-  /// On the primary: adjusts the time to the clocks of `voters`. Called at the start of a term and
-  /// then regularly.
+  /// Adjusts the time to the clocks of `voters`. The primary calls this at the start of its term,
+  /// and periodically afterwards.
   ///
-  /// @param alone the other members have no vote, because this server goes on alone
-  /// @param frozen whether remembered requests are kept from expiring (`DedupFreeze.outside`)
+  /// @param alone whether this server continues alone as the only voter
+  /// @param frozen whether expiry of deduplication entries is frozen (`DedupFreeze.outside`)
   public void follow(List<ServerId> voters, boolean alone, boolean frozen) {
     long now = monotonicNanos.getAsLong();
     long ran = ranMs(now);
@@ -113,13 +113,13 @@ public final class ClusterClock {
     }
   }
 
-  /// Whether a jump is pending that would make recent requests expire. The log must first record
-  /// that requests are kept; until then nothing else is logged.
+  /// Returns true if the time needs to jump so far that recent deduplication entries would expire.
+  /// The log must first record that expiry is frozen, and nothing else is logged until then.
   public boolean waitsToJump() {
     return waitsToJump;
   }
 
-  /// The time that an entry would get now.
+  /// Returns the timestamp that an entry would get now.
   public long now() {
     return timeMs + ranMs(monotonicNanos.getAsLong());
   }
@@ -134,8 +134,9 @@ public final class ClusterClock {
     return (now - timeNanos) / (pace * NANOS_A_MS);
   }
 
-  /// The median of the voters' clocks. If some are unknown, the nearest to the current time of all
-  /// possible medians. The current time while fewer than a majority are known.
+  /// Returns the median of the voters' clocks. If some are unknown, returns the possible median
+  /// that is nearest to the cluster time. If fewer than a majority are known, returns the cluster
+  /// time.
   private long median(List<ServerId> voters, long now) {
     List<Long> clocks = new ArrayList<>();
     for (ServerId voter : voters) {
@@ -166,13 +167,13 @@ public final class ClusterClock {
             .map(reading -> reading.at(now));
   }
 
-  /// How far a voter's clock is ahead of the median, ms; empty if it is unknown. Any thread may
-  /// call this; only meaningful on the primary.
+  /// Returns how far a voter's clock is ahead of the median, or empty if that is unknown. May be
+  /// called from any thread. The result is meaningful only on the primary.
   public Optional<Long> offsetMs(ServerId voter) {
     return clockOf(voter, monotonicNanos.getAsLong()).map(clock -> clock - medianMs);
   }
 
-  /// On the primary: warnings for STATUS about clocks that are off by more than `offMax`.
+  /// Returns warnings about clocks that are off by more than `skewMax`. Called on the primary.
   public List<Condition> warnings(List<ServerId> voters, Duration offMax) {
     List<Condition> warnings = new ArrayList<>();
     for (ServerId voter : voters) {

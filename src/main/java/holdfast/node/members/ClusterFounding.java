@@ -26,19 +26,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Knows which other servers have data, and holds this server back from founding a cluster until
-/// `FoundingDecision` allows it. Owned by the replica thread.
+/// Tracks which other servers have data, and keeps this server from bootstrapping a cluster until
+/// [BootstrapDecision] allows it. Owned by the replica thread.
 ///
-/// A server without data stands for election only if it may found a cluster. It votes for another
-/// such server unless it knows of a cluster. The first primary then writes the founding entry.
+/// A server without data starts an election only if it may bootstrap a cluster. It votes for
+/// another server without data unless it knows of an existing cluster. The first primary then
+/// writes the bootstrap entry.
 public final class ClusterFounding {
-  /// Time for an operator's order; then it is withdrawn.
+  /// How long an operator's bootstrap request stays in effect.
   static final long ORDER_NANOS_MAX = 10_000_000_000L;
 
-  /// A reason to wait is logged once it has lasted this long: servers do not start at once.
+  /// A reason for waiting is logged only after it has lasted this long, because servers never start
+  /// at exactly the same time.
   static final long LOG_AFTER_NANOS = 3_000_000_000L;
 
-  /// The log of a server that was alone and not used has an entry for each start, and few others.
+  /// Maximum log length of an unused single-server cluster, which has one entry per start and few
+  /// others.
   private static final int UNUSED_ENTRIES_MAX = 1_000;
 
   private static final Logger log = LoggerFactory.getLogger(ClusterFounding.class);
@@ -52,13 +55,13 @@ public final class ClusterFounding {
   private final LongSupplier nanoTime;
   private final Map<ServerId, PeerIdentity> linked = new TreeMap<>();
 
-  /// The servers that have had a cluster since this process began. They are not forgotten when they
-  /// become unreachable.
+  /// The servers that have reported a cluster since this process started. They stay in this map
+  /// when they become unreachable.
   private final Map<ServerId, FoundingDecision.Founded> founded = new TreeMap<>();
 
   private Optional<Order> order = Optional.empty();
 
-  /// The present reason to wait, since when, and whether it has been logged.
+  /// The current reason for waiting, when it began, and whether it has been logged.
   private Optional<String> waiting = Optional.empty();
 
   private long waitingSinceNanos;
@@ -66,7 +69,7 @@ public final class ClusterFounding {
 
   private record Order(CompletableFuture<ChangeResult> result, long deadlineNanos) {}
 
-  /// @param putAside older data beside this server's own directory (`DirectoryContent`)
+  /// @param oldData describes older data next to this server's directory (`DirectoryContent`)
   public ClusterFounding(
       ServerId self,
       Store store,
@@ -84,11 +87,12 @@ public final class ClusterFounding {
     this.nanoTime = nanoTime;
   }
 
-  /// Whether the data of server `self` is given up for a cluster of all servers in its file: it was
-  /// alone in its cluster, as one is that a package has just installed, and the log has no command
-  /// of a client or an operator. From the first one on, it keeps its data for good.
+  /// Returns true if server `self` should set its data aside and bootstrap a cluster with all
+  /// configured servers. That is the case if it was always the only member of its cluster, as after
+  /// a fresh package installation, and its log contains no command from a client or an operator. A
+  /// single such command protects the data permanently.
   ///
-  /// @param configured the servers of the file
+  /// @param configured the servers in the config file
   public static boolean isUnused(ServerId self, Store store, Membership configured) {
     StoredLog stored = store.storedLog(configured);
     return configured.members().size() > 1
@@ -104,7 +108,7 @@ public final class ClusterFounding {
       return store.read(1, UNUSED_ENTRIES_MAX, Long.MAX_VALUE).stream()
           .allMatch(entry -> isOfServerAlone(self, entry));
     } catch (DiskFailedException e) {
-      return false; // Damaged entries may be anybody's.
+      return false; // A corrupt entry could be a client's command.
     }
   }
 
@@ -117,16 +121,16 @@ public final class ClusterFounding {
         .orElseGet(() -> Arrays.equals(entry.command(), CommandCodec.noop()));
   }
 
-  // ---- what is known of the others
+  // ---- state of the other servers
 
-  /// Both servers accept each other.
+  /// Called when this server and `peer` have accepted each other.
   public void onLinkUp(ServerId peer, PeerIdentity identity) {
     linked.put(peer, identity);
     if (identity.hasCluster()) {
       founded.put(peer, new FoundingDecision.Founded(identity, Optional.empty()));
     } else if (founded.containsKey(peer)
         && founded.get(peer).identity().content().accounts() == 0) {
-      // It was alone in a cluster that nobody used, and has given that up.
+      // The peer has discarded its unused single-server cluster.
       founded.remove(peer);
     }
   }
@@ -135,21 +139,21 @@ public final class ClusterFounding {
     linked.remove(peer);
   }
 
-  /// A proven server dialled this one, or was dialled. It may yet refuse, or be refused.
+  /// Called when a peer has authenticated. Either side may still reject the other.
   public void onSeen(ServerId peer, PeerIdentity identity) {
     if (identity.hasCluster()) {
       founded.putIfAbsent(peer, new FoundingDecision.Founded(identity, Optional.empty()));
     }
   }
 
-  /// A proven server that belongs to a cluster refuses this one.
+  /// Called when an authenticated peer that belongs to a cluster rejects this server.
   public void onRefused(ServerId peer, PeerIdentity identity, PeerLinks.Rejection refusal) {
     founded.put(peer, new FoundingDecision.Founded(identity, Optional.of(refusal)));
   }
 
   // ---- what this server may do
 
-  /// Whether this server has neither a cluster nor an entry of one that is being founded.
+  /// Returns true if this server has neither a cluster id nor any log entry.
   private boolean isEmpty() {
     return store.clusterId().isEmpty() && replica.last().equals(LogPosition.NONE);
   }
@@ -163,49 +167,51 @@ public final class ClusterFounding {
     return FoundingDecision.of(self, putAside, others, linked, founded, order.isPresent());
   }
 
-  /// Whether this server may stand for election.
+  /// Returns true if this server may start an election.
   public boolean mayStand() {
     return !isEmpty() || decision() instanceof FoundingDecision.Found;
   }
 
-  /// Whether to ignore a candidate without data, because there is a cluster already.
+  /// Returns true if the vote request must be ignored, because the candidate has no data and a
+  /// cluster already exists.
   public boolean ignores(PeerMessage.RequestVote vote) {
     return vote.last().equals(LogPosition.NONE) && !founded.isEmpty() && isEmpty();
   }
 
-  /// The first entry of the cluster, once this server is elected.
+  /// Returns the cluster's first entry. Called once this server is elected.
   public byte[] entry(long time) {
     return entry.command(replica.membership(), time);
   }
 
-  /// Whether this server has no data yet, and a cluster accepts it as a member.
+  /// Returns true if this server has no data yet, and an existing cluster accepts it as a member.
   public boolean isJoining() {
     return isEmpty() && linked.values().stream().anyMatch(PeerIdentity::hasCluster);
   }
 
   // ---- for the operator
 
-  /// Founds a cluster although not all servers answer. `result` is completed on the replica thread.
+  /// Bootstraps a cluster even if some servers are unreachable. `result` is completed on the
+  /// replica thread.
   public void order(CompletableFuture<ChangeResult> result) {
     Optional<String> refusal = refusal();
     if (refusal.isPresent()) {
       result.complete(new ChangeResult.Refused(refusal.get()));
       return;
     }
-    log.warn("an operator ordered server {} to found a cluster", self);
+    log.warn("an operator asked server {} to bootstrap a cluster", self);
     order = Optional.of(new Order(result, nanoTime.getAsLong() + ORDER_NANOS_MAX));
   }
 
   private Optional<String> refusal() {
     if (!isEmpty()) {
-      return Optional.of("server %s has a cluster already".formatted(self));
+      return Optional.of("server %s already belongs to a cluster".formatted(self));
     }
     if (order.isPresent()) {
-      return Optional.of("another operator's order is still being carried out");
+      return Optional.of("another bootstrap request is still in progress");
     }
     if (decision() instanceof FoundingDecision.ClusterExists exists) {
       return Optional.of(
-          text(exists) + ". If that cluster is gone for good, restart this server first");
+          text(exists) + ". If that cluster no longer exists, restart this server first");
     }
     Membership configured = replica.membership();
     long voters =
@@ -214,12 +220,12 @@ public final class ClusterFounding {
             .count();
     return voters < configured.quorum()
         ? Optional.of(
-            "server %s reaches %d of %d servers, and founding a cluster needs %d: start more of them"
+            "server %s reaches %d of %d servers, but bootstrapping a cluster needs %d: start more of them"
                 .formatted(self, voters, configured.voters().size(), configured.quorum()))
         : Optional.empty();
   }
 
-  /// Completes or withdraws an order, and logs why this server waits.
+  /// Completes or expires an operator's request, and logs why this server is waiting.
   public void onTime(long now) {
     order
         .flatMap(given -> resultOf(given, now))
@@ -249,7 +255,7 @@ public final class ClusterFounding {
     return now - given.deadlineNanos() >= 0
         ? Optional.of(
             new ChangeResult.Refused(
-                "no majority has voted for it: another server may know of a cluster; see its `status` and log"))
+                "bootstrap failed: no majority voted for this server. Another server may know of an existing cluster; check its `status` and log"))
         : Optional.empty();
   }
 
@@ -257,7 +263,7 @@ public final class ClusterFounding {
     return exists.condition(self, replica.membership(), conditions).orElseThrow().text();
   }
 
-  /// Why this server has no cluster. Empty if it has one, or may found one.
+  /// Returns why this server has no cluster, or empty if it has one or may bootstrap one.
   public Optional<Condition> whyWaiting() {
     return isEmpty()
         ? decision().condition(self, replica.membership(), conditions)

@@ -14,17 +14,17 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// The versions of commands that the members can read. A server stops applying the log at a command
-/// that it cannot read, so the log may have a new type of command only after every member has shown
-/// that it knows it. The log then says so (`Command.Members`), and older servers are refused. Owned
-/// by the replica thread.
+/// Tracks which command versions the members can read. A server stops applying the log at a command
+/// that it cannot read, so a new type of command may be logged only after every member has reported
+/// support for it. A `Command.Members` entry then raises the log's version, and older servers are
+/// rejected from then on. Owned by the replica thread.
 public final class CommandVersions {
   private final ServerId self;
   private final int ownVersion;
   private final IntSupplier inUse;
   private final Supplier<Membership> membership;
 
-  /// The newest version that each server could read when it was last linked.
+  /// The newest version that each server reported in its last handshake.
   private final Map<ServerId, Integer> shown = new HashMap<>();
 
   /// @param ownVersion the newest version that this server can read
@@ -46,8 +46,9 @@ public final class CommandVersions {
     return inUse.getAsInt();
   }
 
-  /// The newest version that every one of `members` can read, but at least the one in use. A member
-  /// without a key has never been here and does not count: it is refused if it is too old.
+  /// Returns the newest version that all of `members` can read, but at least the version in use. A
+  /// member without a key has never connected and is ignored: if it is too old, it is rejected when
+  /// it connects.
   public int common(Membership members) {
     int common = ownVersion;
     for (Member member : members.members()) {
@@ -62,9 +63,9 @@ public final class CommandVersions {
     return server.equals(self) ? ownVersion : shown.getOrDefault(server, 1);
   }
 
-  /// Why `command` may not be logged, as of the log that is applied here; empty if it may. This
-  /// server may lag behind the entry that allows the command, so the result is final only after a
-  /// read index.
+  /// Returns why `command` may not be logged according to the locally applied log, or empty if it
+  /// may. This server may lag behind the entry that allows the command, so a rejection is final
+  /// only after a read index.
   public Optional<RequestRejectedException> refusal(byte[] command) {
     int version = CommandCodec.versionOf(command);
     if (version <= inUse()) {
@@ -86,6 +87,6 @@ public final class CommandVersions {
     }
     return Optional.of(
         new RequestRejectedException(
-            ErrorCode.UNKNOWN_TYPE, "not possible yet: " + String.join("; ", reasons)));
+            ErrorCode.UNKNOWN_TYPE, "not available yet: " + String.join("; ", reasons)));
   }
 }

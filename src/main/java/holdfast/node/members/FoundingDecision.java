@@ -10,27 +10,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Whether a server without data may found a cluster with the other servers of its configuration
-/// file. A majority that has no data is not enough: the others may have a cluster.
+/// Decides whether a server without data may bootstrap a cluster with the other servers in its
+/// config file. A majority without data is not enough, because the remaining servers may already
+/// have a cluster.
 sealed interface FoundingDecision {
-  /// All servers answer that they have no data, or an operator ordered it.
+  /// Bootstrap now: all servers report that they have no data, or an operator requested it.
   record Found() implements FoundingDecision {}
 
-  /// `peer` belongs to a cluster, or did when last heard. No order overrides that.
+  /// `peer` belongs to a cluster, or did when it was last seen. An operator cannot override this.
   record ClusterExists(ServerId peer, Founded founded) implements FoundingDecision {}
 
-  /// `server` has no data, but older data is beside its directory.
+  /// `server` has no data, but there is older data next to its directory.
   record PutAside(ServerId server, String what) implements FoundingDecision {}
 
-  /// These servers are not linked, so they may have a cluster.
+  /// These servers are not connected, so they may have a cluster.
   record Missing(List<ServerId> servers) implements FoundingDecision {}
 
   /// A server that belongs to a cluster.
   ///
-  /// @param refusal why it refuses this server; empty: it accepts it as a member
+  /// @param rejection why it rejects this server, or empty if it accepts this server as a member
   record Founded(PeerIdentity identity, Optional<PeerLinks.Rejection> refusal) {}
 
-  /// Why server `self` waits; empty if it does not.
+  /// Returns why server `self` has to wait, or empty if it may bootstrap.
   default Optional<Condition> condition(
       ServerId self, Membership configured, PeerConditions peers) {
     return switch (this) {
@@ -45,13 +46,13 @@ sealed interface FoundingDecision {
     };
   }
 
-  /// Decides.
+  /// Makes the decision.
   ///
-  /// @param putAside older data beside this server's own directory
-  /// @param others the other servers of the configuration file
-  /// @param linked the servers linked now, and what they said
-  /// @param founded the servers that have had a cluster since this process began
-  /// @param ordered whether an operator ordered to found a cluster
+  /// @param oldData describes older data next to this server's directory
+  /// @param others the other servers in the config file
+  /// @param linked the identities of the connected servers
+  /// @param clusterPeers the servers that have reported a cluster since this process started
+  /// @param forced whether an operator requested the bootstrap
   static FoundingDecision of(
       ServerId self,
       Optional<String> putAside,
@@ -60,7 +61,7 @@ sealed interface FoundingDecision {
       Map<ServerId, Founded> founded,
       boolean ordered) {
     if (!founded.isEmpty()) {
-      // One that accepts this server sends it the data.
+      // Prefer a peer that accepts this server, because its cluster will send the data.
       Map.Entry<ServerId, Founded> first =
           founded.entrySet().stream()
               .filter(entry -> entry.getValue().refusal().isEmpty())

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/// Creates the first entry of a cluster: the configured members with the keys they have shown.
+/// Creates the first entry of a cluster, which lists the configured members and their keys.
 public final class FoundingEntry {
   private static final int TOKEN_KEY_BYTES = 32;
 
@@ -20,8 +20,8 @@ public final class FoundingEntry {
   private final Map<ServerId, String> keysShown;
   private final ToIntFunction<Membership> commonVersion;
 
-  /// @param keysShown the member keys of the other servers, as shown on links
-  /// @param commonVersion the newest version of commands that all members can read
+  /// @param peerKeys the member keys that the other servers presented in their handshakes
+  /// @param commonVersion returns the newest command version that all members can read
   public FoundingEntry(
       ServerId self,
       Store store,
@@ -35,8 +35,8 @@ public final class FoundingEntry {
     this.commonVersion = commonVersion;
   }
 
-  /// The command. A cluster founded from an existing state has an id and a token key already; any
-  /// other gets new ones.
+  /// Returns the bootstrap command. It contains a new cluster id and token key, unless the cluster
+  /// is bootstrapped from existing state that already has them.
   public byte[] command(Membership configured, long time) {
     Membership founders =
         new Membership(

@@ -31,21 +31,22 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Manages the cluster's membership on the replica thread. Submits changes requested at this server
-/// to the current primary until they are done. On the primary, proposes the changes, records the
-/// keys that members show for the first time, and gives caught-up learners a vote. Keeps links to
-/// the members of the current memberships, and detects that this server was removed.
+/// Manages the cluster's membership. Submits the changes requested at this server to the current
+/// primary, and retries until they complete. On the primary, proposes changes, records the key of
+/// each new member, and promotes learners that have caught up. Also maintains links to the current
+/// members, and detects that this server was removed. Owned by the replica thread.
 public final class MembershipManager {
-  /// Pending changes at this server; further ones are refused.
+  /// Maximum number of pending changes at this server. Further changes are rejected.
   static final int PENDING_MAX = 64;
 
-  /// Time for a change; then its outcome is reported as unknown.
+  /// How long a change may take before its outcome is reported as unknown.
   static final long CHANGE_NANOS_MAX = 10_000_000_000L;
 
   /// Interval between two requests to the primary.
   static final long REPEAT_NANOS = 100_000_000L;
 
-  /// Time after its last connection for which a server of another cluster is mentioned in warnings.
+  /// How long the warning about a server of another cluster lasts after that server's last
+  /// connection.
   static final long STRANGER_NANOS_MAX = 10_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(MembershipManager.class);
@@ -60,7 +61,7 @@ public final class MembershipManager {
   private final Map<Long, PendingChange> pendingChanges = new LinkedHashMap<>();
   private final Map<ServerId, String> keysShown = new TreeMap<>();
 
-  /// Where this server has reached others that name this address as theirs.
+  /// The advertised addresses at which this server has successfully reached other servers.
   private final Map<ServerId, PeerIdentity.Address> reached = new TreeMap<>();
 
   private final CommandVersions versions;
@@ -68,10 +69,10 @@ public final class MembershipManager {
 
   private final Refusals refusals = new Refusals();
 
-  /// Servers of other clusters.
+  /// The servers that belong to other clusters.
   private final Map<ServerId, Stranger> strangers = new TreeMap<>();
 
-  /// The committed membership as last logged; empty before the first.
+  /// The committed membership when `logCommitted` last ran, or empty before its first run.
   private Optional<Membership> logged = Optional.empty();
 
   private Optional<List<Member>> dialled = Optional.empty();
@@ -95,9 +96,9 @@ public final class MembershipManager {
     }
   }
 
-  /// @param versions the versions of commands that the members can read
-  /// @param onRefused called with the reason when this server must stop because the cluster refuses
-  ///   it
+  /// @param versions the command versions that the members can read
+  /// @param onRejected called with the reason when this server must stop because the cluster
+  ///   rejects it
   public MembershipManager(
       Replica replica,
       Peers peers,
@@ -116,7 +117,7 @@ public final class MembershipManager {
     this.onRefused = onRefused;
   }
 
-  /// The member keys of the data directories, as shown on links.
+  /// Returns the member keys that other servers presented in their handshakes.
   public Map<ServerId, String> keysShown() {
     return keysShown;
   }
@@ -137,8 +138,8 @@ public final class MembershipManager {
     reached.remove(peer);
   }
 
-  /// Requests that the member list gets the addresses at which servers were reached: the primary
-  /// those of the others, and they that of the primary.
+  /// Requests a membership change for each server that was reached at a new address. The primary
+  /// does this for the backups, and the backups do it for the primary.
   private void followAddresses() {
     for (Member member : replica.membership().members()) {
       ServerId id = member.id();
@@ -177,9 +178,9 @@ public final class MembershipManager {
     return !pendingChanges.isEmpty();
   }
 
-  /// Processes pending changes. Returns events for the core.
+  /// Processes pending changes, and returns events for the core.
   ///
-  /// @param joining this server has no cluster yet, and one accepts it
+  /// @param joining whether this server has no data yet and an existing cluster accepts it
   public List<Event> onTime(long now, boolean joining) {
     List<Event> events = new ArrayList<>();
     logCommitted();
@@ -191,7 +192,7 @@ public final class MembershipManager {
       if (now - one.deadlineNanos >= 0) {
         one.result.complete(
             new ChangeResult.Unknown(
-                "timed out; the change may still take effect: check `status` before repeating it ("
+                "timed out; the change may still take effect: check `status` before retrying ("
                     + one.why
                     + ")"));
       } else if (now - one.askNanos >= 0) {
@@ -234,7 +235,7 @@ public final class MembershipManager {
 
   // ---- on the primary
 
-  /// Another server requests a change. A server that is not primary does not answer.
+  /// Handles a change requested by another server. Only the primary responds.
   public Optional<Event> onChange(ServerId from, PeerFrame.Change asked) {
     Optional<ChangeStep> step = replica.nextStep(asked.change());
     step.ifPresent(next -> peers.send(from, reply(asked.changeId(), next)));
@@ -277,25 +278,26 @@ public final class MembershipManager {
   }
 
   private Event proposalOf(Membership next) {
-    // A member that leaves must still read this entry, and its vote may be needed to commit it.
+    // A member that is being removed must be able to read this entry, because its vote may be
+    // needed to commit it.
     int version = Math.min(versions.common(next), versions.common(replica.membership()));
     if (!next.equals(replica.membership())) {
       log.debug("proposing a membership change: {}", describe(next));
     } else if (version > versions.inUse()) {
-      log.info("all servers are upgraded: commands of version {} may be logged", version);
+      log.info("all servers are upgraded: commands of version {} are now enabled", version);
     } else {
       boolean isLimit = !mustFreeze(next) && next.voters().size() < next.members().size();
       log.info(
-          "remembered requests {}{}",
-          mustFreeze(next) ? "do not expire for now" : "expire again",
-          isLimit ? ": a member without a vote has been away for too long to wait for it" : "");
+          "expiry of request ids is {}{}",
+          mustFreeze(next) ? "suspended" : "resumed",
+          isLimit ? ": a non-voting member has been absent for too long" : "");
     }
     return new Event.ChangeProposed(
         CommandCodec.members(clock.stamp(), next, mustFreeze(next), version));
   }
 
-  /// Whether remembered requests must be kept: for a member, or because the cluster time is about
-  /// to jump forward.
+  /// Returns true if expiry of deduplication entries must be frozen, either for an absent member or
+  /// because the cluster time is about to jump forward.
   private boolean mustFreeze(Membership next) {
     return clock.waitsToJump() || freeze.isNeeded(replica.membership(), next);
   }
@@ -303,7 +305,7 @@ public final class MembershipManager {
   /// Logs what has changed in the committed membership.
   private void logCommitted() {
     Membership now = replica.appliedMembership();
-    // The list of the configuration file is not a committed one.
+    // The initial membership comes from the config file, and was never committed.
     if (logged.filter(Membership::isBootstrapped).isPresent() && !logged.get().equals(now)) {
       List<String> changes = now.changesSince(logged.get());
       if (!changes.isEmpty()) {
@@ -322,9 +324,9 @@ public final class MembershipManager {
     return text.toString();
   }
 
-  /// The next change that this primary makes by itself. Missing keys come first, because a voter
-  /// without a key does not count. The last case repeats the current membership to change only
-  /// whether requests are kept, or the version of commands.
+  /// Returns the next change that this primary makes on its own. Missing keys come first, because a
+  /// voter without a key does not count. The last case logs the current membership again, only to
+  /// change the deduplication freeze or the command version.
   private Optional<Event> ownChange() {
     if (replica.role() != Role.PRIMARY) {
       return Optional.empty();
@@ -341,7 +343,7 @@ public final class MembershipManager {
         .map(this::proposalOf);
   }
 
-  /// The membership with newly shown keys added; empty if there are none.
+  /// Returns `membership` with newly presented keys added, or empty if there are none.
   private Optional<Membership> withMissingKeys(Membership membership) {
     Membership added = membership;
     for (Member member : membership.members()) {
@@ -355,7 +357,7 @@ public final class MembershipManager {
 
   // ---- links
 
-  /// Keeps links to the members.
+  /// Maintains links to all members.
   ///
   /// @param reported the members as last reported by the primary
   public void dial(List<Member> reported) {
@@ -366,9 +368,9 @@ public final class MembershipManager {
     }
   }
 
-  /// The servers to dial: all members of the memberships in force. A backup with an outdated
-  /// membership also dials the members reported by the primary, so that it can answer a newer
-  /// primary (thesis §4.1).
+  /// Returns the servers to dial: all members of the memberships in effect. A backup with an
+  /// outdated membership also dials the members reported by the primary, so that it can respond to
+  /// a newer primary (thesis §4.1).
   private List<Member> dialTargets(List<Member> reported) {
     List<Member> members = new ArrayList<>(replica.jointMembership().members());
     if (replica.role() != Role.PRIMARY) {
@@ -379,8 +381,8 @@ public final class MembershipManager {
     return members;
   }
 
-  /// Closes the links of removed members, so that they reconnect and are told. Called after the
-  /// removal is published.
+  /// Closes the links of removed members, so that they reconnect and learn of their removal. Must
+  /// be called after the removal is published.
   public void dropRemovedMembers() {
     for (ServerId gone : replica.appliedMembership().retired()) {
       if (dropped.add(gone)) {
@@ -390,32 +392,32 @@ public final class MembershipManager {
     }
   }
 
-  // ---- refusals
+  // ---- rejections
 
-  /// `peer` belongs to another cluster.
+  /// Records a warning about a server that belongs to another cluster.
   public void onStranger(Condition condition) {
     strangers.put(condition.server(), new Stranger(nanoTime.getAsLong(), condition));
   }
 
-  /// Warnings for STATUS.
+  /// Returns the warnings about servers of other clusters.
   public List<Condition> warnings(long now) {
     strangers.values().removeIf(one -> now - one.seenNanos() >= STRANGER_NANOS_MAX);
     return strangers.values().stream().map(Stranger::condition).toList();
   }
 
-  /// `peer` refuses this server permanently: it was removed, or its data directory is not the one
-  /// it joined with.
+  /// Records that `peer` rejects this server permanently, because this server was removed or its
+  /// data directory is not the one it joined with.
   public void onRefusedBy(ServerId peer, Rejection refusal) {
     refusals.add(peer, refusal, nanoTime.getAsLong());
   }
 
-  /// Whether another server refuses this one permanently.
+  /// Returns true if another server rejects this one permanently.
   public boolean isRefused() {
     return !refusals.isEmpty();
   }
 
-  /// A server without a cluster remembers every refusal: it may have lost its disk, and must not
-  /// found another cluster.
+  /// Stops this server if the cluster rejects it. Rejections never expire on a server without a
+  /// cluster, because it may have lost its disk and must not bootstrap a second cluster.
   private void leaveIfRefused(long now, boolean joining) {
     if (replica.membership().isBootstrapped()) {
       refusals.removeLapsed(now);
@@ -436,7 +438,7 @@ public final class MembershipManager {
                     why.code(),
                     why.sentence()
                         + (replica.isSolo()
-                            ? ". What this server accepted while it was alone is in its data directory only: keep that"
+                            ? ". Keep this server's data directory: it has the only copy of the writes accepted while the server was alone"
                             : ""))));
   }
 

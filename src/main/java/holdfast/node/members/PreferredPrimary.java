@@ -15,13 +15,13 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Transfers the primary role to a server that `primary.preference` ranks above this one, once it
-/// has kept up for a while. Owned by the replica thread.
+/// Transfers the primary role to a server that `primary.preference` ranks above this one, once that
+/// server has been in sync for a while. Owned by the replica thread.
 final class PreferredPrimary {
-  /// Time for which a server must have kept up.
+  /// How long a server must have been in sync.
   static final long KEPT_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// Pause between two attempts. Each attempt briefly stops writes.
+  /// Minimum interval between attempts, because each attempt briefly stops writes.
   static final long ATTEMPT_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final Logger log = LoggerFactory.getLogger(PreferredPrimary.class);
@@ -29,7 +29,7 @@ final class PreferredPrimary {
   private final ServerId self;
   private final PrimaryPreference preference;
 
-  /// The preferred servers that keep up, and since when.
+  /// The time since which each preferred server has been in sync.
   private final Map<ServerId, Long> keepingUpSince = new HashMap<>();
 
   private Optional<Long> attemptNanos = Optional.empty();
@@ -39,10 +39,9 @@ final class PreferredPrimary {
     this.preference = preference;
   }
 
-  /// Checks the preferred servers. Returns a request to transfer the role when one has kept up for
-  /// long enough.
+  /// Returns a request to transfer the role if a preferred server has been in sync for long enough.
   ///
-  /// @param isFit whether a server's disk is fast enough for a primary
+  /// @param isEligible whether a server's disk and database are good enough for a primary
   Optional<Event> check(Replica replica, Predicate<ServerId> isFit, long nowNanos) {
     if (preference.equals(PrimaryPreference.NONE)) {
       return Optional.empty();

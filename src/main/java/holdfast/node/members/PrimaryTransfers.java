@@ -11,9 +11,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/// Transfers the primary role if another server is better suited for it: this one cannot apply its
-/// log, its disk is full or slow, or `primary.preference` ranks the other higher. Owned by the
-/// replica thread.
+/// Transfers the primary role if this server cannot apply its log, if its disk is full or slow, or
+/// if `primary.preference` ranks another server higher. Owned by the replica thread.
 public final class PrimaryTransfers {
   private final Replica replica;
   private final ToLongFunction<ServerId> syncMs;
@@ -21,8 +20,8 @@ public final class PrimaryTransfers {
   private final SlowDiskMonitor slowDisk;
   private final PreferredPrimary preferred;
 
-  /// @param syncMs the duration of a sync at each server
-  /// @param suspects the servers whose rows may be wrong
+  /// @param syncMs returns a server's fsync latency
+  /// @param suspects supplies the servers whose rows may be corrupt
   public PrimaryTransfers(
       Replica replica,
       PrimaryPreference preference,
@@ -35,14 +34,14 @@ public final class PrimaryTransfers {
     this.preferred = new PreferredPrimary(replica.self(), preference);
   }
 
-  /// Returns the requests for a transfer that are due.
+  /// Returns the transfer requests that are due.
   public List<Event> onTime(boolean diskFull, boolean applyStopped, long nowNanos) {
     if (applyStopped) {
-      // The core accepts only a successor that has applied the entry.
+      // The core accepts only a successor that has applied the unreadable entry.
       return toAnySuccessor().stream().toList();
     }
     List<Event> requests = new ArrayList<>();
-    // Repeated, because the successor may fail, too.
+    // Request it every time, because an earlier transfer may have failed.
     if (diskFull) {
       toAnySuccessor().ifPresent(requests::add);
     }
@@ -51,7 +50,7 @@ public final class PrimaryTransfers {
     return requests;
   }
 
-  /// Returns a request to transfer the role to any successor, unless a transfer is under way.
+  /// Returns a request to transfer the role to any successor, unless a transfer is in progress.
   public Optional<Event> toAnySuccessor() {
     return replica.role() == Role.PRIMARY && !replica.handingOver()
         ? Optional.of(new Event.TakeOverRequested(Optional.empty()))

@@ -9,25 +9,25 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Which servers refuse this one for good, and whether it must stop for that. One of them may be
-/// wrong: its membership may be outdated, or of a timeline that is lost. Owned by the replica
-/// thread.
+/// Tracks which peers reject this server permanently, and decides whether it must stop. A single
+/// peer may be wrong, because its membership may be outdated or belong to a lost timeline. Owned by
+/// the replica thread.
 final class Refusals {
-  /// A server that the cluster refuses stops after this time at the latest, unless it has a
-  /// primary, or is new and another cluster accepts it.
+  /// A rejected server stops after this time at the latest, unless it has a primary, or is new and
+  /// another cluster accepts it.
   static final long LEAVE_NANOS_MAX = 10_000_000_000L;
 
-  /// A refusal that is not repeated for this long is over. Refused links are tried again every
+  /// A rejection expires if it is not repeated for this long. Rejected links are retried every
   /// second.
   static final long LAPSE_NANOS = 5_000_000_000L;
 
   private final Map<ServerId, Heard> refusedBy = new TreeMap<>();
   private final Set<ServerId> linked = new TreeSet<>();
 
-  /// When the first of them came.
+  /// When the first of the current rejections arrived.
   private long sinceNanos;
 
-  /// @param nanos when it was last heard
+  /// @param nanos when the rejection was last received
   private record Heard(Rejection refusal, long nanos) {}
 
   void add(ServerId peer, Rejection refusal, long now) {
@@ -54,7 +54,7 @@ final class Refusals {
     refusedBy.values().removeIf(one -> now - one.nanos() >= LAPSE_NANOS);
   }
 
-  /// Forgets all and returns them.
+  /// Removes and returns all rejections.
   Map<ServerId, Rejection> clear() {
     Map<ServerId, Rejection> all = new TreeMap<>();
     refusedBy.forEach((peer, heard) -> all.put(peer, heard.refusal()));
@@ -62,32 +62,35 @@ final class Refusals {
     return all;
   }
 
-  /// Returns why this server must stop, but not at the first refusal. If it was removed, a new
-  /// primary may need its disk to commit the removal, until most of the others know of it. If it is
-  /// new, the refusing server may belong to a cluster that has been replaced. A copy of a server's
-  /// data looks like a server that has just restarted.
+  /// Returns why this server must stop, or empty if it may keep running. The first rejection is not
+  /// enough, for three reasons. A new primary may need a removed server's disk to commit the
+  /// removal, until most other members know of it. A new server may be rejected by a cluster that
+  /// has since been replaced. And a server that has just restarted looks like a copy of itself.
   ///
-  /// A last survivor must not take writes that nobody else will have (survivor rule 13). Dead
-  /// members neither refuse nor accept it, so the word of those that answer is enough.
+  /// A last survivor must not accept writes that no other server will ever have (survivor rule 13).
+  /// Members that are down neither reject nor accept it, so the reachable members decide.
   ///
-  /// @param others the members whose word counts
-  /// @param leads whether this server has a primary; itself, if it leads alone
+  /// @param others the members whose rejections count
+  /// @param hasPrimary whether this server knows a primary, which may be itself
   Optional<Rejection> reasonToStop(
       Collection<ServerId> others, boolean leads, boolean solo, long now) {
-    long refusing = others.stream().filter(peer -> says(peer, Rejection.COPY, false)).count();
+    long refusing =
+        others.stream()
+            .filter(peer -> codeFrom(peer).filter(code -> !code.equals(Rejection.COPY)).isPresent())
+            .count();
     boolean isLong = now - sinceNanos >= LEAVE_NANOS_MAX;
     boolean isRemoved =
         solo
             && others.stream().noneMatch(linked::contains)
-            && others.stream().anyMatch(peer -> says(peer, Rejection.REMOVED, true));
+            && others.stream()
+                .anyMatch(peer -> codeFrom(peer).equals(Optional.of(Rejection.REMOVED)));
     return 2 * refusing > others.size() || (isLong && (!leads || isRemoved))
         ? refusedBy.values().stream().map(Heard::refusal).findFirst()
         : Optional.empty();
   }
 
-  /// Whether `peer` refuses this server with `code`, or with another one.
-  private boolean says(ServerId peer, String code, boolean isCode) {
-    return refusedBy.containsKey(peer)
-        && refusedBy.get(peer).refusal().code().equals(code) == isCode;
+  /// Returns the code with which `peer` rejects this server, if it does.
+  private Optional<String> codeFrom(ServerId peer) {
+    return Optional.ofNullable(refusedBy.get(peer)).map(heard -> heard.refusal().code());
   }
 }

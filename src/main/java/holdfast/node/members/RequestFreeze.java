@@ -3,18 +3,18 @@ package holdfast.node.members;
 import holdfast.replication.log.Membership;
 import java.util.function.BooleanSupplier;
 
-/// Decides whether remembered requests must be kept for a member that may submit them again
+/// Decides whether deduplication entries must be retained for a member that may resubmit its writes
 /// (survivor rule 8). Owned by the replica thread.
 public final class RequestFreeze {
   private final BooleanSupplier frozen;
   private final BooleanSupplier rescues;
   private final BooleanSupplier mayFreeze;
 
-  /// @param frozen whether remembered requests are kept because a member has no vote
+  /// @param frozen whether expiry is currently frozen because a member has no vote
   ///   (`DedupFreeze.outside`)
-  /// @param rescues whether a member may have writes of a lost timeline left to log again
-  /// @param mayFreeze whether log and requests may be kept for members without a vote:
-  ///   `survivor.takeover` is on, and what is kept has not reached its limit
+  /// @param rescues whether a member may still have to replay writes of a lost timeline
+  /// @param mayFreeze whether `survivor.takeover` is on, and the retained log and deduplication
+  ///   entries are below their limits
   public RequestFreeze(BooleanSupplier frozen, BooleanSupplier rescues, BooleanSupplier mayFreeze) {
     this.frozen = frozen;
     this.rescues = rescues;
@@ -25,9 +25,9 @@ public final class RequestFreeze {
     return frozen.getAsBoolean();
   }
 
-  /// Whether requests must be kept once `next` follows `current`: a member has no vote, or one that
-  /// has got its vote back has not submitted all yet. Ends at the limit, and begins again only with
-  /// the next change.
+  /// Returns true if expiry must be frozen once `next` replaces `current`. That is the case while a
+  /// member has no vote, or has regained its vote but not yet replayed all its writes. A freeze
+  /// that ends at the limit resumes only with the next membership change.
   boolean isNeeded(Membership current, Membership next) {
     boolean oneIsOutside = next.voters().size() < next.members().size();
     boolean isWanted =

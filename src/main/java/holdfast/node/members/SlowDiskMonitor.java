@@ -18,7 +18,7 @@ final class SlowDiskMonitor {
   /// How many times faster the successor's disk must be.
   static final long FASTER_FACTOR_MIN = 4;
 
-  /// Pause between two attempts.
+  /// Minimum interval between attempts.
   static final long ATTEMPT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final Logger log = LoggerFactory.getLogger(SlowDiskMonitor.class);
@@ -30,15 +30,15 @@ final class SlowDiskMonitor {
     this.self = self;
   }
 
-  /// Whether a disk that takes `ms` for a sync is slow beside one that takes `otherMs`.
+  /// Returns true if an fsync latency of `ms` is slow compared with `otherMs`.
   static boolean isSlow(long ms, long otherMs) {
     return ms >= HealthMonitor.SLOW_SYNC_MS && ms >= FASTER_FACTOR_MIN * otherMs;
   }
 
-  /// Compares the disks. Returns a request to transfer the role to the voter with the fastest one,
-  /// if necessary.
+  /// Returns a request to transfer the role to the voter with the fastest disk, if this server's
+  /// disk is much slower.
   ///
-  /// @param syncMs duration of a sync at each server
+  /// @param syncMs returns a server's fsync latency
   Optional<Event> check(Replica replica, ToLongFunction<ServerId> syncMs, long nowNanos) {
     boolean recently =
         attemptNanos.isPresent() && nowNanos - attemptNanos.get() < ATTEMPT_EVERY_NANOS;
@@ -59,7 +59,7 @@ final class SlowDiskMonitor {
     }
     attemptNanos = Optional.of(nowNanos);
     log.warn(
-        "slow disk: a sync takes {} ms here and {} ms on server {}; transferring the primary role to it",
+        "slow disk: fsync takes {} ms here and {} ms on server {}; transferring the primary role to it",
         own,
         syncMs.applyAsLong(fastest.get()),
         fastest.get());

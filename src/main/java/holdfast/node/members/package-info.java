@@ -1,4 +1,4 @@
-/// The members of the cluster: its founding ([FoundingDecision]), changes ([MembershipManager]),
-/// which member should be primary, the time they agree on ([ClusterClock]), and the versions of
-/// commands that all of them can read ([CommandVersions]).
+/// Cluster membership: bootstrapping ([BootstrapDecision]), changes ([MembershipManager]), the
+/// choice of primary ([PrimaryTransfers]), the cluster time ([ClusterClock]), and the command
+/// versions that all members can read ([CommandVersions]).
 package holdfast.node.members;

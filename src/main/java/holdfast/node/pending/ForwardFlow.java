@@ -3,25 +3,25 @@ package holdfast.node.pending;
 import holdfast.replication.SendWindow;
 import java.util.concurrent.TimeUnit;
 
-/// Paces the writes that are forwarded to another primary: how many bytes of them may be under way,
-/// and after which time without an answer one is sent again. Both follow what is measured. Owned by
-/// the replica thread.
+/// Flow control for writes that are forwarded to a remote primary. Limits the bytes in flight, and
+/// computes the resend timeout. Both adapt to measurements. Owned by the replica thread.
 final class ForwardFlow {
-  /// Bytes under way on the fastest line.
+  /// Maximum bytes in flight.
   private static final long BYTES_MAX = 8L << 20;
 
-  /// How long answers to heartbeats may wait behind forwarded writes. More than the queue of the
-  /// way back, which the answers to these writes pass, too: else that one would count as theirs.
+  /// How long heartbeat acks may queue behind forwarded writes. This must exceed the queueing delay
+  /// allowed in the opposite direction. Responses pass through that queue, so its delay would
+  /// otherwise be attributed to the forwarded writes.
   private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /// The shortest time after which a write is sent again. The link keeps the order and loses
-  /// nothing while it lasts, so there is no hurry.
+  /// Minimum resend timeout. An open link preserves order and loses nothing, so there is no need to
+  /// resend quickly.
   static final long RESEND_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// The longest one.
+  /// Maximum resend timeout.
   private static final long RESEND_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
-  // As TCP does for its retransmissions (RFC 6298).
+  // The smoothing factors of TCP's retransmission timer (RFC 6298).
   private static final int MEAN_SHARE = 8;
   private static final int DEVIATION_SHARE = 4;
   private static final int DEVIATIONS = 4;
@@ -32,36 +32,37 @@ final class ForwardFlow {
   private long deviation;
   private long resendNanos = RESEND_NANOS_MIN;
 
-  /// When something was sent or answered last.
+  /// The time of the last send or response.
   private long movedNanos;
 
-  /// Whether another write may be sent.
+  /// Returns true if another write may be sent.
   boolean hasRoom() {
     return window.available() > 0;
   }
 
-  /// Returns the number of the sending, for `onAnswered`.
+  /// Records a send, and returns its sequence number for `onResponse`.
   long onSent(long bytes, long nowNanos) {
     movedNanos = nowNanos;
     window.onSent(++lastNumber, bytes, nowNanos);
     return lastNumber;
   }
 
-  /// The primary has handled a sending, and so all before it: the link keeps the order.
+  /// Records that the primary has handled send `number`, and therefore all earlier ones, because
+  /// the link preserves order.
   void onAnswered(long number, long nowNanos) {
     movedNanos = nowNanos;
     window.onAcknowledged(number, nowNanos);
   }
 
-  /// Gives up what is under way if nothing has moved for long. There may be nobody left to hear the
-  /// answers: those who wrote have gone.
+  /// Clears the window after a resend timeout without progress. Responses may never be recorded,
+  /// because the clients that sent the writes may have disconnected.
   void onTime(long nowNanos) {
     if (!window.isEmpty() && nowNanos - movedNanos >= resendNanos) {
       window.clear();
     }
   }
 
-  /// A write that was sent once was applied after `nanos`.
+  /// Records the round-trip time of a write that was sent only once.
   void onRoundTrip(long nanos) {
     if (mean == 0) {
       mean = nanos;
@@ -73,8 +74,8 @@ final class ForwardFlow {
     resendNanos = bounded(mean + DEVIATIONS * deviation);
   }
 
-  /// Writes were sent again for want of an answer. Their answers do not tell which sending they are
-  /// for, so the next time is twice as long until there is a measurement.
+  /// Doubles the timeout after writes were resent. Their responses cannot be matched to one send,
+  /// so the doubled timeout applies until the next measurement.
   void onResent() {
     resendNanos = bounded(2 * resendNanos);
   }
@@ -83,12 +84,13 @@ final class ForwardFlow {
     return Math.clamp(nanos, RESEND_NANOS_MIN, RESEND_NANOS_MAX);
   }
 
-  /// A write without an answer for so long is sent again.
+  /// Returns how long to wait for a response before a write is resent.
   long resendNanos() {
     return resendNanos;
   }
 
-  /// There is another primary, or another link to it: what was under way may be lost.
+  /// Clears the window after the primary or its link has changed, because the writes in flight may
+  /// be lost.
   void restart() {
     window.clear();
   }

@@ -28,20 +28,20 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// The unanswered writes of this server's clients. Sends them to the primary in each connection's
-/// order, and again after every change of primary; request ids prevent duplicates. Holds them while
-/// there is no primary. Answers them when this server has applied them. Owned by the replica
-/// thread.
+/// The pending writes of this server's clients. Sends them to the primary in each connection's
+/// order, and resends them after every change of primary; request ids prevent duplicates. Holds
+/// them while there is no primary. Responds to each write once this server has applied it. Owned by
+/// the replica thread.
 public final class PendingWrites {
-  /// Time a write waits for a primary before NO_PRIMARY. Long enough that a failover only delays
-  /// writes.
+  /// How long a write waits for a primary before it fails with NO_PRIMARY. This is long enough that
+  /// a failover only delays writes.
   public static final long HOLD_NANOS = 3_000_000_000L;
 
-  /// Time a write waits for the read index that confirms the cluster's command version.
+  /// How long a write waits for the read index that confirms the cluster's command version.
   private static final long VERSION_CHECK_NANOS = 2_000_000_000L;
 
-  /// Bytes of pending commands. A session may hold no more than is still free, so those that hold
-  /// most get BUSY first.
+  /// Maximum total size of pending commands. A session may hold no more than the remaining free
+  /// space, so the sessions that hold the most get BUSY first.
   private static final long PENDING_BYTES_MAX = 24L << 20;
 
   private final Supplier<ChatMachine> machine;
@@ -58,10 +58,11 @@ public final class PendingWrites {
   private final Map<Long, WriteSession> sessionsById = new HashMap<>();
   private final ForwardFlow forwards = new ForwardFlow();
 
-  /// Sessions with writes that wait until the line to the primary has room for them.
+  /// Sessions with writes that wait for space in the send window to the primary.
   private final Set<WriteSession> held = new LinkedHashSet<>();
 
-  /// The writes with `awaitsVersion`, oldest first. They may have failed or been dropped since.
+  /// The checks of writes with `awaitsVersion` set, oldest first. A write may have failed or been
+  /// dropped in the meantime.
   private final Deque<VersionCheck> versionChecks = new ArrayDeque<>();
 
   private long nextSessionId;
@@ -69,13 +70,14 @@ public final class PendingWrites {
   private final Histogram queueTimes =
       Latencies.histogram(
           "holdfast_write_queue_seconds",
-          "Time of a client's write from its arrival until it is proposed or forwarded to the primary");
+          "Time from the arrival of a client's write until it is proposed or forwarded to the primary");
   private final Histogram writeTimes =
       Latencies.histogram(
-          "holdfast_write_seconds", "Time of a client's write from its arrival to its reply");
+          "holdfast_write_seconds", "Time from the arrival of a client's write to its response");
 
-  /// Identifies a pending write when its command is applied. It omits the content: the apply result
-  /// already is the first outcome, or BAD_REQUEST for other content.
+  /// Identifies a pending write when its command is applied. The content is not part of the key,
+  /// because the state machine already returns the first outcome for a duplicate, and BAD_REQUEST
+  /// for different content.
   private record RequestName(long account, Optional<String> username, String requestId) {
     static RequestName of(RequestKey key) {
       return new RequestName(key.account(), key.username(), key.requestId());
@@ -89,13 +91,14 @@ public final class PendingWrites {
 
   /// Sends writes to the primary.
   public interface Channel {
-    /// Why this server accepts no writes now; empty if it does.
+    /// Returns why this server currently rejects all writes, or empty if it accepts them.
     Optional<RequestRejectedException> refusal();
 
-    /// Whether writes can be sent now: this server is primary, or has a link to the primary.
+    /// Returns true if writes can be sent now, because this server is primary or has a link to the
+    /// primary.
     boolean open();
 
-    /// Whether this server is primary.
+    /// Returns true if this server is primary.
     boolean local();
 
     /// Proposes the write here, or forwards it to the primary. Returns false if neither is possible
@@ -106,9 +109,9 @@ public final class PendingWrites {
     void confirmReadIndex(CompletableFuture<Void> done, long deadlineNanos);
   }
 
-  /// @param versionRefusal why a command may not be logged because of its version
-  /// @param firstSessionId greater than 0, and not near an id used by an earlier process of this
-  ///   server: a primary that still runs would mistake new writes for repeated ones
+  /// @param versionRejection returns why a command's version may not be logged
+  /// @param firstSessionId must be positive, and far from the ids used by earlier processes of this
+  ///   server. Otherwise a primary that is still running would mistake new writes for duplicates.
   public PendingWrites(
       Supplier<ChatMachine> machine,
       Function<byte[], Optional<RequestRejectedException>> versionRefusal,
@@ -130,7 +133,7 @@ public final class PendingWrites {
     if (session.closed || blocked(session, write)) {
       return;
     }
-    // A repeat with ack=all goes through the log again, since only a new entry shows when every
+    // A retry with ack=all goes through the log again, because only a new entry can show when every
     // voter has it.
     boolean knownToLog = write.ack == AckLevel.ALL && repeats.remembered(write.key).isPresent();
     if (!knownToLog && repeats.answerRemembered(write.key, write.reply)) {
@@ -158,8 +161,9 @@ public final class PendingWrites {
     }
   }
 
-  /// Holds a write whose command is too new for the log that is applied here. This server may only
-  /// lag: then a final error would let later writes overtake one that another server accepts.
+  /// Holds a write whose command is too new for the locally applied log. This server may merely be
+  /// lagging. A final error would then let later writes overtake a write that another server would
+  /// accept.
   private void beginVersionCheck(WriteSession session, PendingWrite write) {
     VersionCheck check = new VersionCheck(session, write, new CompletableFuture<>());
     write.awaitsVersion = true;
@@ -190,11 +194,11 @@ public final class PendingWrites {
   private static RequestRejectedException versionUnconfirmed() {
     return new RequestRejectedException(
         ErrorCode.BUSY,
-        "not done: this server cannot confirm that all servers are upgraded; retry, or use another server");
+        "write rejected: this server cannot confirm that all servers are upgraded; retry, or use another server");
   }
 
-  /// Fails a write before it was submitted. If it may be retried, the session's later writes are
-  /// blocked as usual.
+  /// Fails a write that was never submitted. If the error is retryable, the session's later writes
+  /// are blocked until the client retries this one.
   public void failEarly(
       WriteSession session,
       Optional<String> requestId,
@@ -219,7 +223,7 @@ public final class PendingWrites {
       return Optional.of(
           new RequestRejectedException(
               ErrorCode.BUSY,
-              "not done: too many writes are pending on this server; repeat the request soon"));
+              "write rejected: too many writes are pending on this server; retry soon"));
     }
     return Optional.empty();
   }
@@ -235,7 +239,7 @@ public final class PendingWrites {
     write.reply.failed(
         new RequestRejectedException(
             ErrorCode.BUSY,
-            "not done: request_id %s failed before it on this connection; repeat that one first"
+            "write rejected: the earlier request_id %s failed on this connection; retry that request first"
                 .formatted(session.blockedBy.get())));
     return true;
   }
@@ -268,8 +272,8 @@ public final class PendingWrites {
     return true;
   }
 
-  /// After a new term, primary or link: sends everything not yet applied again, in each session's
-  /// order.
+  /// Resends all unapplied writes in each session's order. Called after a change of term, primary
+  /// or link.
   void resendAll() {
     forwards.restart();
     held.clear();
@@ -285,8 +289,8 @@ public final class PendingWrites {
     sessionsById.put(session.id, session);
   }
 
-  /// Sends writes that waited for room on the line, as far as there is some: one of each session in
-  /// turn, so that nobody waits for somebody else's thousand. For the end of each pass.
+  /// Sends held writes while the send window has space. Takes one write from each session in turn,
+  /// so that a session with many writes cannot starve the others. Called at the end of each pass.
   public void sendHeld() {
     endVersionChecks();
     while (!held.isEmpty() && forwards.hasRoom()) {
@@ -298,7 +302,7 @@ public final class PendingWrites {
     }
   }
 
-  /// Returns whether a write was sent. There may be more then.
+  /// Sends the session's oldest unsent write. Returns true if a write was sent.
   private boolean sendNextUnsent(WriteSession session) {
     for (PendingWrite write : session.pending) {
       if (!write.inFlight && write.applied.isEmpty()) {
@@ -323,9 +327,9 @@ public final class PendingWrites {
     }
   }
 
-  /// The primary refused write `number` because it misses the earlier one `expected` of this
-  /// session. Sends again from there, once, even if several writes were refused for the same gap.
-  /// If that write is no longer pending, the numbering restarts.
+  /// Handles the primary's rejection of write `number` because it is missing the session's earlier
+  /// write `expected`. Resends from `expected` once, even if several writes were rejected for the
+  /// same gap. If that write is no longer pending, restarts the numbering.
   void onGap(long sessionId, long number, long expected) {
     WriteSession session = sessionsById.get(sessionId);
     if (session == null) {
@@ -353,13 +357,14 @@ public final class PendingWrites {
     resend(session);
   }
 
-  /// A remote primary refused the write.
+  /// Handles a rejection by a remote primary.
   void onRefused(long sessionId, long number, ErrorCode code) {
     find(sessionId, number).ifPresent(w -> onRefused(w.session(), w.write(), code));
   }
 
-  /// The primary refused the write and has not logged it. With NO_PRIMARY it is sent again later.
-  /// Otherwise the client gets the error, unless an earlier attempt may still be committed.
+  /// Handles a write that the primary rejected without logging it. After NO_PRIMARY the write is
+  /// resent later. Otherwise the client gets the error, unless an earlier attempt may still be
+  /// committed.
   void onRefused(WriteSession session, PendingWrite write, ErrorCode code) {
     onAnswered(write);
     write.onRejected();
@@ -369,17 +374,17 @@ public final class PendingWrites {
           write,
           new RequestRejectedException(
               code,
-              "not done: the cluster accepts no more writes at the moment; repeat the request soon"));
+              "write rejected: the cluster cannot accept more writes at the moment; retry soon"));
     }
   }
 
-  /// `acked` voters have the write on disk, as its `ack` requires.
+  /// Records that `acked` voters have the write on disk, which satisfies its `ack` level.
   void onAcked(long sessionId, long number, int acked) {
     find(sessionId, number).ifPresent(w -> acked(w.session(), w.write(), acked));
   }
 
-  /// ack=primary: the write is on the primary's disk. In a read-only cluster it waits for its
-  /// refusal instead.
+  /// Responds to a write with ack=primary that is on the primary's disk. In a read-only cluster,
+  /// the write instead waits to be applied and rejected.
   void accepted(WriteSession session, PendingWrite write) {
     if (session.pending.contains(write) && !machine.get().isReadOnly()) {
       finish(session, write);
@@ -401,7 +406,7 @@ public final class PendingWrites {
     }
   }
 
-  /// The primary has handled the last sending of the write.
+  /// Records that the primary has handled the latest send of the write.
   private void onAnswered(PendingWrite write) {
     if (write.forwardId > 0) {
       forwards.onAnswered(write.forwardId, nanoTime.getAsLong());
@@ -421,7 +426,7 @@ public final class PendingWrites {
     return Optional.empty();
   }
 
-  /// A command was applied: answers the writes that wait for it.
+  /// Responds to the writes that wait for the applied command.
   public void onApplied(RequestKey key, Outcome outcome, boolean repeat) {
     List<Waiting> waiters = waiting.get(RequestName.of(key));
     if (waiters == null) {
@@ -437,7 +442,7 @@ public final class PendingWrites {
         boolean sameContent = write.key.payload().equals(key.payload());
         write.applied = Optional.of(new PendingWrite.Applied(outcome, repeat));
         if (!sameContent) {
-          // Another request with the same id was executed first; this one is judged against it.
+          // A different request with the same id was executed first, so report the conflict.
           finish(waiter.session(), write);
           repeats.answerRemembered(write.key, write.reply);
           continue;
@@ -462,7 +467,7 @@ public final class PendingWrites {
         }
       }
       case PRIMARY -> {
-        // Applied before the primary's acknowledgement arrived: answer it now.
+        // The write was applied before the primary's acknowledgement arrived, so respond now.
         finish(waiter.session(), write);
         if (outcome instanceof Outcome.Rejected) {
           write.reply.applied(outcome, repeat, OptionalInt.empty());
@@ -496,8 +501,8 @@ public final class PendingWrites {
     }
   }
 
-  /// Fails a write. Pending writes are older than any write that failed before, so this one becomes
-  /// the one to repeat first.
+  /// Fails a write. A pending write is older than any write that has already failed, so it becomes
+  /// the one that the client must retry first.
   private void fail(WriteSession session, PendingWrite write, RequestRejectedException refusal) {
     List<PendingWrite> pending = List.copyOf(session.pending);
     finish(session, write);
@@ -508,9 +513,9 @@ public final class PendingWrites {
     write.reply.failed(refusal);
   }
 
-  /// Fails the writes after a failed one, since none may take effect before it. That includes
-  /// writes already sent to one primary: they would be sent to the next one, which may lack the
-  /// earlier ones.
+  /// Fails the writes that follow a failed write, because none may take effect before it. This
+  /// includes writes that were already sent: they would be resent to the next primary, which may
+  /// lack the earlier ones.
   private void failLaterWrites(WriteSession session, List<PendingWrite> behind) {
     for (PendingWrite later : behind) {
       if (!later.retryable) {
@@ -525,7 +530,7 @@ public final class PendingWrites {
     }
   }
 
-  /// Fails all pending writes: with TIMEOUT if they may be in a log, else with `refusal`.
+  /// Fails all pending writes: with TIMEOUT if they may be in a log, otherwise with `rejection`.
   void failAll(RequestRejectedException refusal) {
     for (WriteSession session : List.copyOf(active)) {
       while (!session.pending.isEmpty()) {
@@ -535,7 +540,7 @@ public final class PendingWrites {
     }
   }
 
-  /// Fails writes whose time is over, and resends those without an answer.
+  /// Fails writes that have timed out, and resends writes that have had no response.
   public void onTime(long nowNanos) {
     forwards.onTime(nowNanos);
     boolean isLate = false;
@@ -577,27 +582,28 @@ public final class PendingWrites {
   private static RequestRejectedException lineFull() {
     return new RequestRejectedException(
         ErrorCode.BUSY,
-        "not done: the line between this server and the primary is full; repeat the request soon");
+        "write rejected: the link between this server and the primary is saturated; retry soon");
   }
 
-  /// A write with a request_id may be a repeat whose first attempt went to another server, so its
-  /// outcome is not certain.
+  /// Returns a NO_PRIMARY error. A write with a request_id may be a retry whose first attempt went
+  /// to another server, so its outcome is not certain.
   private static RequestRejectedException noPrimary(PendingWrite write) {
     return new RequestRejectedException(
         ErrorCode.NO_PRIMARY,
         write.retryable
-            ? "not done this time: no primary reachable. An earlier attempt that got TIMEOUT"
-                + " may still be committed; repeat it with the same request_id"
-            : "not done: no primary reachable; repeat the request");
+            ? "this attempt was rejected: no primary reachable. An earlier attempt that got TIMEOUT"
+                + " may still be committed; retry with the same request_id"
+            : "write rejected: no primary reachable; retry the request");
   }
 
   private static RequestRejectedException unknownOutcome() {
     return new RequestRejectedException(
         ErrorCode.TIMEOUT,
-        "timed out: the write may still take effect; repeat it with the same request_id");
+        "timed out: the write may still take effect; retry with the same request_id");
   }
 
-  /// The connection is closed: drops its pending writes. Those in a log may still take effect.
+  /// Drops the pending writes of a closed connection. Those that are already in a log may still
+  /// take effect.
   public void drop(WriteSession session) {
     session.closed = true;
     for (PendingWrite write : List.copyOf(session.pending)) {
@@ -606,12 +612,12 @@ public final class PendingWrites {
     sessionsById.remove(session.id);
   }
 
-  /// A session id for a single command of this server itself.
+  /// Returns a session id for a single command that this server proposes on its own behalf.
   long newSessionId() {
     return nextSessionId++;
   }
 
-  /// When the oldest pending write arrived, of the writes that are next in their sessions.
+  /// Returns the arrival time of the oldest pending write.
   OptionalLong oldestNanos() {
     return active.stream()
         .filter(session -> !session.pending.isEmpty())
@@ -619,17 +625,17 @@ public final class PendingWrites {
         .min();
   }
 
-  /// Any thread: how long writes waited before they were proposed or forwarded.
+  /// Returns the time that writes waited before they were proposed or forwarded. May be called from
+  /// any thread.
   public Histogram queueTimes() {
     return queueTimes;
   }
 
-  /// Any thread: how long writes took until their reply, also those that failed.
+  /// Returns the response times of writes, including failed ones. May be called from any thread.
   public Histogram writeTimes() {
     return writeTimes;
   }
 
-  /// Whether no write is pending.
   public boolean isEmpty() {
     return active.isEmpty();
   }

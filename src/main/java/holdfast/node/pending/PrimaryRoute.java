@@ -13,8 +13,8 @@ import holdfast.replication.log.Timeline;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// Decides whether writes and read indexes can reach a primary now, and which one. Term and primary
-/// change after a step of the core, never during one. Owned by the replica thread.
+/// Decides whether writes and read index requests can currently reach a primary, and which one. Its
+/// term and primary change only between steps of the core. Owned by the replica thread.
 public final class PrimaryRoute {
   private final Replica replica;
   private final ClusterClock clock;
@@ -48,23 +48,24 @@ public final class PrimaryRoute {
     primary = replica.primary();
   }
 
-  /// The term after the last step.
+  /// Returns the term as of the last step.
   public long term() {
     return term;
   }
 
-  /// The primary after the last step.
+  /// Returns the primary as of the last step.
   public Optional<ServerId> primary() {
     return primary;
   }
 
-  /// Whether a term belongs to this server's timeline. Indexes and terms of other timelines must be
-  /// ignored: there, the same index holds another command (survivor rule 5).
+  /// Returns true if `otherTerm` belongs to this server's timeline. Indexes and terms of other
+  /// timelines must be ignored, because the same index holds a different command there (survivor
+  /// rule 5).
   public boolean isOwnTimeline(long otherTerm) {
     return Timeline.of(otherTerm).equals(Timeline.of(term));
   }
 
-  /// Whether there is a primary that takes writes, and a link to it.
+  /// Returns true if there is a reachable primary that accepts writes.
   public boolean isOpen() {
     if (isLocal()) {
       return !replica.handingOver() && !clock.waitsToJump();
@@ -72,12 +73,12 @@ public final class PrimaryRoute {
     return primary.isPresent() && statusTable.isLinked(primary.get());
   }
 
-  /// Whether this server is the primary.
+  /// Returns true if this server is the primary.
   boolean isLocal() {
     return replica.role() == Role.PRIMARY;
   }
 
-  /// The clock that stamps commands while this server is primary.
+  /// Returns the clock that timestamps commands while this server is primary.
   ClusterClock clock() {
     return clock;
   }
@@ -86,30 +87,31 @@ public final class PrimaryRoute {
     return diskFull.getAsBoolean();
   }
 
-  /// Why this command is refused: some member cannot read it.
+  /// Returns a rejection if some member cannot read the command.
   Optional<RequestRejectedException> refusalOf(byte[] body) {
     return versions.refusal(body);
   }
 
-  /// Why all writes are refused now.
+  /// Returns why all writes are currently rejected, or empty if they are accepted.
   Optional<RequestRejectedException> refusal() {
     if (statusTable.lacksRoom(replica)) {
       return Optional.of(
           new RequestRejectedException(
               ErrorCode.DISK_FULL,
-              "not done: the disks of so many servers are full that no majority can store it; repeat later"));
+              "write rejected: too few servers have free disk space for a majority; retry later"));
     }
     return isDiskFull() ? Optional.of(diskFullRefusal()) : Optional.empty();
   }
 
-  /// Whether this server cannot apply an entry that another one has applied.
+  /// Returns true if this server cannot apply an entry that another server has applied.
   public boolean isOvertaken() {
     return applier.stopped().isPresent()
         && statusTable.isAnotherPast(applier.appliedIndex(), replica);
   }
 
-  /// Why the writes of this server's own clients are rejected: it would never learn their outcome.
-  /// As primary it still takes forwarded writes, which their servers may be able to apply.
+  /// Returns a rejection for local clients' writes if applying has stopped, because this server
+  /// would never learn their outcome. As primary it still accepts forwarded writes, which the
+  /// forwarding servers may be able to apply.
   Optional<RequestRejectedException> applyRefusal() {
     return applier
         .stopped()
@@ -120,14 +122,14 @@ public final class PrimaryRoute {
                     .formatted(entry.index())));
   }
 
-  /// A backup with a full disk could forward the write, but never apply it. Without a primary, no
-  /// other server is better.
+  /// Returns the rejection for a full disk. A backup sends the client elsewhere, because it could
+  /// forward the write but never apply it. If there is no primary, another server would not help.
   RequestRejectedException diskFullRefusal() {
     return isLocal() || primary.isEmpty()
         ? new RequestRejectedException(
-            ErrorCode.DISK_FULL, "not done: the disk of this server is full; repeat later")
+            ErrorCode.DISK_FULL, "write rejected: the disk of this server is full; retry later")
         : new RequestRejectedException(
             ErrorCode.SHUTTING_DOWN,
-            "not done: the disk of this server is full; use another server");
+            "write rejected: the disk of this server is full; use another server");
   }
 }

@@ -26,8 +26,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
-/// Requests that this server, as primary, has passed to the core and must answer: writes of its own
-/// clients and of other servers, and read indexes. Owned by the replica thread.
+/// Tracks the requests that this server, as primary, has passed to the core and must respond to:
+/// local and forwarded writes, and read index requests. Owned by the replica thread.
 final class Proposals {
   private final Replica replica;
   private final Peers peers;
@@ -46,7 +46,7 @@ final class Proposals {
   private long lastProposalId;
   private long lastReadId;
 
-  /// The ids of the proposals of `Command.SetReadOnly` that the core has not answered yet.
+  /// The ids of the `Command.SetReadOnly` proposals that the core has not responded to yet.
   private final Set<Long> readOnlyProposals = new HashSet<>();
 
   /// No entry after this log index is a `Command.SetReadOnly`.
@@ -56,8 +56,8 @@ final class Proposals {
   private record RemoteRead(Optional<ServerId> from, long readId) {}
 
   /// @param diskFull whether this server's disk is full
-  /// @param closed the reason if this primary accepts no writes now
-  /// @param isWritableAfter whether a log index is applied, and the cluster is not read-only
+  /// @param closed supplies the error code while this primary rejects all writes
+  /// @param isWritableAfter whether the given log index is applied and the cluster is not read-only
   Proposals(
       Replica replica,
       Peers peers,
@@ -90,7 +90,7 @@ final class Proposals {
     }
   }
 
-  /// The proposals since the last call, as one event.
+  /// Returns the proposals made since the last call, as one event.
   Optional<Event> take() {
     if (waiting.isEmpty()) {
       return Optional.empty();
@@ -104,8 +104,8 @@ final class Proposals {
     return waiting.isEmpty();
   }
 
-  /// Handles a forwarded write. A number below the expected one is in the log already and is
-  /// ignored: its sender must not be told that it was refused.
+  /// Handles a forwarded write. A write with a number below the expected one is already in the log.
+  /// It is ignored, because its sender must not receive a rejection for it.
   void onForward(ServerId from, PeerFrame.Forward forward) {
     long expected = forwards.expected(from, forward.session());
     Optional<String> refusal = refusal(forward, expected);
@@ -145,23 +145,23 @@ final class Proposals {
     return new Event.ReadRequested(lastReadId);
   }
 
-  /// The term, the role or the primary has changed.
+  /// Called when the term, the role or the primary has changed.
   ///
   /// @param sameTerm whether this server is still primary in the same term
   void onRoleChanged(long newTerm, boolean sameTerm) {
     term = newTerm;
     if (!sameTerm) {
       forwards.newTerm();
-      // Any entry of an earlier primary may be one.
+      // Any entry from an earlier primary could be a SetReadOnly.
       readOnlyIndex = replica.last().index();
       ackAllWaiters.clear();
-      // The core refuses the reads it still has. This drops the others; their servers ask the next
-      // primary.
+      // The core rejects the reads that it still holds. Drop the remote ones here: their servers
+      // will ask the next primary.
       remoteReads.values().removeIf(read -> read.from().isPresent());
     }
   }
 
-  // ---- answers of the core
+  // ---- responses from the core
 
   void onAnswer(ReplicaResponse answer) {
     switch (answer) {
@@ -189,9 +189,10 @@ final class Proposals {
     }
   }
 
-  /// Whether a write with ack=primary is answered now; otherwise it is answered when it is applied.
-  /// A full disk has not saved it. A `Command.SetReadOnly` before it in the log would reject it
-  /// after the client got an OK, even if that command is not committed yet (DESIGN, rule 12).
+  /// Returns true if a write with ack=primary may be acknowledged now rather than when it is
+  /// applied. It may not if the disk is full, because it has not been saved. Nor may it if an
+  /// unapplied `Command.SetReadOnly` precedes it, because that would reject the write after the
+  /// client got an OK (DESIGN, rule 12).
   private boolean mayAcceptBeforeCommit() {
     return !diskFull.getAsBoolean() && isWritableAfter.test(readOnlyIndex);
   }
@@ -229,7 +230,7 @@ final class Proposals {
     }
   }
 
-  /// Acknowledges writes with ack=all that every voter that is up has.
+  /// Acknowledges the writes with ack=all that every in-sync voter has.
   void completeAckAlls(long appliedIndex) {
     ackAllWaiters.completeAcked(replica, appliedIndex, this::onAcked);
   }
@@ -256,8 +257,8 @@ final class Proposals {
     peers.send(to, frame);
   }
 
-  /// Maps the code of a refusal. A code of a newer version counts as NO_PRIMARY, so that the write
-  /// is sent again.
+  /// Parses a rejection code. An unknown code from a newer version is treated as NO_PRIMARY, so
+  /// that the write is resent.
   static ErrorCode refusalCode(String name) {
     return switch (name) {
       case "BUSY" -> ErrorCode.BUSY;
@@ -266,9 +267,9 @@ final class Proposals {
     };
   }
 
-  /// The source of a proposal, which gets its result.
+  /// The source of a proposal, which receives its result.
   sealed interface ProposalOrigin {
-    /// The servers that must have it on disk before it is acknowledged.
+    /// Returns which servers must have the write on disk before it is acknowledged.
     AckLevel ack();
 
     /// A client of this server.
@@ -292,12 +293,12 @@ final class Proposals {
     }
   }
 
-  /// On the primary: the next expected sequence number of each forwarding session. A gap means that
-  /// a frame was lost, and the writes after it must not overtake it (DESIGN, rule 6). Reset with
-  /// each term. Owned by the replica thread.
+  /// Tracks the next expected sequence number of each forwarding session on the primary. A gap
+  /// means that a frame was lost, and later writes must not overtake it (DESIGN, rule 6). Reset in
+  /// each term.
   private static final class ForwardSequence {
-    /// Sessions remembered. The least recently used one is dropped; its sender then restarts its
-    /// numbering.
+    /// Maximum number of tracked sessions. The least recently used one is evicted, and its sender
+    /// then restarts its numbering.
     private static final int SESSIONS_MAX = 131_072;
 
     private final Map<SessionKey, Long> expected =
@@ -320,7 +321,8 @@ final class Proposals {
       expected.put(new SessionKey(from, session), number + 1);
     }
 
-    /// The core refused the write: it must come again before any later one.
+    /// Records that the core rejected the write, which must be resent before any later one is
+    /// accepted.
     void refused(ServerId from, long session, long number) {
       expected.merge(new SessionKey(from, session), number, Math::min);
     }
@@ -330,9 +332,9 @@ final class Proposals {
     }
   }
 
-  /// On the primary: writes with ack=all that wait until every voter in sync has them. Which voters
-  /// are in sync is evaluated at each step, since a voter may fail meanwhile (DESIGN, rule 13).
-  /// Owned by the replica thread.
+  /// Writes with ack=all that wait on the primary until every in-sync voter has them. The set of
+  /// in-sync voters is reevaluated at each step, because a voter may fail in the meantime (DESIGN,
+  /// rule 13).
   ///
   /// @param <O> identifies the source of a write
   private static final class AckAllWaiters<O> {
@@ -349,7 +351,7 @@ final class Proposals {
       waiting.add(new Waiting<>(position, origin));
     }
 
-    /// The term or the role has changed: the sources send their writes again.
+    /// Drops all writes after a change of term or role. Their sources resend them.
     void clear() {
       waiting.clear();
     }

@@ -12,12 +12,13 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/// Reads that wait for the primary to confirm a read index (thesis §6.4), and then until this
-/// server has applied it; or only until an index is applied. Reads that arrive during a
-/// confirmation share the next one. Owned by the replica thread, which also completes the futures.
+/// Reads that wait for the primary to confirm a read index (thesis §6.4), and then for this server
+/// to apply it. Also holds reads that only wait for a given index to be applied. Reads that arrive
+/// while a confirmation is in flight share the next one. Owned by the replica thread, which also
+/// completes the futures.
 public final class ReadIndexWaiters {
-  /// A confirmation without an answer is requested again after this time, and then after twice as
-  /// long each time: its frame may have been lost with a link, or the primary may be far away.
+  /// Initial delay before a confirmation request is retried, because its frame may have been lost
+  /// with a link. The delay doubles each time, because the primary may just be far away.
   static final long REPEAT_NANOS = 200_000_000L;
 
   private static final long REPEAT_NANOS_MAX = 1_000_000_000L;
@@ -40,7 +41,7 @@ public final class ReadIndexWaiters {
   /// Requests confirmations from the primary.
   interface Channel {
     /// Requests a confirmation of `readId` from the primary, which may be this server. Returns
-    /// false if there is none.
+    /// false if no primary is reachable.
     boolean ask(long readId);
   }
 
@@ -50,13 +51,14 @@ public final class ReadIndexWaiters {
     this.appliedIndex = appliedIndex;
   }
 
-  /// Completes `done` when everything acknowledged anywhere before this call is applied here.
+  /// Completes `done` when every write that any server acknowledged before this call is applied
+  /// locally.
   public void confirm(CompletableFuture<Void> done, long deadlineNanos) {
     next.add(new Waiting(done, deadlineNanos));
     requestIfIdle();
   }
 
-  /// Completes `done` when `index` is applied here.
+  /// Completes `done` when `index` is applied locally.
   public void await(long index, CompletableFuture<Void> done, long deadlineNanos) {
     if (index <= appliedIndex) {
       done.complete(null);
@@ -93,7 +95,7 @@ public final class ReadIndexWaiters {
     requestIfIdle();
   }
 
-  /// The request failed: its reads wait for the next confirmation until their deadline.
+  /// Handles a failed request. Its reads wait for the next confirmation, until their deadline.
   void onRefused(long readId) {
     List<Waiting> refused = requested.remove(readId);
     if (refused != null) {
@@ -101,7 +103,7 @@ public final class ReadIndexWaiters {
     }
   }
 
-  /// After a new primary, term or link: repeats open requests.
+  /// Retries the requests in flight. Called after a change of primary, term or link.
   void repeatRequests() {
     for (long readId : List.copyOf(requested.keySet())) {
       onRefused(readId);
@@ -134,7 +136,7 @@ public final class ReadIndexWaiters {
     });
     requested.values().removeIf(List::isEmpty);
     if (!requested.isEmpty() && nowNanos - requestedNanos >= repeatNanos) {
-      // Under the same numbers, so that the first answer counts, however late it comes.
+      // Reuse the ids, so that the first response counts no matter how late it arrives.
       requested.keySet().forEach(channel::ask);
       requestedNanos = nowNanos;
       repeatNanos = Math.min(2 * repeatNanos, REPEAT_NANOS_MAX);
@@ -156,12 +158,11 @@ public final class ReadIndexWaiters {
 
   private static RequestRejectedException noPrimary() {
     return new RequestRejectedException(
-        ErrorCode.NO_PRIMARY, "timed out: no primary confirmed the read; repeat the request");
+        ErrorCode.NO_PRIMARY, "timed out: no primary confirmed the read; retry the request");
   }
 
   private static RequestRejectedException behind() {
     return new RequestRejectedException(
-        ErrorCode.BEHIND,
-        "this server has not caught up yet; repeat the request, or use another server");
+        ErrorCode.BEHIND, "this server has not caught up yet; retry, or use another server");
   }
 }

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 
-/// Answers repeated requests from what this server remembers, without logging them again. What is
-/// not remembered here may be in the log all the same: that is decided when it is applied. Owned by
-/// the replica thread.
+/// Responds to duplicate requests from the local deduplication table, without logging them again. A
+/// request that is not in the table may still be in the log; that case is detected when it is
+/// applied. Owned by the replica thread.
 public final class RepeatedRequests {
   private final Supplier<ChatMachine> machine;
 
@@ -20,14 +20,14 @@ public final class RepeatedRequests {
     this.machine = machine;
   }
 
-  /// The outcome of the first attempt, if it is remembered.
+  /// Returns the earlier request with the same id, if it is in the table.
   public Optional<ChatMachine.EarlierRequest> remembered(RequestKey key) {
     return machine.get().findEarlier(key);
   }
 
-  /// Answers a request that cannot be logged: with the first outcome if it is a repeat, or with
-  /// FORGOTTEN if that can no longer be known. Returns false if it was not executed or is still
-  /// pending.
+  /// Responds to a request that cannot be logged: with the original outcome if it is a duplicate,
+  /// or with FORGOTTEN if that can no longer be determined. Returns false if the request has not
+  /// been executed or is still pending.
   public boolean answer(RequestKey key, WriteReply reply) {
     if (answerRemembered(key, reply)) {
       return true;
@@ -37,7 +37,8 @@ public final class RepeatedRequests {
     return forgotten.isPresent();
   }
 
-  /// Answers a repeat with the first outcome. Returns false if that is not remembered.
+  /// Responds to a duplicate with the original outcome. Returns false if the request id is not in
+  /// the table.
   boolean answerRemembered(RequestKey key, WriteReply reply) {
     Optional<ChatMachine.EarlierRequest> known = remembered(key);
     known.ifPresent(first -> {
@@ -55,7 +56,8 @@ public final class RepeatedRequests {
     return known.isPresent();
   }
 
-  /// The refusal of a request that is not remembered, but may have been executed and forgotten.
+  /// Returns a FORGOTTEN rejection if the request may have been executed and since evicted from the
+  /// table.
   public Optional<RequestRejectedException> forgotten(RequestKey key) {
     return machine
         .get()

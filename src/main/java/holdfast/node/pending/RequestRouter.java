@@ -20,11 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Takes writes and read indexes to the primary, and its answers back. On the primary they become
-/// events for the core; on a backup, frames. Owned by the replica thread.
+/// Routes writes and read index requests to the primary, and routes its responses back. On the
+/// primary, requests become events for the core; on a backup, they become frames. Owned by the
+/// replica thread.
 public final class RequestRouter {
   /// Session ids start at a random number, so that two processes of the same server do not use the
-  /// same ones. This bound keeps them within JSON's exact integers.
+  /// same ids. This bound keeps them within the range of integers that JSON represents exactly.
   private static final long FIRST_SESSION_ID_MAX = 1L << 52;
 
   private final Replica replica;
@@ -37,7 +38,7 @@ public final class RequestRouter {
   private final Proposals proposals;
   private final SlowWriteLog slowWrites;
 
-  /// @param timeout after which an unanswered write fails
+  /// @param timeout how long a write may be pending before it fails
   /// @param core queues an event for the next step of the core
   public RequestRouter(
       Replica replica,
@@ -75,37 +76,36 @@ public final class RequestRouter {
     slowWrites = new SlowWriteLog(nanoTime);
   }
 
-  /// The unanswered writes of this server's clients.
+  /// Returns the pending writes of this server's clients.
   public PendingWrites writes() {
     return writes;
   }
 
-  /// The reads that wait for a read index, or for the log to be applied.
+  /// Returns the reads that wait for a read index or for the log to be applied.
   public ReadIndexWaiters readIndexes() {
     return readIndexes;
   }
 
-  /// Times the writes of this primary.
   public SlowWriteLog slowWrites() {
     return slowWrites;
   }
 
-  /// Whether no write and no read waits.
+  /// Returns true if no write or read is pending.
   public boolean isIdle() {
     return writes.isEmpty() && readIndexes.isEmpty();
   }
 
   // ---- towards the primary
 
-  /// Submits a command of this server itself, which may be lost. Does nothing if a member cannot
-  /// read it.
+  /// Like `propose`, but does nothing if a member cannot read the command.
   public void proposeIfReadable(byte[] body) {
     if (route.refusalOf(body).isEmpty()) {
       propose(body);
     }
   }
 
-  /// Submits a command of this server itself to the primary. Returns false if there is none.
+  /// Submits a command to the primary on behalf of this server, with no guarantee of delivery.
+  /// Returns false if no primary is reachable.
   public boolean propose(byte[] body) {
     if (!route.isOpen()) {
       return false;
@@ -132,7 +132,7 @@ public final class RequestRouter {
 
   // ---- the core
 
-  /// Whether writes wait for the next step of the core.
+  /// Returns true if writes are waiting for the next step of the core.
   public boolean hasProposals() {
     return !proposals.isEmpty();
   }
@@ -142,17 +142,18 @@ public final class RequestRouter {
     return proposals.take();
   }
 
-  /// Passes on the core's answer to a proposal or a read index.
+  /// Dispatches the core's response to a proposal or a read index request.
   public void onAnswer(ReplicaResponse answer) {
     proposals.onAnswer(answer);
   }
 
-  /// Answers the writes with `ack: all` that all voters in sync have. Only on the primary.
+  /// Acknowledges the writes with `ack: all` that all in-sync voters have. Called only on the
+  /// primary.
   public void completeAckAlls() {
     proposals.completeAckAlls(applier.appliedIndex());
   }
 
-  /// The term, the role or the primary has changed: sends everything that waits again.
+  /// Resends all pending requests after the term, the role or the primary has changed.
   public void onRoleChanged() {
     boolean staysPrimary = route.term() == replica.term() && route.isLocal();
     route.update();
@@ -160,7 +161,8 @@ public final class RequestRouter {
     repeatAll();
   }
 
-  /// Sends everything that waits again if `peer` is the primary: the last link may have lost it.
+  /// Resends all pending requests if `peer` is the primary, because the previous link may have lost
+  /// them.
   public void onLinkUp(ServerId peer) {
     if (route.primary().equals(Optional.of(peer))) {
       repeatAll();
@@ -172,17 +174,17 @@ public final class RequestRouter {
     readIndexes.repeatRequests();
   }
 
-  /// Fails all unanswered writes, because this server's disk is full.
+  /// Fails all pending writes, because this server's disk is full.
   public void onDiskFull() {
     writes.failAll(route.diskFullRefusal());
   }
 
-  /// Fails all unanswered writes, because this server will never apply them.
+  /// Fails all pending writes, because this server will never apply them.
   public void onApplyStopped() {
     route.applyRefusal().ifPresent(writes::failAll);
   }
 
-  /// Fails or repeats what has waited too long.
+  /// Fails or retries the requests that have timed out.
   public void onTime(long nowNanos) {
     writes.onTime(nowNanos);
     slowWrites.onTime(replica, writes.oldestNanos(), nowNanos);
@@ -191,7 +193,7 @@ public final class RequestRouter {
 
   // ---- frames
 
-  /// Handles a backup's request, or the primary's answer.
+  /// Handles a request from a backup, or a response from the primary.
   public void onFrame(ServerId from, PeerFrame.RequestFrame frame) {
     switch (frame) {
       case PeerFrame.Forward forward -> proposals.onForward(from, forward);

@@ -18,27 +18,28 @@ import java.util.TreeSet;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
-/// What this server knows of the members' databases, and what follows from it (DESIGN, rule 19).
-/// The last round of the `Scrubber` says which of them are equal. Only *witnesses* are counted:
-/// voters whose database is neither damaged nor an unconfirmed copy.
+/// Checksum voting: decides from the members' checksums whose database is corrupt (DESIGN, rule
+/// 19). The last round of the `Scrubber` shows which databases are equal. A server's checksum
+/// counts as a *vote* only if the server is a voter and its database is neither corrupt nor an
+/// unconfirmed snapshot.
 ///
-/// The primary also compares the backups' running digests with its own. A difference there decides
-/// nothing: it is a warning, and a reason for a round. Owned by the replica thread.
+/// The primary also compares the backups' running digests with its own. A mismatch there decides
+/// nothing; it only raises a warning and triggers a scrub round. Owned by the replica thread.
 final class DigestComparison {
   private final ServerId self;
 
-  /// The servers of the last round that have not received a snapshot since, and those that have
-  /// reported damage.
+  /// The results of the servers that took part in the last round and have not received a snapshot
+  /// since, and of those that have reported corruption.
   private final SortedMap<ServerId, ScrubGroup> groups = new TreeMap<>();
 
   /// The servers whose running digest differs from this one's.
   private final Set<ServerId> otherDigests = new TreeSet<>();
 
-  /// The servers whose index contradicts their rows, until a round confirms the rows. Only the
-  /// primary knows of others than itself.
+  /// The servers whose index disagrees with their rows, until a round confirms the rows. On a
+  /// backup, this contains at most the backup itself.
   private final Set<ServerId> contradicted = new TreeSet<>();
 
-  /// The log index at which the last round began; 0: no round is known.
+  /// The log index at which the last round began, or 0 if no round is known.
   private long scrubIndex;
 
   private Membership membership = new Membership(0, List.of());
@@ -49,9 +50,10 @@ final class DigestComparison {
 
   // ---- evidence
 
-  /// Compares a backup's running digest. Returns true if it differs for the first time.
+  /// Compares a backup's running digest with this server's. Returns true if it has just started to
+  /// differ.
   ///
-  /// @param digestAt this server's digest at an index, if it is remembered
+  /// @param digestAt returns this server's digest at an index, if it is still cached
   boolean compare(ServerId from, PeerFrame.Report report, LongFunction<Optional<byte[]>> digestAt) {
     Optional<String> own = digestAt.apply(report.digestIndex()).map(HexFormat.of()::formatHex);
     if (own.isEmpty() || membership.member(from).isEmpty()) {
@@ -64,8 +66,8 @@ final class DigestComparison {
     return otherDigests.add(from);
   }
 
-  /// Takes the result of a round that began at `index`, unless a later one is known. Returns
-  /// whether it was taken.
+  /// Records the result of a round that began at `index`. Returns false, and ignores the result, if
+  /// a later round is known.
   boolean onScrubbed(long index, List<ScrubGroup> result) {
     if (index < scrubIndex) {
       return false;
@@ -76,8 +78,8 @@ final class DigestComparison {
     return true;
   }
 
-  /// Takes what `server` says of its own database. It has the last word on that, so no verdict
-  /// outlives the database that it was about.
+  /// Records whether `server` considers its own database corrupt. Its report overrides earlier
+  /// results, so that a verdict never outlives the database that it applied to.
   void onDamageReported(ServerId server, boolean isDamaged) {
     if (isDamaged && membership.member(server).isPresent()) {
       groups.put(server, new ScrubGroup(server, ScrubGroup.CORRUPT, false));
@@ -86,7 +88,7 @@ final class DigestComparison {
     }
   }
 
-  /// Records whether `server` waits for a confirmation of rows that its index contradicts.
+  /// Records whether `server` is waiting for the confirmation of rows that disagree with its index.
   void onContradictionReported(ServerId server, boolean isContradicted) {
     if (isContradicted && membership.member(server).isPresent()) {
       contradicted.add(server);
@@ -95,7 +97,7 @@ final class DigestComparison {
     }
   }
 
-  /// Discards what is known of servers that are no longer members.
+  /// Discards the results of servers that are no longer members.
   void onMembership(Membership present) {
     membership = present;
     otherDigests.removeIf(server -> present.member(server).isEmpty());
@@ -103,45 +105,48 @@ final class DigestComparison {
     groups.keySet().removeIf(server -> present.member(server).isEmpty());
   }
 
-  /// Discards what is known of `server`, which has received a snapshot.
+  /// Discards the results of `server`, which has received a snapshot.
   void forget(ServerId server) {
     otherDigests.remove(server);
     contradicted.remove(server);
     groups.remove(server);
   }
 
-  /// Discards what backups have reported: this server is no longer primary.
+  /// Discards the backups' reports. Called when this server is no longer primary.
   void clearReports() {
     otherDigests.clear();
     contradicted.retainAll(Set.of(self));
   }
 
-  /// What is known, as a frame of the primary of `term`. See `ScrubResult` for `number`.
+  /// Returns the current results as a frame from the primary of `term`. See `ScrubResult` for
+  /// `number`.
   ScrubResult scrubResult(long term, long number) {
     return new ScrubResult(term, scrubIndex, List.copyOf(groups.values()), number);
   }
 
   // ---- decisions
 
-  /// Whether `server` knows that its database is damaged.
+  /// Returns true if `server` is known to have a corrupt database.
   boolean isDamaged(ServerId server) {
     return groups.containsKey(server) && groups.get(server).group() == ScrubGroup.CORRUPT;
   }
 
-  /// Whether the last round has confirmed this server's rows: by a majority, or by all voters.
+  /// Returns true if the last round confirmed this server's rows, either by a majority of votes or
+  /// because all voters have the same rows.
   boolean isSelfConfirmed() {
     List<ServerId> equal = equalTo(self);
     return witnessesFor(self) >= membership.quorum()
         || (equal.size() == compared().size() && equal.containsAll(membership.voters()));
   }
 
-  /// The servers against which there is a majority.
+  /// Returns the servers whose rows differ from those of a majority.
   List<ServerId> outvoted() {
     return mostWitnesses() >= membership.quorum() ? outnumbered() : List.of();
   }
 
-  /// The servers that should not be primary or make backups if another can: the damaged ones, those
-  /// whose rows have fewer witnesses than other rows, and those whose index contradicts their rows.
+  /// Returns the servers that should not be primary or make backups if another server can: those
+  /// that are corrupt, those whose rows have fewer votes than other rows, and those whose index
+  /// disagrees with their rows.
   List<ServerId> suspects() {
     return Stream.of(
             groups.keySet().stream().filter(this::isDamaged).toList(), outnumbered(), contradicted)
@@ -150,8 +155,8 @@ final class DigestComparison {
         .toList();
   }
 
-  /// The best of `candidates`, if this server is a suspect and that one is a better source of
-  /// snapshots.
+  /// Returns the best of `candidates` if this server is a suspect and that candidate is a better
+  /// snapshot source.
   Optional<ServerId> betterSource(List<ServerId> candidates) {
     return suspects().contains(self)
         ? candidates.stream()
@@ -160,26 +165,28 @@ final class DigestComparison {
         : Optional.empty();
   }
 
-  /// Whether this server's rows differ from those of `other`, and no majority decides it.
+  /// Returns true if this server's rows differ from those of `other`, and no majority decides
+  /// between them.
   boolean disputes(ServerId other) {
     return isUndecided()
         && compared().containsAll(List.of(self, other))
         && !equalTo(self).contains(other);
   }
 
-  /// Whether databases differ, and no majority shows which one is right.
+  /// Returns true if databases differ, and no majority shows which one is correct.
   boolean isUndecided() {
     return outvoted().isEmpty() && !differing().isEmpty();
   }
 
-  /// The number of servers whose databases are damaged, or differ from this one's.
+  /// Returns the number of servers whose databases are corrupt or differ from this one's.
   int differingCount() {
     return (int)
         Stream.concat(groups.keySet().stream().filter(this::isDamaged), differing().stream())
             .count();
   }
 
-  /// The primary's warning for STATUS and the log. A damaged server gives its own.
+  /// Returns the primary's warning about differing databases. A corrupt server raises its own
+  /// warning.
   Optional<Condition> warning() {
     if (!outvoted().isEmpty()) {
       return Optional.of(new Condition.DatabaseDiffers(self, outvoted(), true));
@@ -189,12 +196,13 @@ final class DigestComparison {
         .map(servers -> new Condition.DatabaseDiffers(self, servers, false));
   }
 
-  /// The servers whose rows were compared, and are not known to be damaged.
+  /// Returns the servers whose rows were compared and are not known to be corrupt.
   private List<ServerId> compared() {
     return groups.keySet().stream().filter(server -> !isDamaged(server)).toList();
   }
 
-  /// The servers that have the rows of `server`, itself included; empty if it was not compared.
+  /// Returns the servers that have the same rows as `server`, including itself, or an empty list if
+  /// it was not compared.
   private List<ServerId> equalTo(ServerId server) {
     return groups.containsKey(server)
         ? compared().stream()
@@ -218,15 +226,15 @@ final class DigestComparison {
     return compared().stream().filter(server -> witnessesFor(server) < most).toList();
   }
 
-  /// Orders sources by their witnesses. An index that agrees with the rows breaks a tie.
+  /// Ranks a snapshot source by its votes. An index that agrees with the rows breaks a tie.
   private long rank(ServerId server) {
     return isDamaged(server)
         ? -1
         : 2 * witnessesFor(server) + (contradicted.contains(server) ? 0 : 1);
   }
 
-  /// The servers, other than damaged ones, that are party to a difference and not known to have
-  /// this one's rows.
+  /// Returns the servers that are involved in a mismatch and not known to have this server's rows.
+  /// Excludes corrupt servers.
   private List<ServerId> differing() {
     Set<ServerId> servers = new TreeSet<>(isDamaged(self) ? Set.of() : otherDigests);
     List<ServerId> compared = compared();

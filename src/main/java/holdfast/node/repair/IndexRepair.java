@@ -15,14 +15,15 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has a damaged index rebuilt, which a start does. An index that disagrees with the rows may be
-/// the one that is right, so other servers must first confirm the rows; if they have other rows,
-/// this server gets a snapshot instead. A single server only warns.
+/// Triggers the rebuild of a corrupt index, which happens at the next start. If an index disagrees
+/// with the rows, the rows may be the corrupt part, so other servers must first confirm them. If
+/// the other servers have different rows, this server gets a snapshot instead. A single server only
+/// warns.
 public final class IndexRepair implements Workers.Work {
   private static final Duration POLL = Duration.ofMillis(500);
 
-  /// A comparison fails during an election, or while servers are away. The pause before the next
-  /// request doubles between these bounds.
+  /// Bounds of the exponential back-off between comparison requests. A comparison fails during an
+  /// election, or while servers are down.
   private static final Duration RETRY_MIN = Duration.ofSeconds(2);
 
   private static final Duration RETRY_MAX = Duration.ofHours(1);
@@ -36,7 +37,7 @@ public final class IndexRepair implements Workers.Work {
   private final Duration delay;
   private final Runnable restartIfSpare;
 
-  /// The first comparison that was asked for after the damage was found.
+  /// The first comparison requested after the corruption was detected.
   private OptionalLong request = OptionalLong.empty();
 
   private long requestDueNanos = System.nanoTime();
@@ -47,8 +48,9 @@ public final class IndexRepair implements Workers.Work {
   /// Whether the delay before the restart has begun.
   private boolean hasWaited;
 
-  /// @param delay before the restart, so that it does not cut off the `check` that found the damage
-  /// @param restartIfSpare restarts this server if the cluster takes writes without it
+  /// @param delay the delay before the restart, so that the `check` that found the corruption can
+  ///   finish
+  /// @param restartIfTolerated restarts this server if the cluster can accept writes without it
   public IndexRepair(ServerId self, SqliteStore store, Duration delay, Runnable restartIfSpare) {
     this.self = self;
     this.store = store;
@@ -63,7 +65,8 @@ public final class IndexRepair implements Workers.Work {
     if (damage.fault().isPresent() && !isConfirmed) {
       awaitConfirmation();
     }
-    // A database that is known to be damaged gets a snapshot, and new indexes with it.
+    // A database that is known to be corrupt is replaced by a snapshot, which also rebuilds its
+    // indexes.
     if ((isConfirmed || store.isSearchIndexLost()) && trust.corruption().isEmpty()) {
       if (!hasWaited) {
         hasWaited = true;
@@ -87,7 +90,7 @@ public final class IndexRepair implements Workers.Work {
     }
   }
 
-  /// The warnings for STATUS, for any thread.
+  /// Returns the warnings for STATUS. May be called from any thread.
   ///
   /// @param isAlone whether the cluster has no other member
   public List<Condition> warnings(boolean isAlone) {

@@ -16,11 +16,11 @@ import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.util.Durations;
-import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerFrame.ScrubAsk;
 import holdfast.wire.peer.PeerFrame.ScrubGroup;
 import holdfast.wire.peer.PeerFrame.ScrubReply;
 import holdfast.wire.peer.PeerFrame.ScrubResult;
+import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,25 +40,25 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds silent corruption: in a round, the primary compares all replicated rows of the members,
-/// slice by slice. Each member then judges its own database by the result (`DigestComparison`), and
-/// marks it as confirmed or damaged (`DatabaseTrust`). Owned by the replica thread; the thread
-/// `scrub` hashes.
+/// Detects silent corruption. In each *round*, the primary compares checksums of all replicated
+/// rows across the members, slice by slice. Each member then evaluates the result
+/// (`DigestComparison`), and marks its own database as confirmed or corrupt (`DatabaseTrust`).
+/// Owned by the replica thread; the `scrub` thread computes the checksums.
 ///
-/// Answers must be as of the same state, also under constant writes. So the primary asks for a
+/// All members must hash the same state, even under constant writes. So the primary requests each
 /// slice as of its last log index, which no member can have passed. A member stops applying at that
 /// index for the rest of one pass, and begins a read transaction there.
 ///
-/// Only a whole round has a result: a primary that is right in one slice may be wrong in the next,
-/// and its snapshot would then make the damage the majority.
+/// Only a complete round has a result. A primary that is correct in one slice may be corrupt in the
+/// next, and its snapshot would then spread the corruption to a majority.
 public final class Scrubber {
-  /// How long the primary waits for the answers to one question.
+  /// How long the primary waits for the responses to one request.
   private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-  /// A member that misses as many questions for one slice is left out of the round.
+  /// A member that misses this many requests for one slice is excluded from the round.
   private static final int ATTEMPTS_MAX = 3;
 
-  /// After a round that left out a member, the next one follows after this part of the interval.
+  /// If a round excluded a member, the next round starts after the interval divided by this number.
   private static final int RETRIES_PER_INTERVAL = 6;
 
   private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
@@ -73,52 +73,53 @@ public final class Scrubber {
   private final Reader reader;
   private final Map<ServerId, String> bootIds = new HashMap<>();
 
-  /// The question that waits for the applier to reach its index.
+  /// The request that waits for the applier to reach its index.
   private Optional<Question> waiting = Optional.empty();
 
-  /// The last question that this process has begun to answer.
+  /// The last request that this process has started to handle.
   private Optional<ScrubAsk> answered = Optional.empty();
 
   /// This server's `DatabaseTrust.pendingRequest` when the last round began.
   private long coveredRequest;
 
-  /// The term in which this server was primary last; the following fields belong to it.
+  /// The last term in which this server was primary. The following fields belong to that term.
   private long primaryTerm = -1;
 
   private Optional<Round> round = Optional.empty();
   private long dueNanos;
 
-  /// Whether an operator or a snapshot waits for the next round.
+  /// Whether an operator or a snapshot is waiting for the next round.
   private boolean isWanted;
 
-  /// The number of the last question.
+  /// The sequence number of the last request.
   private long number;
 
-  /// The number of the last question of the last whole round; 0: there was none in this term.
+  /// The number of the last request of the last complete round, or 0 if there was none in this
+  /// term.
   private long resultNumber;
 
-  /// The last `PeerFrame.Doubt.request` of each member.
+  /// The last comparison request that each member has reported.
   private final Map<ServerId, Long> requests = new HashMap<>();
 
-  /// The result that all linked members were sent.
+  /// The result that was last sent to all connected members.
   private Optional<ScrubResult> told = Optional.empty();
 
   private volatile Counts counts = new Counts(0, 0);
 
-  /// The schedule.
+  /// The scrub schedule.
   ///
-  /// @param delay from an election, or a member's restart, to the next round
-  /// @param interval from the start of a round to the next
-  /// @param restFactor the pause after a slice, as a multiple of the time that hashing it took
+  /// @param delay the time from an election, or a member's restart, to the next round
+  /// @param interval the time from the start of one round to the start of the next
+  /// @param sleepFactor the delay after a slice, as a multiple of the time taken to hash it
   public record Settings(Duration delay, Duration interval, int restFactor) {
     public static final Settings USUAL =
         new Settings(Duration.ofSeconds(30), Duration.ofDays(1), 30);
   }
 
-  /// The server's database and its replica thread.
+  /// Access to the server's database and replica thread.
   ///
   /// @param open opens a connection to the database
-  /// @param commit commits what is applied; called between two steps
+  /// @param commit commits the applied entries; called between two steps
   public record Database(
       Supplier<TableDigests> open, Runnable commit, Executor replicaThread, DatabaseTrust trust) {}
 
@@ -145,7 +146,7 @@ public final class Scrubber {
     this.reader = new Reader(database);
   }
 
-  /// Does what is due. Must be called after every pass, outside a step of the store.
+  /// Performs the work that is due. Must be called after every pass, outside a step of the store.
   public void afterPass() {
     if (replica.role() == Role.PRIMARY) {
       lead(System.nanoTime());
@@ -205,8 +206,8 @@ public final class Scrubber {
     }
   }
 
-  /// Judges the own database, once, if this process has answered the round's last question. Any
-  /// other result may be about an earlier database.
+  /// Evaluates a round's result. Marks the local database at most once, and only if this process
+  /// handled the round's last request, because any other result may refer to an earlier database.
   private void onResult(ScrubResult result) {
     boolean tookPart =
         answered
@@ -223,8 +224,9 @@ public final class Scrubber {
     }
   }
 
-  /// An operator has chosen the database of another server. Marks this server's as damaged if it
-  /// differs from that one and no majority decides. Returns whether it is damaged now.
+  /// Applies an operator's choice of another server's database. Marks the local database as corrupt
+  /// if it differs from that one and no majority decides. Returns true if the local database is now
+  /// marked as corrupt.
   public boolean yieldTo(ServerId chosen) {
     if (digests.disputes(chosen)) {
       trust().markCorrupt("an operator chose the rows of server " + chosen);
@@ -236,7 +238,7 @@ public final class Scrubber {
     return reader.database.trust();
   }
 
-  /// On the primary: begins a round if `request` is a new one of `server`.
+  /// Starts a round on the primary if `request` is a new comparison request from `server`.
   void onRequest(ServerId server, long request) {
     Long before = requests.put(server, request);
     if (request != 0 && (before == null || before != request)) {
@@ -244,7 +246,8 @@ public final class Scrubber {
     }
   }
 
-  /// A member that has restarted may have another database: its answers so far are void.
+  /// Handles a new link. If the member has restarted, discards its responses in this round, because
+  /// it may now have a different database.
   public void onLinkUp(ServerId peer, String bootId) {
     told = Optional.empty();
     if (!bootId.equals(bootIds.put(peer, bootId))) {
@@ -252,12 +255,13 @@ public final class Scrubber {
       requests.remove(peer);
       dueWithin(settings.delay());
     } else if (digests.isUndecided()) {
-      // It may be the missing witness.
+      // Its vote may break the tie.
       dueWithin(settings.delay());
     }
   }
 
-  /// On the primary: begins a round at once, or after the present one, with short pauses.
+  /// Starts a round immediately, or right after the current one, with short delays between slices.
+  /// Does nothing unless this server is primary.
   public void hurry() {
     if (replica.role() == Role.PRIMARY) {
       isWanted = true;
@@ -265,17 +269,18 @@ public final class Scrubber {
     }
   }
 
-  /// Whether a round is under way or about to begin.
+  /// Returns true if a round is in progress or about to start.
   boolean isBusy() {
     return isWanted || round.isPresent();
   }
 
-  /// For any thread.
+  /// May be called from any thread.
   public Counts counts() {
     return counts;
   }
 
-  /// Ends the thread that reads the database, and waits for it. The replica thread must have ended.
+  /// Stops the thread that reads the database, and waits for it. The replica thread must have
+  /// exited.
   public void close(Duration atMost) {
     reader.worker.ifPresent(worker -> worker.close(atMost));
   }
@@ -336,29 +341,29 @@ public final class Scrubber {
 
   /// One comparison of all tables.
   private final class Round {
-    /// The servers that have answered for every slice so far. Those with the same number were equal
-    /// in all of them.
+    /// The group number of each server that has responded for every slice so far. Servers in the
+    /// same group were equal in all slices.
     private final NavigableMap<ServerId, Integer> groups = new TreeMap<>();
 
-    /// The answers to the last question.
+    /// The responses to the last request.
     private final Map<ServerId, ScrubReply> replies = new HashMap<>();
 
     private final long firstIndex = replica.last().index();
     private final long begunNanos;
     private boolean isHurried = isWanted;
 
-    /// The number of different databases found so far, without the damaged ones.
+    /// The number of distinct databases seen so far, excluding corrupt ones.
     private int versions = 1;
 
-    /// The present slice: the table's position in `SnapshotTables.ALL`, and the first key.
+    /// The current slice: the table's position in `SnapshotTables.ALL`, and the first key.
     private int table;
 
     private long from = Long.MIN_VALUE;
 
-    /// The questions asked for the present slice.
+    /// The number of requests sent for the current slice.
     private int attempts;
 
-    /// When the pause ends, or the time for answers.
+    /// The end of the delay between slices, or the deadline for responses.
     private long untilNanos;
 
     Round(long nowNanos) {
@@ -372,13 +377,13 @@ public final class Scrubber {
       }
     }
 
-    /// Evaluates the answers and asks the next question. Returns false if the round is over.
+    /// Evaluates the responses and sends the next request. Returns false if the round has ended.
     boolean advance(long nowNanos) {
       boolean isLate = nowNanos - untilNanos >= 0;
       if (attempts == ATTEMPTS_MAX && isLate) {
         groups.keySet().retainAll(replies.keySet());
       }
-      // They cannot reach the index that is asked for.
+      // These servers cannot reach the requested index.
       replica.membersNeedingSnapshot().forEach(groups::remove);
       groups.keySet().removeIf(server -> replica.lacksState(server) || isDown(server));
       if (!hasEnoughServers()) {
@@ -428,7 +433,7 @@ public final class Scrubber {
       groups.keySet().forEach(server -> send(server, ask));
     }
 
-    /// Separates the servers whose answers differ.
+    /// Splits the groups whose servers returned different checksums.
     private void split() {
       List<String> kinds = new ArrayList<>();
       groups.replaceAll((server, group) -> {
@@ -450,7 +455,7 @@ public final class Scrubber {
       }
     }
 
-    /// Continues where the most frequent answer ends.
+    /// Advances to the slice after the one that most servers returned.
     private void moveOn(List<ScrubReply> answers) {
       List<Optional<String>> all = answers.stream().map(ScrubReply::digest).toList();
       Optional<Long> next =
@@ -511,8 +516,8 @@ public final class Scrubber {
       this.database = database;
     }
 
-    /// Replica thread: begins the read transaction, and passes it to the worker. Does nothing if
-    /// the database is not at the index asked for; the primary asks again.
+    /// Begins the read transaction on the replica thread, and hands it to the worker. Does nothing
+    /// if the database is not at the requested index; the primary will retry.
     void begin(Question question) {
       if (isBusy) {
         return;
@@ -535,7 +540,8 @@ public final class Scrubber {
       }
     }
 
-    /// Replica thread: has the worker record a confirmation, which may delete large files.
+    /// Asks the worker to record a confirmation. That may delete large files, so it must not run on
+    /// the replica thread.
     void confirm(long request) {
       confirmed.set(request);
       worker.ifPresent(Workers.Worker::wake);
@@ -577,7 +583,8 @@ public final class Scrubber {
       }
     }
 
-    /// Only damage is an answer. Any other failure says nothing about the rows.
+    /// Returns a reply only if the failure shows corruption. Any other failure says nothing about
+    /// the rows.
     private Optional<ScrubReply> onFailure(ScrubAsk ask, RuntimeException cause) {
       log.warn("scrub: cannot read table {}: {}", ask.table(), cause.getMessage());
       if (cause instanceof DiskFailedException failed && failed.corruptFile().isPresent()) {

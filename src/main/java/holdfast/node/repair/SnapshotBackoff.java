@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Limits how often a member is sent a snapshot: at once the first time, then at growing intervals
-/// if it does not catch up. So a member that cannot catch up does not keep the primary copying.
+/// Limits how often a member is sent a snapshot: immediately the first time, then with exponential
+/// back-off until it catches up. This keeps a member that cannot catch up from occupying the
+/// primary.
 final class SnapshotBackoff {
-  /// Pause after the first snapshot without success; it doubles with each further one.
+  /// The delay after the first unsuccessful snapshot. It doubles with each further one.
   static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
   static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
@@ -19,7 +20,7 @@ final class SnapshotBackoff {
 
   private final Map<ServerId, Tried> tried = new HashMap<>();
 
-  /// The first of `candidates` whose pause is over.
+  /// Returns the first of `candidates` whose back-off has expired.
   Optional<ServerId> next(List<ServerId> candidates, long nowNanos) {
     return candidates.stream()
         .filter(peer -> {
@@ -39,17 +40,18 @@ final class SnapshotBackoff {
     tried.put(peer, new Tried(times, nowNanos + Math.min(pause, PAUSE_NANOS_MAX)));
   }
 
-  /// `peer` has caught up: resets its pause.
+  /// Resets the back-off of `peer`, which has caught up.
   void caughtUp(ServerId peer) {
     tried.remove(peer);
   }
 
-  /// This server is not primary any more: what it began was no failure of the members.
+  /// Resets all back-offs. Called when this server loses the primary role, because the aborted
+  /// transfers were not the members' fault.
   void clear() {
     tried.clear();
   }
 
-  /// The number of snapshots begun for `peer` since it last caught up.
+  /// Returns the number of snapshots started for `peer` since it last caught up.
   int timesTried(ServerId peer) {
     return Optional.ofNullable(tried.get(peer)).map(Tried::times).orElse(0);
   }

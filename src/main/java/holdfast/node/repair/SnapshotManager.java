@@ -7,8 +7,8 @@ import holdfast.node.host.Workers;
 import holdfast.node.log.Applier;
 import holdfast.node.log.LogCompaction;
 import holdfast.node.status.ClusterStatusTable;
-import holdfast.node.status.Condition;
 import holdfast.node.status.Condition.SnapshotNeeded.Cause;
+import holdfast.node.status.Condition;
 import holdfast.replication.Event;
 import holdfast.replication.Replica;
 import holdfast.replication.Role;
@@ -18,8 +18,8 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.Store;
 import holdfast.storage.snapshot.SnapshotCursor;
-import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerFrame.SnapshotAck.State;
+import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,22 +28,23 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Decides about snapshots on the replica thread: on the primary, which member gets one and which
-/// log entries are kept for it; on a backup, whether to accept one. Also owns log compaction and
-/// the comparison of digests. Owned by the replica thread.
+/// Coordinates snapshots. On the primary, decides which member gets one and which log entries are
+/// retained for it. On a backup, decides whether to accept one. Also owns log compaction and
+/// checksum voting. Owned by the replica thread.
 public final class SnapshotManager {
-  /// A transfer without an answer for this long is aborted.
+  /// A transfer is aborted after this long without a response.
   private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
-  /// A transfer to an unreachable receiver is aborted after this long if another member waits for a
-  /// snapshot, which a quorum may need. Longer than the restart that installs one.
+  /// A transfer to an unreachable receiver is aborted after this long if another member is waiting
+  /// for a snapshot, because a quorum may need that member. This is longer than the restart that
+  /// installs a snapshot.
   private static final long ABSENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-  /// A receiver that is ahead waits for so long while nothing is applied.
+  /// How long a receiver that is ahead of this server waits while this server applies nothing.
   private static final long STANDSTILL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-  /// A snapshot waits this long for the comparison of the sender's rows, which then goes on beside
-  /// it.
+  /// How long a snapshot waits for the sender's rows to be scrubbed. After that, both run
+  /// concurrently.
   private static final long COMPARISON_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
   private static final int PERCENT = 100;
@@ -57,7 +58,7 @@ public final class SnapshotManager {
   private final LongSupplier nanoTime;
   private final ClusterStatusTable statusTable;
 
-  /// Whether `survivor.takeover` is on: then snapshots include the log, so that a server that moves
+  /// Whether `survivor.takeover` is on. Snapshots then include the log, so that a server that moves
   /// to a later timeline can find the writes that only it has.
   private final boolean survives;
 
@@ -68,33 +69,33 @@ public final class SnapshotManager {
   private Optional<Sending> sending = Optional.empty();
   private Optional<Scrubber> scrubber = Optional.empty();
 
-  /// Since when the next snapshot waits for a comparison.
+  /// When the next snapshot started waiting for a scrub round.
   private Optional<Long> comparingNanos = Optional.empty();
 
-  /// Why the last transfer has failed on this server, until one begins to succeed.
+  /// Why the last transfer failed on this server, or empty if it did not.
   private Optional<Condition.SnapshotFailed> failure = Optional.empty();
 
-  /// The worker of the previous transfer, which may still be ending.
+  /// The worker of the previous transfer, which may still be stopping.
   private Optional<Workers.Worker> last = Optional.empty();
 
   /// The member that has installed a snapshot and still needs the log after it.
   private Optional<CatchingUp> catchingUp = Optional.empty();
 
-  /// While the receiver has rows that this server has not applied yet.
+  /// Present while the receiver has rows that this server has not applied yet.
   private Optional<Standstill> standstill = Optional.empty();
 
-  /// The commit index at the last `onTime`: a member that has reached it keeps up.
+  /// The commit index at the last `onTime`. A member that has reached it counts as caught up.
   private long commitIndexBefore;
 
-  /// What `digests` had at the last `onTime`, for other threads.
+  /// Results of `digests` as of the last `onTime`, published for other threads.
   private volatile int differing;
 
   private volatile List<ServerId> suspects = List.of();
 
-  /// @param heardNanos when the receiver was heard last, or the transfer began
+  /// @param lastResponseNanos when the receiver last responded, or when the transfer began
   private record Sending(SnapshotTransfer transfer, Workers.Worker worker, long heardNanos) {
-    /// The receiver needs the log after the snapshot. Before its last part is read nothing need be
-    /// kept.
+    /// Returns the index after which the receiver will need the log. Nothing has to be retained
+    /// until the snapshot's last part is read.
     long pin() {
       return transfer.position().map(LogPosition::index).orElse(Long.MAX_VALUE);
     }
@@ -144,12 +145,13 @@ public final class SnapshotManager {
     return scrubber.get();
   }
 
-  /// Any thread: the servers whose databases are damaged, or less likely to be right than others.
+  /// Returns the servers whose databases are corrupt, or less likely to be correct than the others.
+  /// May be called from any thread.
   public List<ServerId> suspects() {
     return suspects;
   }
 
-  /// What this server reports of its own database.
+  /// Returns the state of the local database, for the report to the primary.
   public PeerFrame.Corruption doubt() {
     return scrubber
         .map(Scrubber::trust)
@@ -158,19 +160,19 @@ public final class SnapshotManager {
         .orElse(PeerFrame.Corruption.NONE);
   }
 
-  /// Deletes old log files, if that is due.
+  /// Deletes old log files if compaction is due.
   public void compact() {
     compaction.run(replica);
   }
 
-  /// Whether the log has reached its limit while it is kept for a member without a vote.
+  /// Returns true if the log retained for a non-voting member has reached its limit.
   public boolean logIsFull() {
     return compaction.isFull();
   }
 
   // ---- the primary
 
-  /// Takes what a backup reports of its database.
+  /// Records a backup's report about its database.
   public void onReport(ServerId from, PeerFrame.Report report) {
     PeerFrame.Corruption doubt = report.doubt().orElse(PeerFrame.Corruption.NONE);
     onDoubt(from, doubt);
@@ -180,18 +182,20 @@ public final class SnapshotManager {
     }
   }
 
-  /// A server requests a comparison only for rows that its index contradicts (`IndexRepair`).
+  /// Records the state of a server's database. A server requests a comparison only if its index
+  /// disagrees with its rows (`IndexRepair`).
   private void onDoubt(ServerId server, PeerFrame.Corruption doubt) {
     digests.onDamageReported(server, doubt.damaged());
     digests.onContradictionReported(server, doubt.request() != 0);
   }
 
-  /// Any thread: on the primary, the number of servers whose databases differ from its own.
+  /// Returns the number of servers whose databases differ from this one's, or 0 if this server is
+  /// not primary. May be called from any thread.
   public int differing() {
     return differing;
   }
 
-  /// Whether a member is being sent a snapshot, or catches up after one.
+  /// Returns true if a member is receiving a snapshot or catching up after one.
   public boolean isSending() {
     return sending.isPresent() || catchingUp.isPresent();
   }
@@ -199,7 +203,7 @@ public final class SnapshotManager {
   /// Starts and ends transfers. Returns an event for the core, if there is one.
   public Optional<Event> onTime(long nowNanos) {
     compaction.onTime(nowNanos, replica);
-    // What was wrong with a server is over once it has been removed or replaced.
+    // Discard the results of servers that have been removed or replaced.
     digests.onMembership(replica.membership());
     onDoubt(self, doubt());
     suspects = digests.suspects();
@@ -232,20 +236,21 @@ public final class SnapshotManager {
         .map(successor -> new Event.TakeOverRequested(Optional.of(successor)));
   }
 
-  /// The voter that should be primary instead, because its rows are more likely to be right:
-  /// snapshots spread the primary's (DESIGN, rule 19).
+  /// Returns a voter that should take over as primary because its rows are more likely to be
+  /// correct. Snapshots spread the primary's rows (DESIGN, rule 19).
   private Optional<ServerId> betterSource() {
     return digests.betterSource(
         replica.membership().voters().stream().filter(replica::isInSync).toList());
   }
 
-  /// Only known damage stops snapshots. Doubt does not: a quorum may need the receiver.
+  /// Returns true if this server may send snapshots. A mere suspicion of corruption does not stop
+  /// them, because a quorum may need the receiver.
   private boolean maySend() {
     return store.hasState() && !doubt().damaged() && betterSource().isEmpty();
   }
 
-  /// The members that should get a snapshot. A damaged database still serves its clients, so it is
-  /// replaced last, and only after the previous receiver has caught up.
+  /// Returns the members that should get a snapshot. A corrupt database still serves its clients,
+  /// so it is replaced last, and only after the previous receiver has caught up.
   private List<ServerId> candidates() {
     List<ServerId> members = replica.membership().members().stream().map(Member::id).toList();
     List<ServerId> wanting = new ArrayList<>(replica.membersNeedingSnapshot());
@@ -256,13 +261,14 @@ public final class SnapshotManager {
     return wanting.stream().distinct().filter(peer -> maySend() && isReachable(peer)).toList();
   }
 
-  /// A server of another timeline acknowledges no heartbeats, so it is never up.
+  /// Returns true if `peer` can receive a snapshot. A server in another timeline acknowledges no
+  /// heartbeats and never counts as up, so an open link is enough.
   private boolean isReachable(ServerId peer) {
     return replica.isUp(peer) || (replica.isOnLowerTimeline(peer) && statusTable.isLinked(peer));
   }
 
-  /// Has this server's rows compared with the others' first, so that damage is found before it is
-  /// copied. Returns false while that is under way.
+  /// Triggers a scrub round before a snapshot, so that corruption is detected before it is copied.
+  /// Returns false while the snapshot has to wait for that round.
   private boolean isCompared(ServerId peer, long nowNanos) {
     if (scrubber.isEmpty() || digests.isDamaged(peer)) {
       return true;
@@ -293,8 +299,8 @@ public final class SnapshotManager {
         Optional.of(new Sending(transfer, workers.start("snapshot-send", transfer), nowNanos));
   }
 
-  /// Whether the transfer is finished or has failed. Only the match index proves success: after a
-  /// broken link a member briefly seems to lack nothing.
+  /// Returns true if the transfer has finished or failed. Only the match index proves success,
+  /// because a member briefly appears to need no snapshot after its link breaks.
   private boolean isOver(Sending current, long nowNanos) {
     SnapshotTransfer transfer = current.transfer();
     long silenceMax =
@@ -354,7 +360,7 @@ public final class SnapshotManager {
     commitIndexBefore = replica.commitIndex();
   }
 
-  /// Handles the receiver's answer. Returns an event for the core, if there is one.
+  /// Handles the receiver's response. Returns an event for the core, if there is one.
   public Optional<Event> onAck(ServerId from, PeerFrame.SnapshotAck ack) {
     if (sending.filter(s -> s.transfer().to().equals(from)).isEmpty()
         || ack.term() != replica.term()) {
@@ -377,10 +383,11 @@ public final class SnapshotManager {
     return Optional.empty();
   }
 
-  /// Has the next part sent. The parts before may be from another primary, and read when it had
-  /// applied more than this one has. This one waits then, but not for ever: its next commit may
-  /// need the very member that waits for the copy. So the copy begins anew if nothing was applied
-  /// for long, although check quorum still holds.
+  /// Asks the worker to send the next part. The earlier parts may come from another primary that
+  /// had applied more than this server has. In that case this server waits until it has caught up.
+  /// It cannot wait indefinitely, because its next commit may need the very member that is waiting
+  /// for the snapshot. So the transfer restarts from the beginning if nothing is applied for a long
+  /// time, even though check quorum still passes.
   private void answer(Sending current, String reached) {
     SnapshotCursor cursor = SnapshotCursor.parse(reached);
     long applied = applier.appliedIndex();
@@ -406,7 +413,7 @@ public final class SnapshotManager {
         .anyMatch(member -> digests.isDamaged(member.id()));
   }
 
-  /// The warnings for STATUS and the log.
+  /// Returns the warnings for STATUS and the log.
   public List<Condition> warnings() {
     List<Condition> warnings = new ArrayList<>();
     scrubber.flatMap(one -> one.trust().corruption()).map(this::damaged).ifPresent(warnings::add);
@@ -447,8 +454,8 @@ public final class SnapshotManager {
 
   // ---- the backup
 
-  /// Whether the offer is of a later timeline that parted from this one before this server's log
-  /// begins: `from` was away for longer than the log is kept.
+  /// Returns true if the offer is from a later timeline that diverged before the start of this
+  /// server's log. That means that `from` was absent for longer than the log is retained.
   public boolean isFromLongAgo(ServerId from, PeerFrame.SnapshotOffer offer) {
     return isMove(from, offer.term()) && offer.logIndex() < replica.compactedPosition().index();
   }
@@ -476,8 +483,8 @@ public final class SnapshotManager {
     return term == replica.term() && replica.primary().equals(Optional.of(from));
   }
 
-  /// Whether `from` is the primary of a later timeline, which this server is joining (survivor rule
-  /// 7).
+  /// Returns true if `from` is the primary of a later timeline that this server is joining
+  /// (survivor rule 7).
   private boolean isMove(ServerId from, long term) {
     return replica.higherTimelinePrimary().equals(Optional.of(from))
         && Timeline.of(term).compareTo(Timeline.of(replica.term())) > 0;
@@ -492,7 +499,7 @@ public final class SnapshotManager {
         : !replica.matches(new LogPosition(offer.logTerm(), offer.logIndex()));
   }
 
-  /// Ends the worker threads that use the store, and waits for each.
+  /// Stops the worker threads that use the store, and waits for each.
   public void close(Duration atMost) {
     endSending();
     last.ifPresent(worker -> worker.close(atMost));

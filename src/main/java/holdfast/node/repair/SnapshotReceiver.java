@@ -18,21 +18,21 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks for the parts of an offered snapshot, stores them, verifies the whole, and prepares it for
-/// installation at the next start. What has arrived is kept, so that this server can go on with the
-/// next primary. Runs on a worker; the replica thread decides which offers to accept.
+/// Requests the parts of an offered snapshot, stores them, verifies the result, and prepares it for
+/// installation at the next start. Received parts are kept, so that the next primary can resume the
+/// transfer. Runs on a worker thread; the replica thread decides which offers to accept.
 final class SnapshotReceiver implements Workers.Work {
-  /// Frames queued for the worker; further ones are dropped, and the offer is repeated. The sender
-  /// bounds their bytes.
+  /// Maximum number of frames queued for the worker. Further frames are dropped, and the sender
+  /// repeats its offer. The sender bounds their total size.
   private static final int FRAMES_MAX = 512;
 
-  /// How often the room on the disk is checked.
+  /// Interval between checks of the free disk space.
   private static final long ROOM_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// A transfer counts as inactive after this many checks without a frame: 10 s.
+  /// A transfer counts as inactive after this many checks without a frame (10 s).
   private static final int SILENT_CHECKS_MAX = 10;
 
-  /// A partial snapshot is deleted after this many checks without a frame: an hour.
+  /// A partial snapshot is deleted after this many checks without a frame (one hour).
   private static final int KEPT_CHECKS = 3_600;
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);
@@ -43,10 +43,10 @@ final class SnapshotReceiver implements Workers.Work {
   private final BlockingQueue<Received> frames = new ArrayBlockingQueue<>(FRAMES_MAX);
   private final Workers.Worker worker;
 
-  /// The number of room checks since the last frame.
+  /// The number of disk space checks since the last frame.
   private int silentChecks;
 
-  /// Who sends the snapshot.
+  /// The server that is sending the snapshot.
   private volatile Optional<ServerId> sender = Optional.empty();
 
   /// Whether the snapshot is complete and being verified.
@@ -55,9 +55,9 @@ final class SnapshotReceiver implements Workers.Work {
   /// Why the last snapshot was rejected.
   private volatile Optional<String> refusal = Optional.empty();
 
-  /// @param term of the sender
-  /// @param clusterId the cluster of this server
-  /// @param part empty: an offer
+  /// @param term the sender's term
+  /// @param clusterId this server's cluster
+  /// @param part the snapshot part, or empty for an offer
   private record Received(
       ServerId from, long term, Optional<String> clusterId, Optional<SnapshotPart> part) {}
 
@@ -81,12 +81,12 @@ final class SnapshotReceiver implements Workers.Work {
     }
   }
 
-  /// Whether a snapshot is being received or verified.
+  /// Returns true if a snapshot is being received or verified.
   boolean isBusy() {
     return sender.isPresent();
   }
 
-  /// Why the last snapshot was rejected, if it was.
+  /// Returns why the last snapshot was rejected, if it was.
   Optional<String> refusal() {
     return refusal;
   }
@@ -120,12 +120,12 @@ final class SnapshotReceiver implements Workers.Work {
       log.info(
           "receiving a snapshot from server {}{}",
           received.from(),
-          snapshots.reached().isEmpty() ? "" : "; a part of it is here already");
+          snapshots.reached().isEmpty() ? "" : "; resuming a partial transfer");
     }
     if (received.part().isPresent()) {
       SnapshotPart part = received.part().get();
       if (!part.from().equals(snapshots.reached())) {
-        // Sent twice.
+        // Ignore a duplicate part.
         return false;
       }
       boolean complete = snapshots.add(part);
@@ -145,8 +145,9 @@ final class SnapshotReceiver implements Workers.Work {
     return false;
   }
 
-  /// After some silence no snapshot is being received, and after a long one the part that has
-  /// arrived is deleted: this server needs it no more.
+  /// Handles a check without a frame. Marks the transfer as inactive after a short silence, and
+  /// deletes the partial snapshot after a long one, because this server evidently no longer needs
+  /// it.
   private void onSilence() throws IOException {
     silentChecks++;
     if (silentChecks == SILENT_CHECKS_MAX) {
@@ -160,7 +161,8 @@ final class SnapshotReceiver implements Workers.Work {
     preparing = false;
     sender = Optional.empty();
     refusal = Optional.of(String.valueOf(cause.getMessage()));
-    // Interrupting a thread closes the files it uses. What has arrived is kept for the next start.
+    // An interrupt closes the files that the thread uses. Keep the received parts for the next
+    // start.
     if (Thread.currentThread().isInterrupted()) {
       return;
     }

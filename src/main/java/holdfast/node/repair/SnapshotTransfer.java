@@ -20,17 +20,17 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends a snapshot to one member: offers it, then sends the parts that follow what the member has.
-/// As many are under way as the line carries without delaying heartbeats. Runs on a worker; the
-/// replica thread reads its progress.
+/// Sends a snapshot to one member: offers it, then sends the parts that the member does not have
+/// yet. Keeps as many parts in flight as the link can carry without delaying heartbeats. Runs on a
+/// worker thread; the replica thread reads its progress.
 final class SnapshotTransfer implements Workers.Work {
   /// The offer is repeated after this long without a request.
   private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// Bytes of parts under way on the fastest line, which the receiver has to hold.
+  /// Maximum bytes in flight. The receiver has to buffer them.
   private static final long BYTES_MAX = 4L << 20;
 
-  /// How long heartbeats may wait behind them.
+  /// How long heartbeats may queue behind snapshot parts.
   private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotTransfer.class);
@@ -42,7 +42,7 @@ final class SnapshotTransfer implements Workers.Work {
   private final Peers peers;
   private final LongSupplier nanoTime;
 
-  /// What the receiver has said last, if the worker has not seen it yet.
+  /// The receiver's latest request, until the worker takes it.
   private final AtomicReference<Optional<Request>> request =
       new AtomicReference<>(Optional.empty());
 
@@ -55,7 +55,7 @@ final class SnapshotTransfer implements Workers.Work {
 
   private final SendWindow window = new SendWindow(BYTES_MAX, QUEUE_NANOS);
 
-  /// The parts under way, oldest first.
+  /// The parts in flight, oldest first.
   private final ArrayDeque<Sent> sent = new ArrayDeque<>();
 
   private long lastNumber;
@@ -63,15 +63,15 @@ final class SnapshotTransfer implements Workers.Work {
   /// The number of the last part before the latest offer.
   private long numberAtOffer;
 
-  /// What the next part follows; empty: the receiver has to say it first.
+  /// The position after which the next part starts, or empty until the receiver reports one.
   private Optional<Request> next = Optional.empty();
 
-  /// What the receiver is known to have.
+  /// The last position that the receiver has acknowledged.
   private Optional<String> acknowledged = Optional.empty();
 
   private record Request(String reached, boolean continues) {}
 
-  /// @param to how far the copy has got with the part
+  /// @param to the position at the end of the part
   private record Sent(long number, String to) {}
 
   /// @param withLog whether the snapshot includes the log
@@ -103,26 +103,26 @@ final class SnapshotTransfer implements Workers.Work {
     return offer.term();
   }
 
-  /// The position of the last command in the snapshot; empty until its last part is read. It stays
-  /// where it was when more is read: the receiver may be installing what it had, and then needs the
-  /// log from there on.
+  /// Returns the position of the last command in the snapshot, or empty until the last part has
+  /// been read. The position does not advance if more is read later, because the receiver may
+  /// already be installing the earlier state and will then need the log from there on.
   Optional<LogPosition> position() {
     return position;
   }
 
-  /// The reason if the transfer has failed.
+  /// Returns the reason if the transfer has failed.
   Optional<String> failure() {
     return failure;
   }
 
-  /// The log index up to which the receiver has everything.
+  /// Returns the log index up to which the receiver has all rows.
   long reachedIndex() {
     return reachedIndex;
   }
 
-  /// The receiver has everything up to `reached`.
+  /// Records that the receiver has everything up to `reached`.
   ///
-  /// @param continues whether its rows fit this server's history
+  /// @param continues whether the receiver's rows match this server's history
   void onRequest(String reached, boolean continues) {
     request.set(Optional.of(new Request(reached, continues)));
   }
@@ -152,8 +152,9 @@ final class SnapshotTransfer implements Workers.Work {
     }
   }
 
-  /// Acknowledges parts, or begins after `asked`. The receiver repeats itself only to answer an
-  /// offer. Links keep the order: then it has got nothing of what was sent before that offer.
+  /// Acknowledges the parts up to `requested`, or restarts sending from there. The receiver repeats
+  /// a position only in response to an offer. Links preserve order, so a repeated position means
+  /// that the parts sent before that offer were lost.
   private void onReached(Request asked, long now) {
     Optional<Sent> arrived =
         sent.stream().filter(part -> part.to().equals(asked.reached())).findFirst();

@@ -1,4 +1,4 @@
-/// Keeps the members' databases complete and equal. [Scrubber] and [DigestComparison] tell each
-/// server whether its own is damaged, and [SnapshotManager] sends a copy to a member that needs
-/// one. [IndexRepair] has a damaged index rebuilt.
+/// Keeps the members' databases complete and equal. [Scrubber] and [DigestComparison] detect a
+/// corrupt database, [SnapshotManager] sends a snapshot to a member that needs one, and
+/// [IndexRepair] triggers the rebuild of a corrupt index.
 package holdfast.node.repair;

@@ -23,10 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/// The table that STATUS shows. The primary builds it from the backups' heartbeat acks; a backup
-/// from what the primary last reported. Owned by the replica thread.
+/// The table of servers that STATUS shows. The primary builds it from the backups' heartbeat acks,
+/// and a backup builds it from the primary's last report. Owned by the replica thread.
 public final class ClusterStatusTable {
-  /// A server that is reached has long made a link of its own by then.
+  /// A peer that this server has reached for this long should have opened its own link in return.
   private static final long UNHEARD_NANOS_MIN = TimeUnit.SECONDS.toNanos(3);
 
   private final ServerId self;
@@ -34,13 +34,13 @@ public final class ClusterStatusTable {
   private final Map<ServerId, LastAck> lastAcks = new HashMap<>();
   private final Set<ServerId> linked = new TreeSet<>();
 
-  /// When each link began.
+  /// When each link was opened.
   private final Map<ServerId, Long> linkedNanos = new HashMap<>();
 
   /// Linked servers whose disks are full.
   private final Set<ServerId> full = new TreeSet<>();
 
-  /// What the primary reported last.
+  /// The primary's last report.
   private PeerFrame.ClusterReport report = new PeerFrame.ClusterReport(List.of(), 0, 0);
 
   /// The rows of `report`, by server id.
@@ -52,12 +52,13 @@ public final class ClusterStatusTable {
   private final long startNanos;
   private final long tickNanos;
 
-  /// @param nanos when it came
+  /// @param nanos when the ack arrived
   private record LastAck(PeerMessage.HeartbeatAck ack, PeerFrame.Report report, long nanos) {}
 
-  /// This server's own row.
+  /// The values of this server's own row.
   ///
-  /// @param lagMs time since it last had applied every entry known to be committed; 0: up to date
+  /// @param lagMs the time since it last had applied every entry known to be committed, or 0 if it
+  ///   is up to date
   record Own(
       long lastIndex,
       long commitIndex,
@@ -76,7 +77,6 @@ public final class ClusterStatusTable {
     this.conditions = new PeerConditions(self);
   }
 
-  /// What is known of the others' troubles.
   public PeerConditions conditions() {
     return conditions;
   }
@@ -93,31 +93,31 @@ public final class ClusterStatusTable {
             .collect(Collectors.toMap(ServerStatus::serverId, s -> s, (a, b) -> b));
   }
 
-  /// The commit index as last reported by the primary. The core of a member that needs a snapshot
-  /// knows only an old one.
+  /// Returns the commit index that the primary last reported. The core of a member that needs a
+  /// snapshot knows only an older one.
   long reportedCommitIndex(ServerId primary) {
     ServerStatus row = reported.get(primary.toString());
     return row == null ? 0 : row.commitIndex();
   }
 
-  /// The version of this server's program.
+  /// Returns this server's software version.
   public String version() {
     return version;
   }
 
-  /// On the primary: whether `peer` last reported this server's version.
+  /// Returns true if `peer` last reported the same version as this server. Called on the primary.
   public boolean runsOwnVersion(ServerId peer) {
     LastAck last = lastAcks.get(peer);
     return last != null && last.report().version().equals(version);
   }
 
-  /// Duration of a disk sync at `server`, ms; 0: below 1, or unknown.
+  /// Returns the fsync latency of `server`, or 0 if it is unknown or below 1 ms.
   public long syncMs(ServerId server) {
     LastAck last = lastAcks.get(server);
     return last == null ? 0 : last.report().syncMs();
   }
 
-  /// A peer's disk is full, or has room again.
+  /// Records whether a peer's disk is full.
   public void onDisk(ServerId peer, boolean isFull) {
     if (isFull) {
       full.add(peer);
@@ -126,7 +126,7 @@ public final class ClusterStatusTable {
     }
   }
 
-  /// Whether no quorum can store entries because the disks of other servers are full.
+  /// Returns true if no quorum can store entries because other servers' disks are full.
   public boolean lacksRoom(Replica replica) {
     if (full.isEmpty()) {
       return false;
@@ -143,8 +143,8 @@ public final class ClusterStatusTable {
     return linked;
   }
 
-  /// The last log index that every other member has applied, as far as this server knows. 0 while
-  /// one of them has not reported since this server, or the primary, started.
+  /// Returns the last log index that every other member is known to have applied. Returns 0 if a
+  /// member has not reported since this server or the primary started.
   public long appliedByAll(Replica replica) {
     return replica.membership().members().stream()
         .filter(member -> !member.id().equals(self))
@@ -161,8 +161,7 @@ public final class ClusterStatusTable {
             .orElse(0L);
   }
 
-  /// Whether another member that is up has applied an entry after `index`, as far as this server
-  /// knows.
+  /// Returns true if another member that is up is known to have applied an entry after `index`.
   public boolean isAnotherPast(long index, Replica replica) {
     return replica.membership().members().stream()
         .filter(member -> !member.id().equals(self))
@@ -175,9 +174,9 @@ public final class ClusterStatusTable {
     return Optional.ofNullable(reported.get(server.toString())).map(ServerStatus::up).orElse(false);
   }
 
-  /// The last entry that every other voter holds which answers and can continue from this server's
-  /// log. A backup goes by the primary's report, because it may be the next primary. 0 while it has
-  /// no report of the present term.
+  /// Returns the last index held by every other voter that is up and can catch up from this
+  /// server's log. A backup also needs this, because it may be the next primary. It uses the
+  /// primary's report, and returns 0 until it has one for the current term.
   public long heldByVoters(Replica replica) {
     if (replica.role() == Role.PRIMARY) {
       return replica.minVoterMatchIndex();
@@ -200,7 +199,7 @@ public final class ClusterStatusTable {
         .orElse(Long.MAX_VALUE);
   }
 
-  /// The members as last reported by the primary, without their keys.
+  /// Returns the members that the primary last reported, without their keys.
   public List<Member> reportedMembers() {
     return reported.values().stream().map(ServerStatus::member).toList();
   }
@@ -222,7 +221,7 @@ public final class ClusterStatusTable {
     conditions.onLinkDown(peer);
   }
 
-  /// The rows of all members, ordered by id.
+  /// Returns the rows of all members, ordered by id.
   List<ServerStatus> rows(Replica replica, Own own, long nowNanos) {
     List<ServerStatus> rows = new ArrayList<>();
     for (Member member : replica.membership().members()) {
@@ -258,7 +257,7 @@ public final class ClusterStatusTable {
     boolean up = replica.isUp(member.id());
     LastAck last = lastAcks.get(member.id());
     Optional<String> why = up ? Optional.empty() : noLink(member.id());
-    // What a silent server lacks grows with every second, whatever it said last.
+    // The lag of an unresponsive server keeps growing, whatever it last reported.
     long silentMs =
         up
             ? 0
@@ -286,8 +285,8 @@ public final class ClusterStatusTable {
     return conditions.noLink(peer).map(PeerLinks.NoLink::text);
   }
 
-  /// The row of another server on a backup: as last reported by the primary, and not up if there is
-  /// no primary now.
+  /// Returns a backup's row for another server, as last reported by the primary. The server is
+  /// shown as down if there is no primary now.
   private ServerStatus reportedRow(Member member, Replica replica) {
     ServerStatus last = reported.get(member.id().toString());
     if (last == null) {
@@ -323,7 +322,8 @@ public final class ClusterStatusTable {
         .withDistance(last.distance());
   }
 
-  /// Empty if a round trip takes less than a tick.
+  /// Returns the round-trip time to `peer` and the election timeout, or empty if a round trip takes
+  /// less than a tick.
   private Optional<ServerStatus.Distance> distance(Replica replica, ServerId peer) {
     int roundTrip = replica.roundTripTicks(peer).orElse(0);
     return roundTrip == 0
@@ -368,8 +368,8 @@ public final class ClusterStatusTable {
         Optional.empty());
   }
 
-  /// On the primary: the `FileCoverage.heldIndex` of each member that is up. One that does not say,
-  /// because it runs version 1.0.0, is taken to have all files.
+  /// Returns the `FileCoverage.heldIndex` of each member that is up. A member that runs version
+  /// 1.0.0 reports none, and is assumed to have all files. Called on the primary.
   SortedMap<ServerId, Long> filesIndexes(Replica replica, long own) {
     SortedMap<ServerId, Long> indexes = new TreeMap<>(Map.of(self, own));
     lastAcks.forEach((server, last) -> {
@@ -380,13 +380,14 @@ public final class ClusterStatusTable {
     return indexes;
   }
 
-  /// On a backup: how many of the tolerated failures could lose a file.
+  /// Returns how many of the tolerated failures could lose a file, according to the primary's last
+  /// report.
   int reportedAwaitingFiles() {
     return report.failuresAwaitingFiles();
   }
 
-  /// How many more voters may fail without stopping writes, as the primary sees it. 0 without a
-  /// primary.
+  /// Returns how many more voters can fail without stopping writes, according to the primary, or 0
+  /// if there is no primary.
   int failuresTolerated(Replica replica) {
     if (replica.role() == Role.PRIMARY) {
       return replica.failuresTolerated();
@@ -396,14 +397,14 @@ public final class ClusterStatusTable {
         : 0;
   }
 
-  /// Whether some server still has to log writes of a lost timeline again. Until then they are on
-  /// its disk only.
+  /// Returns true if some server still has to replay writes of a lost timeline. Until it has, its
+  /// disk holds their only copy.
   boolean isRescuing(Replica replica, PeerFrame.Rescue own) {
     return rescuesByServer(replica, own).values().stream().anyMatch(rescue -> rescue.waiting() > 0);
   }
 
-  /// Whether another member may have writes of a lost timeline left to log again, as far as this
-  /// primary knows: one that is not up has not said otherwise.
+  /// Returns true if another member may still have to replay writes of a lost timeline. The primary
+  /// must assume this of any member that is down.
   public boolean mayRescue(Replica replica) {
     for (Member member : replica.membership().members()) {
       LastAck last = lastAcks.get(member.id());
@@ -434,7 +435,7 @@ public final class ClusterStatusTable {
     return rescues;
   }
 
-  /// The reason why there is no primary.
+  /// Returns why there is no primary, or empty if there is one.
   Optional<Condition> why(Replica replica) {
     if (replica.primary().isPresent()) {
       return Optional.empty();
@@ -463,7 +464,8 @@ public final class ClusterStatusTable {
         .or(() -> Optional.of(new Condition.Electing(self, reachable, membership.quorum())));
   }
 
-  /// Why no vote comes back: this server reaches the others, but they do not reach it.
+  /// Detects one-way connectivity: this server reaches the other voters, but they cannot reach it,
+  /// so no votes arrive.
   private Optional<Condition> unheard(Membership membership, int reachable) {
     long now = nanoTime.getAsLong();
     List<ServerId> unheard =

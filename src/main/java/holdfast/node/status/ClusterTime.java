@@ -3,9 +3,9 @@ package holdfast.node.status;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The cluster's time as far as this server knows it: what the primary told last, or the time of
-/// the last applied command if that is later, and what has passed since. So it goes on while nobody
-/// writes. The replica thread sets it, any thread reads it.
+/// This server's estimate of the cluster time. It is the time that the primary last reported, or
+/// that of the last applied command if that is later, plus the time elapsed since. So it advances
+/// even without writes. Written by the replica thread; readable from any thread.
 final class ClusterTime {
   private final LongSupplier nanoTime;
   private volatile Reading last;
@@ -19,7 +19,7 @@ final class ClusterTime {
     this.last = new Reading(appliedMs, nanoTime.getAsLong());
   }
 
-  /// Milliseconds since the epoch.
+  /// Returns the time in milliseconds since the epoch.
   long now() {
     Reading reading = last;
     return reading.ms() + TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - reading.nanos());
@@ -31,7 +31,8 @@ final class ClusterTime {
     }
   }
 
-  /// The time may go back a little here: the cluster's runs slower while it is ahead of the clocks.
+  /// Adopts the primary's time. This may step back slightly, because the cluster time runs slower
+  /// while it is ahead of the clocks.
   void onTold(long ms) {
     last = new Reading(ms, nanoTime.getAsLong());
   }

@@ -14,20 +14,21 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// An immutable snapshot of what this server knows about the cluster. The replica thread publishes
-/// it, and any thread reads it, so HELLO and STATUS never wait for the replica thread.
+/// An immutable snapshot of this server's knowledge of the cluster. The replica thread publishes it
+/// and any thread may read it, so HELLO and STATUS never wait for the replica thread.
 ///
-/// @param views the memberships whose majorities a commit needs; `membership` is the latest of them
-/// @param retired the servers removed for good by a committed change
-/// @param clusterId empty until this server has applied the entry that founds the cluster
-/// @param failuresTolerated how many more voters may fail without stopping writes
-/// @param failuresAwaitingFiles how many of these failures could lose a file
-/// @param solo this server continues alone: acknowledged writes are on its disk only
+/// @param jointMembership the memberships whose majorities a commit needs; `membership` is the
+///   latest of them
+/// @param retired the servers that a committed change has removed permanently
+/// @param clusterId empty until this server has applied the bootstrap entry
+/// @param failuresTolerated how many more voters can fail without stopping writes
+/// @param failuresAwaitingFiles how many of those failures could lose a file
+/// @param solo whether this server continues alone, with the only copy of acknowledged writes
 /// @param why the reason for having no primary
-/// @param fault why this server cannot serve clients, whether or not another one can
-/// @param avoided clients should use another server
-/// @param warnings conditions that need an operator
-/// @param web where browsers reach the servers, also those that are down
+/// @param fault why this server cannot serve clients, whether or not another server can
+/// @param avoided whether clients should use another server
+/// @param warnings the conditions that need an operator's attention
+/// @param web the web client URL of each server, including servers that are down
 public record ClusterView(
     Role role,
     long term,
@@ -56,8 +57,8 @@ public record ClusterView(
     return role == Role.PRIMARY;
   }
 
-  /// This view for a server whose replica thread began its last pass `ageNanos` ago: not up, and
-  /// without a primary.
+  /// Returns the view to show when the replica thread has been blocked for `ageNanos`: all servers
+  /// are down, and there is no primary.
   ClusterView stalled(long ageNanos) {
     return new ClusterView(
         Role.BACKUP,
@@ -80,9 +81,9 @@ public record ClusterView(
         web);
   }
 
-  /// The payload of STATUS.
+  /// Returns the payload of STATUS.
   ///
-  /// @param ownWarnings warnings about this server, in addition to those about the cluster
+  /// @param ownWarnings warnings about this server, in addition to those in this view
   public OkPayload.Status status(List<Condition> ownWarnings) {
     List<String> all =
         Stream.concat(warnings.stream(), ownWarnings.stream().map(Condition::text)).toList();
@@ -100,7 +101,7 @@ public record ClusterView(
         fault);
   }
 
-  /// Free bytes on the fullest disk of a server; 0: not known.
+  /// Returns the free bytes on the fullest disk of any server, or 0 if that is unknown.
   public long diskFreeMin() {
     return servers.stream()
         .flatMap(server -> server.vitals().stream())

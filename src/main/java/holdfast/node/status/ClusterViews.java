@@ -24,10 +24,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Publishes the state of the cluster as immutable values. The replica thread writes, any thread
-/// reads.
+/// Publishes the cluster state as immutable values. Written by the replica thread; readable from
+/// any thread.
 public final class ClusterViews {
-  /// An election is over sooner. After this time clients' writes have failed with NO_PRIMARY.
+  /// A missing primary is logged after this time. It is longer than an election, and by then
+  /// clients' writes have failed with NO_PRIMARY.
   private static final long NO_PRIMARY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final ClusterStatusTable statusTable;
@@ -50,7 +51,7 @@ public final class ClusterViews {
   private final WarningLog warningLog = new WarningLog();
   private long caughtUpNanos;
 
-  /// When this server was first seen without a primary; empty while it has one.
+  /// When this server lost its primary, or empty while it has one.
   private Optional<Long> lostNanos = Optional.empty();
 
   /// The last term in which this server knew a primary, and the number of such terms.
@@ -103,7 +104,8 @@ public final class ClusterViews {
     return current;
   }
 
-  /// The view for HELLO and STATUS: `current`, or a stalled one if the replica thread is overdue.
+  /// Returns the view for HELLO and STATUS. This is `current`, or a stalled view if the replica
+  /// thread is overdue.
   public ClusterView shown() {
     return heartbeat.isOverdue() ? current.stalled(heartbeat.ageNanos()) : current;
   }
@@ -112,48 +114,51 @@ public final class ClusterViews {
     return heartbeat;
   }
 
-  /// Where this server reports which files it has.
+  /// Returns the object to which the file service reports this server's files.
   public FileCoverage files() {
     return files;
   }
 
-  /// The last changes of the primary.
   public ElectionHistory elections() {
     return elections;
   }
 
-  /// The key that signs login tokens; empty until this server has applied the entry that founds the
-  /// cluster.
+  /// Returns the key that signs login tokens, or empty until this server has applied the bootstrap
+  /// entry.
   public Optional<byte[]> tokenKey() {
     return tokenKey;
   }
 
-  /// The salt of the cluster's keys (`Store.keySalt`), known before `tokenKey`.
+  /// Returns the salt of the cluster's keys (`Store.keySalt`), which may be known before
+  /// `tokenKey`.
   public Optional<String> keySalt() {
     return keySalt;
   }
 
-  /// The cluster's time, ms since the epoch. It is that of log entries, and goes on without them.
+  /// Returns the cluster time in ms since the epoch. It follows the timestamps of log entries, and
+  /// keeps advancing between them.
   public long time() {
     return time.now();
   }
 
-  /// The primary, this server or another one, has said what time it is.
+  /// Adopts the cluster time reported by the primary, which may be this server.
   public void onTime(long ms) {
     time.onTold(ms);
   }
 
-  /// The push notifications that primaries have sent; empty if this process has heard of none.
+  /// Returns how far primaries have got with sending push notifications, or empty if this process
+  /// has received no report.
   public Optional<PeerFrame.PushProgress> pushProgress() {
     return pushProgress;
   }
 
-  /// Sets them from a heartbeat, or on the primary from the `push` thread.
+  /// Updates the push progress. Called for a heartbeat on a backup, and by the `push` thread on the
+  /// primary.
   public void onPushProgress(PeerFrame.PushProgress progress) {
     pushProgress = Optional.of(progress);
   }
 
-  /// What this server tells the backups with its heartbeats while it is primary.
+  /// Returns the report that this server, as primary, attaches to heartbeats.
   public PeerFrame.ClusterReport clusterReport() {
     return new PeerFrame.ClusterReport(
         current.servers(),
@@ -163,24 +168,25 @@ public final class ClusterViews {
         pushProgress);
   }
 
-  /// The versions of commands that this server can read, from the one that its cluster uses.
+  /// Returns the range of command versions from the one that the cluster uses to the newest that
+  /// this server can read.
   public Versions commandVersions() {
     return commandVersions;
   }
 
-  /// Whether the log says that every member can read commands of `version`. Once true, it stays
-  /// true. A feature that has a form for older members asks this first; any other command is
-  /// refused by `CommandVersions`.
+  /// Returns true if the log records that every member can read commands of `version`. Once true,
+  /// the result stays true. A feature that has a fallback for older members checks this first;
+  /// `CommandVersions` rejects any other command that is too new.
   public boolean mayLog(int version) {
     return commandVersions.min() >= version;
   }
 
-  /// Who may sign up.
+  /// Returns the policy for signing up.
   public Registration registration() {
     return registration;
   }
 
-  /// The index of the last log entry when last published.
+  /// Returns the index of the last log entry, as of the last `publish`.
   public long lastIndex() {
     return lastIndex;
   }
@@ -240,7 +246,8 @@ public final class ClusterViews {
         new ClusterView(
             replica.role(),
             replica.term(),
-            // Until its first entry is on other disks, the death of a founder leaves no cluster.
+            // The cluster exists only once its first entry is on other disks, so show no primary
+            // before that.
             store.clusterId().isPresent() ? replica.primary() : Optional.empty(),
             replica.membership(),
             replica.jointMembership(),
@@ -280,9 +287,9 @@ public final class ClusterViews {
     return withheld;
   }
 
-  /// The web addresses of all members, also of those that are down: as the configuration has them,
-  /// or as the server itself says. Those of members that have left stay: pages that came from there
-  /// go on here.
+  /// Returns the web client URLs of all members, including those that are down. A URL that a server
+  /// reports overrides the configured one. URLs of former members are kept, so that web clients
+  /// loaded from them can continue here.
   private Map<ServerId, String> web(
       Map<ServerId, String> before, Membership members, List<ServerStatus> rows) {
     Map<ServerId, String> known = new HashMap<>(before);
@@ -302,13 +309,13 @@ public final class ClusterViews {
 
   private void log(List<Condition> warnings, Optional<Condition> why) {
     long now = nanoTime.getAsLong();
-    // A server without a cluster logs the reason by itself.
+    // For a server without a cluster, ClusterBootstrap logs the reason.
     if (current.primary().isPresent() || current.clusterId().isEmpty()) {
       lostNanos = Optional.empty();
     } else if (lostNanos.isEmpty()) {
       lostNanos = Optional.of(now);
     } else if (now - lostNanos.get() >= NO_PRIMARY_NANOS) {
-      // STATUS has the reason in a field of its own.
+      // Add the reason only for the log. STATUS has a separate field for it.
       why.ifPresent(warnings::add);
     }
     warningLog.update(warnings, current.isPrimary(), now);
@@ -321,17 +328,18 @@ public final class ClusterViews {
     }
   }
 
-  /// Whether this server may have writes of a lost timeline left to log again.
+  /// Returns true if this server may still have to replay writes of a lost timeline.
   public boolean hasRescuedWrites() {
     return hasRescuedWrites;
   }
 
-  /// How often a primary was elected, as far as this server has noticed since its start.
+  /// Returns the number of primary elections that this server has observed since it started.
   public int primaryChanges() {
     return primaryChanges.get();
   }
 
-  /// Time since this server last had a primary and had applied every entry known to be committed.
+  /// Returns the time since this server last had a primary and had applied every entry known to be
+  /// committed.
   private long lagMs(Replica replica, Applier applier) {
     long now = nanoTime.getAsLong();
     boolean caughtUp =
@@ -348,7 +356,7 @@ public final class ClusterViews {
     return (now - caughtUpNanos) / 1_000_000;
   }
 
-  /// The report that this server sends to the primary with each heartbeat ack.
+  /// Returns the report that this server sends to the primary with each heartbeat ack.
   public PeerFrame.Report report(
       Replica replica,
       Applier applier,
@@ -370,7 +378,7 @@ public final class ClusterViews {
         Optional.of(files.heldIndex()));
   }
 
-  /// A server's id as clients see it.
+  /// Returns a server's id in the form that clients see.
   public static Optional<String> name(Optional<ServerId> server) {
     return server.map(ServerId::toString);
   }

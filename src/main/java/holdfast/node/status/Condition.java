@@ -20,14 +20,15 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.slf4j.event.Level;
 
-/// A state that an operator should know about, as a fact: its kind, the server and the numbers. The
-/// code that detects a condition only creates the record. This file has the sentences and remedies,
-/// which are the same in STATUS, on the page and in the log (`WarningLog`).
+/// A state that an operator should know about, as structured data: its kind, the server, and the
+/// relevant numbers. The code that detects a condition only creates the record. This file contains
+/// the messages and remedies, which are the same in STATUS, in the web client and in the log
+/// (`WarningLog`).
 public sealed interface Condition {
-  /// The server that it concerns.
+  /// Returns the server that the condition concerns.
   ServerId server();
 
-  /// The state, with numbers, and what to do.
+  /// Returns a message that describes the state and what to do about it.
   String text();
 
   /// A condition that only the primary can observe.
@@ -37,7 +38,8 @@ public sealed interface Condition {
   /// warning is sent to other servers; see [WarningText].
   sealed interface Unattributed extends Condition {}
 
-  /// ERROR: needs action now. WARN: needs attention within a day. INFO: ends by itself.
+  /// Returns the log level: ERROR needs action now, WARN needs attention within a day, and INFO
+  /// resolves itself.
   default Level level() {
     return switch (this) {
       case NoPrimary _, DiskFull _, LogUnreadable _, DatabaseDiffers _, DatabaseLost _ ->
@@ -50,7 +52,7 @@ public sealed interface Condition {
     };
   }
 
-  /// Whether this condition is what `earlier` has turned into.
+  /// Returns true if this condition is a worse stage of `earlier`.
   default boolean supersedes(Condition earlier) {
     return server().equals(earlier.server())
         && switch (earlier) {
@@ -74,7 +76,7 @@ public sealed interface Condition {
   record DiskFull(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "disk full at server %s: it accepts no writes and sends its clients to other servers. Free some space; it resumes by itself"
+      return "disk full at server %s: it accepts no writes and sends its clients to other servers. Free some space; the server resumes automatically"
           .formatted(server);
     }
   }
@@ -90,25 +92,25 @@ public sealed interface Condition {
   record DiskSlow(ServerId server, long syncMs) implements Condition {
     @Override
     public String text() {
-      return "the disk of server %s is slow: a sync takes %d ms; check it, and what else uses it"
+      return "the disk of server %s is slow: fsync takes %d ms; check the disk and any other programs that use it"
           .formatted(server, syncMs);
     }
   }
 
-  /// The server has dropped damaged parts of its log.
+  /// The server has quarantined corrupt parts of its log.
   record LogDamaged(ServerId server, Path evidence) implements Condition {
     @Override
     public String text() {
-      return "server %s found damage in its log, and moved the damaged part to %s: check its disk, then delete that folder"
+      return "server %s found corruption in its log, and moved the corrupt part to %s: check its disk, then delete that directory"
           .formatted(server, evidence);
     }
   }
 
-  /// See `Replica.mayHaveLostEntries`.
+  /// The last record of the server's log was corrupt, so it may have lost entries.
   record LogInDoubt(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "the end of the log of server %s was damaged and may have held acknowledged writes: the server does not vote until it has caught up with a primary that the others elect. Start all servers. If they cannot elect one without it, `check accept-loss %s` gives up those writes"
+      return "the end of the log of server %s was corrupt and may have held acknowledged writes: the server does not vote until it has caught up with a primary that the other servers elect. Start all servers. If they cannot elect a primary without it, run `check accept-loss %s` to give up those writes"
           .formatted(server, server);
     }
   }
@@ -127,27 +129,28 @@ public sealed interface Condition {
     }
   }
 
-  /// The server knows that its database is damaged.
+  /// The server knows that its database is corrupt.
   ///
-  /// @param isLast it is primary, and no voter in sync has a better database
+  /// @param isLast whether it is primary and no in-sync voter has a better database
   record DatabaseDamaged(ServerId server, String reason, boolean isLast) implements Condition {
     @Override
     public String text() {
-      return "the database of server %s is damaged (%s): %s"
+      return "the database of server %s is corrupt (%s): %s"
           .formatted(
               server,
               reason,
               isLast
-                  ? "no voter in sync has an intact one, so no server gets a copy. Start those that are down, restore a backup, or keep this database as it is: `check --accept %s`"
+                  ? "no in-sync voter has an intact database to copy. Start the servers that are down, restore a backup, or keep this database as it is with `check --accept %s`"
                       .formatted(server)
-                  : "it gets a copy from a server with an intact one; check its disk");
+                  : "it will be replaced by a copy from an intact server; check the disk");
     }
   }
 
-  /// Databases differ, as the primary `server` sees it.
+  /// The primary `server` has found that databases differ.
   ///
-  /// @param isDecided a majority of the voters agrees, and `differing` are those outside it.
-  ///   Otherwise they are those not known to have the primary's rows
+  /// @param differing the servers outside the majority if `isDecided`, otherwise those not known to
+  ///   have the primary's rows
+  /// @param isDecided whether a majority of the voters agrees
   record DatabaseDiffers(ServerId server, List<ServerId> differing, boolean isDecided)
       implements SeenByPrimary {
     @Override
@@ -155,7 +158,7 @@ public sealed interface Condition {
       return isDecided
           ? "the database of %s differs from the majority, and will be replaced by a copy"
               .formatted(names(differing, " and "))
-          : "the databases of the primary and of %s differ, and no majority shows which one is right, so none is replaced. Start any server that is down, or choose one: `check` names the rows that differ, `check --accept N` keeps those of server N"
+          : "the databases of the primary and of %s differ, and no majority shows which one is right, so none is replaced. Start any server that is down, or choose a database: `check` lists the rows that differ, and `check --accept N` keeps those of server N"
               .formatted(names(differing, " and "));
     }
   }
@@ -220,7 +223,7 @@ public sealed interface Condition {
   record ReadOnly(ServerId server) implements SeenByPrimary {
     @Override
     public String text() {
-      return "all writes are stopped for the last backup: `restore` creates a new cluster from it, `backup --resume` lets this one take writes again";
+      return "all writes are stopped for the last backup: run `restore` to create a new cluster from it, or `backup --resume` to let this cluster accept writes again";
     }
   }
 
@@ -337,14 +340,14 @@ public sealed interface Condition {
 
   // ---- servers that lag
 
-  /// The server lags and does not get nearer.
+  /// The server lags and is not catching up.
   ///
-  /// @param fullLineBits the rate of the line to it if that is full, bit/s; otherwise 0
+  /// @param saturatedBitsPerSecond the bandwidth of its link if that is saturated, otherwise 0
   record Behind(ServerId server, long entries, Duration oldest, double fullLineBits)
       implements SeenByPrimary {
     @Override
     public String text() {
-      return "server %s is behind: it lacks %d entries, the oldest for %d s%s"
+      return "server %s is behind: it lacks %d entries, the oldest committed %d s ago%s"
           .formatted(
               server,
               entries,
@@ -353,9 +356,9 @@ public sealed interface Condition {
     }
   }
 
-  /// The server lags, but gets nearer.
+  /// The server lags, but is catching up.
   ///
-  /// @param fullLineBits as in `Behind`
+  /// @param saturatedBitsPerSecond as in `Behind`
   record CatchingUp(ServerId server, long percent, long entries, double fullLineBits)
       implements SeenByPrimary {
     @Override
@@ -369,14 +372,14 @@ public sealed interface Condition {
   record FilesAwaited(ServerId server, List<ServerId> incomplete) implements SeenByPrimary {
     @Override
     public String text() {
-      return "fewer servers may fail until more of them have all files: waiting for %s"
+      return "fewer failures are tolerated until more servers have all files: waiting for %s"
           .formatted(names(incomplete, ", "));
     }
   }
 
-  /// The log cannot bring the server up to date.
+  /// The server cannot catch up from the log.
   ///
-  /// @param percent how much it has received; empty while it waits for its turn
+  /// @param percent how much of the snapshot it has received, or empty while it waits for its turn
   record SnapshotNeeded(ServerId server, Cause cause, Optional<Long> percent)
       implements SeenByPrimary {
     public enum Cause {
@@ -393,16 +396,16 @@ public sealed interface Condition {
               server,
               switch (cause) {
                 case NO_DATABASE -> "without its database";
-                case TOO_FAR_BEHIND -> "too far behind for the log";
+                case TOO_FAR_BEHIND -> "too far behind to catch up from the log";
                 case EARLIER_TIMELINE -> "in an earlier timeline";
-                case DAMAGED -> "damaged";
+                case DAMAGED -> "corrupt";
               },
               percent
                   .map(done -> "is being sent a snapshot (%d %% received)".formatted(done))
-                  .orElse("waits for a snapshot"),
+                  .orElse("is waiting for a snapshot"),
               cause == Cause.DAMAGED
                   ? ""
-                  : "; until it has caught up it is not in sync: it acknowledges no writes and stands in for no other server");
+                  : "; until it has caught up, it is not in sync: it acknowledges no writes and adds no fault tolerance");
     }
   }
 
@@ -417,7 +420,7 @@ public sealed interface Condition {
   record SnapshotRepeated(ServerId server, int times) implements SeenByPrimary {
     @Override
     public String text() {
-      return "server %s does not catch up: %d snapshots were sent to it; check its disk and its network, or raise log.keep"
+      return "server %s has not caught up after %d snapshots; check its disk and its network, or raise log.keep"
           .formatted(server, times);
     }
   }
@@ -457,7 +460,7 @@ public sealed interface Condition {
 
     @Override
     public String text() {
-      return "server %s continues alone: new writes are on its disk only, and are lost with it; %s"
+      return "server %s continues alone: new writes are on its disk only, and would be lost with that disk; %s"
           .formatted(server, remedy());
     }
   }
@@ -468,7 +471,7 @@ public sealed interface Condition {
       implements SeenByPrimary {
     @Override
     public String text() {
-      return "%s no vote while %s down; if one of %s fails, too, the other continues alone after %s"
+      return "%s no vote while %s down; if one of %s also fails, the other continues alone after %s"
           .formatted(
               have(absent),
               absent.size() == 1 ? "it is" : "they are",
@@ -487,11 +490,11 @@ public sealed interface Condition {
     }
   }
 
-  /// Only an operator may let the server continue alone: it may lack acknowledged writes.
+  /// Only an operator may let the server continue alone, because it may lack acknowledged writes.
   record TakeoverNeedsOperator(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "if they cannot be started, `survivor continue %s` lets server %s continue with the data it has"
+      return "if the other servers cannot be started, `survivor continue %s` lets server %s continue with the data it has"
           .formatted(server, server);
     }
   }
@@ -499,7 +502,7 @@ public sealed interface Condition {
   record WritesRescued(ServerId server, long writes) implements Condition {
     @Override
     public String text() {
-      return "%d writes that server %s accepted while the cluster was split are being logged again"
+      return "%d writes that server %s accepted while the cluster was split are being replayed"
           .formatted(writes, server);
     }
   }
@@ -507,7 +510,7 @@ public sealed interface Condition {
   record WritesUnreplayable(ServerId server, long writes) implements Condition {
     @Override
     public String text() {
-      return "%d writes that server %s accepted while the cluster was split could not be logged again: `survivor unreplayable %s` lists them"
+      return "%d writes that server %s accepted while the cluster was split could not be replayed: `survivor unreplayable %s` lists them"
           .formatted(writes, server, server);
     }
   }
@@ -517,7 +520,7 @@ public sealed interface Condition {
   /// The server knows no primary.
   ///
   /// @param reason one of the conditions below
-  /// @param advice what `survivor.takeover` offers
+  /// @param advice the options that `survivor.takeover` offers
   record NoPrimary(Condition reason, Optional<Condition> advice) implements Condition {
     @Override
     public ServerId server() {
@@ -532,8 +535,8 @@ public sealed interface Condition {
 
   /// The server reaches too few voters for an election.
   ///
-  /// @param silent the voters that do not answer
-  /// @param refusing the voters that answer but are not linked, with the reasons
+  /// @param silent the voters that do not respond
+  /// @param rejecting the voters that respond but are not connected, with the reasons
   record NoQuorum(
       ServerId server,
       int reachable,
@@ -558,7 +561,7 @@ public sealed interface Condition {
 
     @Override
     public String text() {
-      return "no primary: server %s reaches %d of %d voters, an election needs %d%s%s"
+      return "no primary: server %s reaches %d of %d voters, but an election needs %d%s%s"
           .formatted(
               server,
               reachable,
@@ -573,7 +576,7 @@ public sealed interface Condition {
   record Unheard(ServerId server, Member address, List<ServerId> unheard) implements Condition {
     @Override
     public String text() {
-      return "no primary: server %s does not hear from server %s, which looks for it at %s port %d: correct its line in servers.properties on all machines, or open that port to them"
+      return "no primary: server %s receives nothing from server %s, which tries to reach it at %s port %d: correct that address in servers.properties on all machines, or open that port to the other servers"
           .formatted(server, ids(unheard, ", "), address.host(), address.peerPort());
     }
   }
@@ -581,16 +584,16 @@ public sealed interface Condition {
   record Electing(ServerId server, int reachable, int quorum) implements Condition {
     @Override
     public String text() {
-      return "no primary: an election is under way among %d reachable voters (quorum %d)"
+      return "no primary: an election is in progress among %d reachable voters (quorum %d)"
           .formatted(reachable, quorum);
     }
   }
 
-  /// The server takes no part in the election, because of `LogInDoubt`.
+  /// The server does not take part in the election, because of `LogTailCorrupt`.
   record Abstaining(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "no primary: server %s does not vote, because its log is damaged; start all servers, or see `check accept-loss %s`"
+      return "no primary: server %s does not vote, because its log is corrupt; start all servers, or see `check accept-loss %s`"
           .formatted(server, server);
     }
   }
@@ -603,39 +606,40 @@ public sealed interface Condition {
     }
   }
 
-  // ---- no cluster yet, or another one
+  // ---- no cluster yet, or a different cluster
 
-  /// The server has no data and cannot found a cluster yet.
+  /// The server has no data and cannot bootstrap a cluster yet.
   ///
-  /// @param missing the servers of the file that are not linked
-  /// @param refusing those of them that run, with the reasons: founding without them would not help
+  /// @param missing the configured servers that are not connected
+  /// @param rejecting the missing servers that are running, with the reasons. Bootstrapping without
+  ///   them would not help.
   record AwaitsFounders(
       ServerId server, List<ServerId> missing, SortedMap<ServerId, String> refusing)
       implements Condition {
     @Override
     public String text() {
       return refusing.isEmpty()
-          ? "no cluster yet: server %s waits for %s. A cluster is founded when all servers of the file answer that they have no data. To found it without them: `found`"
+          ? "no cluster yet: server %s waits for %s. A cluster is bootstrapped when all servers in the config file report that they have no data. To proceed without the missing servers, run `bootstrap`"
               .formatted(server, names(missing, ", "))
           : "no cluster yet: server %s waits: %s".formatted(server, reasons(refusing));
     }
   }
 
-  /// The server has no data, but older data is on its machine.
+  /// The server has no data, but there is older data on its machine.
   ///
-  /// @param data what is beside its directory (`DirectoryContent`)
+  /// @param data describes the data next to its directory (`DirectoryContent`)
   record DataPutAside(ServerId server, String data) implements Condition {
     @Override
     public String text() {
-      return "no cluster yet: server %s has no data, but on its machine there is %s. To begin without it: `found`"
+      return "no cluster yet: server %s has no data, but its machine has %s. To start without that data, run `bootstrap`"
           .formatted(server, data);
     }
   }
 
   /// The server has no data, and `peer` belongs to a cluster.
   ///
-  /// @param address of `server`, if the configuration has it
-  /// @param refusal why `peer` refuses it; empty if it is accepted as a member
+  /// @param address the address of `server`, if it is in the config file
+  /// @param rejection why `peer` rejects the server, or empty if it accepts it as a member
   record ClusterExists(
       ServerId server,
       Optional<Member> address,
@@ -651,10 +655,10 @@ public sealed interface Condition {
             .formatted(server, there);
       }
       if (!refusal.get().code().equals(PeerLinks.Rejection.NOT_A_MEMBER)) {
-        return "server %s has no data and founds no cluster: %s, and refuses it: %s"
+        return "server %s has no data and will not bootstrap a cluster: %s, and rejects it: %s"
             .formatted(server, there, refusal.get().sentence());
       }
-      return "server %s has no data and founds no cluster: %s. To add server %s to it: `add %s %s`"
+      return "server %s has no data and will not bootstrap a cluster: %s. To add server %s to it, run `add %s %s`"
           .formatted(
               server,
               there,
@@ -664,17 +668,17 @@ public sealed interface Condition {
     }
   }
 
-  /// The server belongs to another cluster than `self`.
+  /// The server belongs to a different cluster from `self`.
   record OtherCluster(ServerId server, PeerIdentity identity, ServerId self, PeerIdentity own)
       implements Condition {
     @Override
     public String text() {
-      return "server %s belongs to %s, server %s to %s. If that is a mistake, decide which data you need; then stop the other server, rename its data directory, and start it again"
+      return "server %s belongs to %s, but server %s belongs to %s. If that is a mistake, decide which data you need; then stop the other server, rename its data directory, and restart it"
           .formatted(server, identity.clusterText(), self, own.clusterText());
     }
   }
 
-  /// The server refuses this one, although the rest of the cluster accepts it.
+  /// The server rejects this one, although the rest of the cluster accepts it.
   record Refuses(ServerId server, PeerLinks.Rejection refusal) implements Condition {
     @Override
     public String text() {
@@ -700,7 +704,7 @@ public sealed interface Condition {
     return names(servers, " and ") + (servers.size() == 1 ? " has" : " have");
   }
 
-  /// Names each reason once, with the servers that it applies to.
+  /// Lists each reason once, with the servers that it applies to.
   private static String reasons(SortedMap<ServerId, String> byServer) {
     Map<String, List<String>> servers = new LinkedHashMap<>();
     byServer.forEach(
@@ -711,14 +715,14 @@ public sealed interface Condition {
       sentences.add(
           "%s %s%s"
               .formatted(
-                  all.getFirst(), why, others.isEmpty() ? "" : " (the same with " + others + ")"));
+                  all.getFirst(), why, others.isEmpty() ? "" : " (likewise " + others + ")"));
     });
     return String.join("; ", sentences);
   }
 
   private static String fullLine(double bitsPerSecond) {
     return String.format(
-        Locale.ROOT, "; the line to it is full, at %.1f Mbit/s", bitsPerSecond / 1_000_000);
+        Locale.ROOT, "; the link to it is saturated at %.1f Mbit/s", bitsPerSecond / 1_000_000);
   }
 
   /// Formats a duration in the largest unit of which there are at least two, rounded down.

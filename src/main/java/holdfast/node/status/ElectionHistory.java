@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The last changes of the primary that this server has seen, for ELECTIONS. The replica thread
-/// writes, any thread reads. Kept in memory: a restart forgets them.
+/// The most recent changes of primary that this server has observed, for ELECTIONS. Kept in memory
+/// only. Written by the replica thread; readable from any thread.
 public final class ElectionHistory {
   /// Number of terms kept.
   public static final int TERMS_MAX = 100;
@@ -27,10 +27,10 @@ public final class ElectionHistory {
     this.wallClock = wallClock;
   }
 
-  /// This server knows the primary of `term`.
+  /// Records the primary of `term`.
   ///
-  /// @param votes the voters that elected it; empty if only the primary itself knows
-  /// @param gapNanos how long there was none before; empty if this server never knew one
+  /// @param votes the voters that elected it, which only the primary itself knows
+  /// @param gapNanos how long there was no primary before, or empty if this is the first one
   public void onFound(
       long term, ServerId primary, Collection<ServerId> votes, Optional<Long> gapNanos) {
     if (terms.size() == TERMS_MAX) {
@@ -47,9 +47,9 @@ public final class ElectionHistory {
     published = List.copyOf(terms);
   }
 
-  /// The primary that was found last is lost.
+  /// Records the loss of the most recent primary.
   ///
-  /// @param silentNanos how long ago it gave its last sign of life
+  /// @param silentNanos the time since the last contact with it
   public void onLost(long silentNanos, String why) {
     if (terms.isEmpty()) {
       return;
@@ -61,7 +61,7 @@ public final class ElectionHistory {
     published = List.copyOf(terms);
   }
 
-  /// The payload of ELECTIONS.
+  /// Returns the payload of ELECTIONS.
   public OkPayload.Elections payload() {
     return new OkPayload.Elections(wallClock.millis(), published);
   }

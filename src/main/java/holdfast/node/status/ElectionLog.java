@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Notes why this server lost its primary, and which one it found, with the time between: one log
-/// line each, however many elections that takes, and the same for ELECTIONS. Owned by the replica
-/// thread.
+/// Logs one line when this server loses its primary, with the reason, and one when it learns of the
+/// next primary, with the length of the gap. Failed elections in between are not logged. Also
+/// records both events in the [ElectionHistory]. Owned by the replica thread.
 public final class ElectionLog {
   private static final Logger log = LoggerFactory.getLogger(ElectionLog.class);
 
@@ -35,17 +35,17 @@ public final class ElectionLog {
 
   private long term;
 
-  /// The last sign of life from `primary`.
+  /// The time of the last contact with `primary`.
   private long heardNanos;
 
   /// When the last primary was lost; empty while there is one, and before the first.
   private Optional<Long> lostNanos = Optional.empty();
 
-  /// The server whose process has ended, if it is `primary`.
+  /// Whether the process of `primary` is known to have exited.
   private boolean hasDied;
 
-  /// The server that `primary` transfers its role to. This server itself, if it is primary, stands
-  /// for any.
+  /// The server to which `primary` is transferring its role. If this server is the primary, its own
+  /// id stands for any successor.
   private Optional<ServerId> successor = Optional.empty();
 
   /// The voters that granted their vote to this server, in `votesTerm`.
@@ -53,10 +53,10 @@ public final class ElectionLog {
 
   private long votesTerm;
 
-  /// When this server stepped down because too few voters answered; empty once one has.
+  /// When this server stepped down because too few voters responded. Cleared when one responds.
   private Optional<Long> unansweredNanos = Optional.empty();
 
-  /// When each voter last answered a heartbeat of this server.
+  /// When each voter last acknowledged a heartbeat from this server.
   private final Map<ServerId, Long> answeredNanos = new TreeMap<>();
 
   public ElectionLog(ServerId self, LongSupplier nanoTime, ElectionHistory history) {
@@ -65,22 +65,21 @@ public final class ElectionLog {
     this.nanoTime = nanoTime;
   }
 
-  // ---- evidence, before the core has it
+  // ---- messages, seen before the core handles them
 
-  /// A heartbeat came from `from`.
   public void onHeartbeat(ServerId from) {
     if (primary.equals(Optional.of(from))) {
       heardNanos = nanoTime.getAsLong();
     }
   }
 
-  /// `from` answered a heartbeat of this server, which may have stepped down since.
+  /// Records a heartbeat ack. This server may have stepped down since it sent the heartbeat.
   public void onHeartbeatAck(ServerId from) {
     long now = nanoTime.getAsLong();
     answeredNanos.put(from, now);
     if (unansweredNanos.isPresent()) {
       log.info(
-          "server {} answers late: {} after this server stepped down",
+          "server {} responded late: {} after this server stepped down",
           from,
           Durations.format(now - unansweredNanos.get()));
       unansweredNanos = Optional.empty();
@@ -144,9 +143,12 @@ public final class ElectionLog {
     Membership membership = replica.membership();
     String why;
     if (successor.isPresent()) {
-      why = isSelf ? "it transfers the role" : "it transfers the role to server " + successor.get();
+      why =
+          isSelf
+              ? "it is transferring the role"
+              : "it is transferring the role to server " + successor.get();
     } else if (hasDied) {
-      why = "its process has ended";
+      why = "its process has exited";
     } else if (replica.higherTimelinePrimary().isPresent()) {
       why =
           "server %s is primary of a later timeline"
@@ -158,11 +160,11 @@ public final class ElectionLog {
     } else if (!isSelf) {
       why = "no heartbeat for " + Durations.format(now - heardNanos);
     } else if (replica.term() > term) {
-      why = "another server stands for election in term " + Timeline.termText(replica.term());
+      why = "another server started an election in term " + Timeline.termText(replica.term());
     } else {
       unansweredNanos = Optional.of(now);
       why =
-          "fewer than %d of %d voters answer its heartbeats in time: %s"
+          "fewer than %d of %d voters acknowledged its heartbeats in time: %s"
               .formatted(membership.quorum(), membership.voters().size(), answers(replica, now));
     }
     history.onLost(now - lostNanos.get(), why);
@@ -170,7 +172,7 @@ public final class ElectionLog {
         .log("server {} is no longer primary in term {}: {}", lost, Timeline.termText(term), why);
   }
 
-  /// When each other voter has answered last.
+  /// Describes when each other voter last responded.
   private String answers(Replica replica, long now) {
     List<String> answers = new ArrayList<>();
     for (ServerId voter : replica.membership().voters()) {
@@ -178,8 +180,8 @@ public final class ElectionLog {
       if (!voter.equals(self)) {
         answers.add(
             answered == null
-                ? "server %s has not answered".formatted(voter)
-                : "server %s last answered %s ago"
+                ? "server %s has not responded".formatted(voter)
+                : "server %s last responded %s ago"
                     .formatted(voter, Durations.format(now - answered)));
       }
     }
@@ -206,7 +208,7 @@ public final class ElectionLog {
     successor = Optional.empty();
   }
 
-  /// The voters that elected this server.
+  /// Returns the voters that elected this server.
   private Set<ServerId> voters() {
     Set<ServerId> all = new TreeSet<>(votesTerm == term ? votes : Set.of());
     all.add(self);

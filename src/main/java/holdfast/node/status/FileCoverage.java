@@ -3,22 +3,23 @@ package holdfast.node.status;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
-/// Decides how many failures the files of messages survive: one fewer than there are *complete*
-/// members, which have every file that is due.
+/// Computes how many server failures the uploaded files can survive. That is one fewer than the
+/// number of *complete* members, which have every file that is *due*.
 ///
-/// A new file is on a majority of the voters, so it survives whatever the log survives. That stops
-/// being true when the members change or a copy is damaged. So a file is due on every member once
-/// the members have changed since it was sent, or after `GRACE_NANOS`.
+/// A new file is stored on a majority of the voters, so it survives any failure that the log
+/// survives. That no longer holds once the membership changes or a copy becomes corrupt. So a file
+/// is due on every member once the membership has changed since it was sent, or after
+/// `GRACE_NANOS`.
 ///
-/// The `files` thread reports this server's files; the rest belongs to the replica thread.
+/// The `files` thread reports this server's files. Everything else is owned by the replica thread.
 public final class FileCoverage {
-  /// A file is due after between one and two such periods. Members fetch it much sooner.
+  /// A file becomes due after one to two of these periods. Members normally fetch it much sooner.
   static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private volatile boolean hasFiles;
   private volatile long heldIndex;
 
-  /// The commit index at the last but one sample, and at the last one.
+  /// The commit index at the previous sample and at the latest sample.
   private long dueIndex;
 
   private long sampledIndex;
@@ -30,12 +31,14 @@ public final class FileCoverage {
     sampledNanos = nowNanos;
   }
 
-  /// Any thread: this server has seen a file, or a message with one. Until then no file is due.
+  /// Records that this server has seen a file, or a message with one. No file is due before that.
+  /// May be called from any thread.
   public void onFileSeen() {
     hasFiles = true;
   }
 
-  /// Any thread: this server has the files of all commands up to `index`, except for lost ones.
+  /// Records that this server has the files of all commands up to `index`, except lost ones. May be
+  /// called from any thread.
   public void onHeld(long index) {
     heldIndex = index;
   }
@@ -53,14 +56,14 @@ public final class FileCoverage {
     }
   }
 
-  /// Whether a member that has the files up to `held` is complete.
+  /// Returns true if a member that has the files up to `held` is complete.
   ///
   /// @param membershipIndex the log index of the latest membership
   boolean isComplete(long held, long membershipIndex) {
     return !hasFiles || held >= Math.max(dueIndex, membershipIndex);
   }
 
-  /// How many of the `tolerated` failures could cost a file.
+  /// Returns how many of the `tolerated` failures could lose a file.
   ///
   /// @param held the `heldIndex` of each member that is up
   int withheld(int tolerated, Collection<Long> held, long membershipIndex) {

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Finds what an operator should know of this server: a disk that is full, slow or has little
-/// space, and, on the primary, backups that lag. Owned by the replica thread.
+/// Detects a disk that is full, nearly full or slow. On the primary, also detects backups that lag.
+/// Owned by the replica thread.
 public final class HealthMonitor {
-  /// A disk with faster syncs than this is never slow.
+  /// A disk whose fsync latency is below this never counts as slow.
   public static final long SLOW_SYNC_MS = 50;
 
-  /// With less free space an operator is warned: several times what a busy server writes before it
-  /// removes old files.
+  /// Less free space than this raises a warning. It is several times what a busy server writes
+  /// before it deletes old files.
   static final long DISK_FREE_MIN = 1L << 30;
 
-  /// A backup lags if it lacks entries that were committed so long ago.
+  /// A backup lags if it lacks entries that were committed at least this long ago.
   static final long LAG_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
 
   private static final long BITS_PER_BYTE = 8;
@@ -31,11 +31,11 @@ public final class HealthMonitor {
   private final ServerId self;
   private final double ticksPerSecond;
 
-  /// By backup, the next entry that it must hold to keep up.
+  /// The next entry that each backup must hold to count as keeping up.
   private final Map<ServerId, Goal> goals = new HashMap<>();
 
-  /// @param sinceNanos when the entry `index` was found to be committed
-  /// @param held the last entry that the backup had then
+  /// @param sinceNanos when the entry `index` was seen to be committed
+  /// @param held the backup's match index at that time
   private record Goal(long index, long sinceNanos, long held) {}
 
   /// @param tickNanos duration of one tick of the core
@@ -53,7 +53,7 @@ public final class HealthMonitor {
     if (diskFull) {
       warnings.add(new Condition.DiskFull(self));
     }
-    // Nothing is used if the disk could not be looked at.
+    // A usage of 0 means that the disk could not be measured.
     if (!diskFull && stats.diskUsed() > 0 && stats.diskFree() < DISK_FREE_MIN) {
       warnings.add(new Condition.DiskLow(self, stats.diskFree()));
     }
@@ -83,7 +83,7 @@ public final class HealthMonitor {
     }
   }
 
-  /// A backup that gets nearer needs nobody's help.
+  /// Distinguishes a backup that is catching up, which needs no action, from one that is not.
   private Condition lagging(Replica replica, ServerId id, Goal goal, long nowNanos) {
     long held = replica.matchIndex(id);
     long lacked = goal.index() - goal.held();

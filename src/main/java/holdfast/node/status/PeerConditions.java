@@ -15,28 +15,29 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// What this server knows of the others' troubles: why there is no link to them, and what they warn
-/// of. Each server tells all others its warnings, so that an operator may ask any of them. A server
-/// whose disk is full can still do that, though it acknowledges nothing. Owned by the replica
+/// Tracks the problems of the other servers: why they are not connected, and which warnings they
+/// report. Each server sends its warnings to all others, so that an operator can ask any server.
+/// That works even with a full disk, when the server acknowledges nothing. Owned by the replica
 /// thread.
 public final class PeerConditions {
-  /// Interval between two messages with the same warnings.
+  /// Interval at which a server resends its warnings.
   static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// Warnings that are not repeated for this long are forgotten: their server is down, or cut off.
+  /// Warnings expire if they are not resent for this long, because their server is then down or
+  /// partitioned.
   static final long WARNING_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
   private final ServerId self;
   private final Map<ServerId, PeerLinks.NoLink> noLinks = new TreeMap<>();
 
-  /// Why servers were refused that have had no link since.
+  /// Why this server rejected each peer that has not connected since.
   private final Map<ServerId, String> refusals = new TreeMap<>();
 
-  /// From where the servers come that have a link to this one.
+  /// The source host of each peer that has an inbound link to this server.
   private final Map<ServerId, String> inbound = new TreeMap<>();
 
-  /// Servers that have sent something since the link to them was lost. A machine without power ends
-  /// no link: only this tells that a server runs.
+  /// The peers that have sent something since the outbound link to them was lost. Only this proves
+  /// that a peer is running, because a machine that loses power does not close its connections.
   private final Set<ServerId> heard = new HashSet<>();
 
   private final Map<ServerId, Told> told = new TreeMap<>();
@@ -54,18 +55,18 @@ public final class PeerConditions {
     noLinks.put(peer, why);
   }
 
-  /// This server refuses `peer`, which ends after a while.
+  /// Records that this server has rejected `peer`, which will stop after a while.
   public void onRefusal(ServerId peer, String sentence) {
     refusals.put(peer, sentence);
   }
 
-  /// A link that `peer` dialled has begun, or has ended.
+  /// Records that an inbound link from `peer` has opened, or has closed if `from` is empty.
   public void onInbound(ServerId peer, Optional<String> from) {
     from.ifPresentOrElse(host -> inbound.put(peer, host), () -> inbound.remove(peer));
     from.ifPresent(_ -> heard.add(peer));
   }
 
-  /// A frame of `peer` came.
+  /// Records that a frame has arrived from `peer`.
   public void onHeard(ServerId peer) {
     heard.add(peer);
   }
@@ -74,7 +75,7 @@ public final class PeerConditions {
     heard.remove(peer);
   }
 
-  /// Whether `peer` reaches this server.
+  /// Returns true if `peer` has an inbound link to this server.
   boolean isReachedBy(ServerId peer) {
     return inbound.containsKey(peer);
   }
@@ -84,7 +85,7 @@ public final class PeerConditions {
     refusals.remove(peer);
   }
 
-  /// Why there is no link to `peer`, if a connection has been tried.
+  /// Returns why there is no link to `peer`, or empty if no connection attempt has failed.
   public Optional<PeerLinks.NoLink> noLink(ServerId peer) {
     return Optional.ofNullable(noLinks.get(peer)).map(why -> more(peer, why));
   }
@@ -94,15 +95,15 @@ public final class PeerConditions {
       return new PeerLinks.NoLink(
           true,
           ServerStatus.RUNS
-              + " at %s, but does not answer at the address that the others have for it: correct its line in servers.properties on all machines, or open its peer port to them"
+              + " at %s, but does not respond at the address that the other servers use for it: correct its entry in servers.properties on all machines, or open its peer port to them"
                   .formatted(inbound.get(peer)));
     }
     return why.text().equals(ServerStatus.DOWN) && refusals.containsKey(peer)
-        ? new PeerLinks.NoLink(true, "is down. It was refused: " + refusals.get(peer))
+        ? new PeerLinks.NoLink(true, "is down. It was rejected: " + refusals.get(peer))
         : why;
   }
 
-  /// Those of `servers` that run, with the reasons why they are not linked.
+  /// Returns those of `servers` that are running but not connected, with the reasons.
   public SortedMap<ServerId, String> refusing(List<ServerId> servers) {
     SortedMap<ServerId, String> reasons = new TreeMap<>();
     for (ServerId server : servers) {
@@ -119,14 +120,14 @@ public final class PeerConditions {
     told.put(from, new Told(frame.warnings(), nowNanos));
   }
 
-  /// What the other servers warn of.
+  /// Returns the current warnings of the other servers.
   List<String> warnings(long nowNanos) {
     told.values().removeIf(one -> nowNanos - one.nanos() >= WARNING_NANOS_MAX);
     return told.values().stream().flatMap(one -> one.warnings().stream()).toList();
   }
 
-  /// Tells the other members the warnings of this server: at once if they have changed, and again
-  /// while there are any.
+  /// Sends this server's warnings to the other members: immediately when the first appears or the
+  /// last is resolved, and periodically while there are any.
   public void tell(List<String> own, long term, List<Member> members, Peers peers, long nowNanos) {
     boolean isNew = !own.equals(sent) && (own.isEmpty() || sent.isEmpty());
     boolean isDue = !own.isEmpty() && nowNanos - sentNanos >= REPEAT_NANOS;

@@ -3,17 +3,17 @@ package holdfast.node.status;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The time of the replica thread's last pass. It makes several a second, so other threads can tell
-/// a blocked thread from an idle one. Thread-safe.
+/// Records when the replica thread last started a pass. It runs several passes per second even when
+/// idle, so other threads can detect that it is blocked. Thread-safe.
 public final class ReplicaHeartbeat {
-  /// A longer pass is overdue: this server's view of the cluster may be outdated, and the other
-  /// servers consider it down.
+  /// A pass that takes longer is overdue: this server's view of the cluster may be outdated, and
+  /// the other servers consider it down.
   static final long PASS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
   private final LongSupplier nanoTime;
   private volatile long passedNanos;
 
-  /// @param nanoTime as `System.nanoTime`
+  /// @param nanoTime a monotonic clock such as `System.nanoTime`
   public ReplicaHeartbeat(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     passed();
@@ -24,17 +24,16 @@ public final class ReplicaHeartbeat {
     passedNanos = nanoTime.getAsLong();
   }
 
-  /// The start of the last pass, in `nanoTime`. It changes with every pass.
+  /// Returns the start time of the last pass, which changes with every pass.
   public long lastPass() {
     return passedNanos;
   }
 
-  /// The time since the last pass began.
+  /// Returns the time since the last pass began.
   long ageNanos() {
     return nanoTime.getAsLong() - passedNanos;
   }
 
-  /// Whether the current pass is overdue.
   boolean isOverdue() {
     return ageNanos() > PASS_NANOS_MAX;
   }

@@ -7,29 +7,30 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Whether a server can serve clients, and why.
+/// The result of a health check.
 ///
-/// @param serves it answers, knows a primary, and is not far behind
+/// @param healthy whether the server responds, knows a primary, and is not far behind
 public record ServerHealth(boolean serves, String sentence) {
   /// Maximum lag. A server further behind shows old data.
   static final Duration LAG_MAX = Duration.ofSeconds(10);
 
-  /// Judges a server by its own STATUS; empty if it does not answer.
+  /// Evaluates a server's own STATUS response.
   ///
-  /// @param answersOnly only check that it answers: a restart repairs none of the faults that it
-  ///   can report
+  /// @param status empty if the server does not respond
+  /// @param livenessOnly whether to check only that the server responds. A restart would fix none
+  ///   of the faults that it can report.
   public static ServerHealth of(
       Member member, Optional<OkPayload.Status> status, boolean answersOnly) {
     Optional<ServerStatus> own = status.flatMap(answer -> answer.row(member.id()));
     if (own.isEmpty()) {
       return new ServerHealth(
           false,
-          "server %s is not available: no answer from %s port %d"
+          "server %s is not available: no response from %s port %d"
               .formatted(member.id(), member.host(), member.clientPort()));
     }
     String role = own.get().role().toLowerCase(Locale.ROOT);
     if (answersOnly) {
-      return new ServerHealth(true, "server %s answers, as %s".formatted(member.id(), role));
+      return new ServerHealth(true, "server %s responds, as %s".formatted(member.id(), role));
     }
     if (status.get().fault().isPresent()) {
       return new ServerHealth(false, status.get().fault().get());
@@ -37,7 +38,7 @@ public record ServerHealth(boolean serves, String sentence) {
     if (status.get().avoided()) {
       return new ServerHealth(
           false,
-          "server %s answers but sends its clients to other servers: %s"
+          "server %s responds but sends its clients to other servers: %s"
               .formatted(
                   member.id(),
                   status
@@ -51,17 +52,18 @@ public record ServerHealth(boolean serves, String sentence) {
     if (primary.isEmpty()) {
       return new ServerHealth(
           false,
-          "server %s answers but accepts no writes: %s"
+          "server %s responds but accepts no writes: %s"
               .formatted(member.id(), status.get().why().orElse("no server is elected")));
     }
     if (own.get().lagMs() > LAG_MAX.toMillis()) {
       return new ServerHealth(
           false,
-          "server %s answers but is %d s behind".formatted(member.id(), own.get().lagMs() / 1_000));
+          "server %s responds but is %d s behind"
+              .formatted(member.id(), own.get().lagMs() / 1_000));
     }
     return new ServerHealth(
         true,
-        "server %s serves, as %s; server %s is primary"
+        "server %s is serving as %s; server %s is primary"
             .formatted(member.id(), role, primary.get()));
   }
 }

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Measures uptime and disk usage for STATUS, every few seconds. Owned by the replica thread. Stops
-/// the server if its data directory has been removed or replaced: the open files could still be
-/// written, but never found again.
+/// Measures uptime and disk usage for STATUS every few seconds. Also stops the server if its data
+/// directory has been removed or replaced, because writes to the open files would succeed but be
+/// lost. Owned by the replica thread.
 public final class ServerStatsProbe {
   /// Interval between two measurements.
   private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -58,14 +58,16 @@ public final class ServerStatsProbe {
       lookedNanos = System.nanoTime();
       if (isDirectoryGone()) {
         throw new DiskFailedException(
-            directory, "removed or replaced while the server ran; further writes would be lost");
+            directory,
+            "removed or replaced while the server was running; further writes would be lost");
       }
       last = look();
     }
     return last;
   }
 
-  /// Any thread: the size of the disk at the last measurement; 0 if unknown.
+  /// Returns the size of the disk at the last measurement, or 0 if it is unknown. May be called
+  /// from any thread.
   public long diskBytes() {
     return diskBytes;
   }
@@ -89,8 +91,8 @@ public final class ServerStatsProbe {
     }
   }
 
-  /// Identifies the lock file, which exists as long as the server runs; empty if the system has no
-  /// file keys.
+  /// Returns the file key of the lock file, which exists as long as the server runs, or empty if
+  /// the file system has no file keys.
   private Optional<Object> fileKey() throws IOException {
     Path lock = directory.resolve("lock");
     return Optional.ofNullable(Files.readAttributes(lock, BasicFileAttributes.class).fileKey());
@@ -103,7 +105,7 @@ public final class ServerStatsProbe {
       return new ServerStats(
           upSince, used(), disk.getUsableSpace(), lastBackup.get(), web.get(), ircPort.get());
     } catch (IOException e) {
-      // Shown in STATUS only.
+      // The values are only informational, so report zeros.
       log.debug("cannot read the disk usage: {}", e.toString());
       return new ServerStats(upSince, 0, 0, lastBackup.get(), web.get(), ircPort.get());
     }

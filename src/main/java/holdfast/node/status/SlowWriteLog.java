@@ -19,18 +19,19 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Measures how long writes take, and logs slow ones with where the time went. On the primary the
-/// entries of one step are measured together; another server sees only how long its clients wait.
-/// Owned by the replica thread.
+/// Measures write latency, and logs slow writes with a breakdown by stage. The primary measures the
+/// entries of one step together. A backup sees only how long its clients wait. Owned by the replica
+/// thread.
 public final class SlowWriteLog {
   static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// At most one line in this time.
+  /// Minimum interval between two log lines.
   static final Duration PAUSE = Duration.ofSeconds(10);
 
-  private static final String OUTAGE = "slow writes: clients wait for a primary; there is none";
+  private static final String OUTAGE =
+      "slow writes: clients are waiting because there is no primary";
 
-  /// Steps that are measured at once; further ones are not.
+  /// Maximum number of steps that are measured at a time.
   private static final int STEPS_MAX = 4_096;
 
   private static final Logger log = LoggerFactory.getLogger(SlowWriteLog.class);
@@ -42,19 +43,20 @@ public final class SlowWriteLog {
           "holdfast_log_commit_seconds",
           "On the primary: time from appending entries until a quorum has them on disk");
 
-  /// Steps with entries that are not committed yet, then those not applied yet. Both in log order.
+  /// The steps whose entries are not yet committed, and those whose entries are not yet applied.
+  /// Both are in log order.
   private final ArrayDeque<Step> uncommitted = new ArrayDeque<>();
 
   private final ArrayDeque<Step> committed = new ArrayDeque<>();
 
-  /// When the oldest write arrived that was proposed since the last step.
+  /// The arrival time of the oldest write proposed since the last step.
   private OptionalLong arrivedNanos = OptionalLong.empty();
 
-  /// The longest time that a client of this server has waited for a write, while some wait too
-  /// long; 0: none does.
+  /// The longest wait of a local client during the current period of slow writes, or 0 if no write
+  /// is slow.
   private long waitedNanos;
 
-  /// When a client was found to wait although there is no primary; empty while there is one.
+  /// When a client was first seen waiting without a primary, or empty while there is a primary.
   private OptionalLong outageNanos = OptionalLong.empty();
 
   /// The entries of one step of a primary.
@@ -65,7 +67,7 @@ public final class SlowWriteLog {
     long syncedNanos;
     long committedNanos;
 
-    /// The voters whose disks it waited for when it was found to be slow.
+    /// The voters that had not acknowledged the step when it was found to be slow.
     List<ServerId> missing = List.of();
 
     Step(long lastIndex, long arrivedNanos, long begunNanos) {
@@ -80,14 +82,14 @@ public final class SlowWriteLog {
     this.nanoTime = nanoTime;
   }
 
-  /// This primary proposes a write of its own client.
+  /// Called when this primary proposes a write from a local client.
   public void onProposed(long writeArrivedNanos) {
     if (arrivedNanos.isEmpty() || writeArrivedNanos - arrivedNanos.getAsLong() < 0) {
       arrivedNanos = OptionalLong.of(writeArrivedNanos);
     }
   }
 
-  /// The core has made a step, whose effects are carried out next.
+  /// Called after a step of the core, before its effects are executed.
   public void onStep(Replica replica, Effects effects) {
     if (replica.role() != Role.PRIMARY) {
       uncommitted.clear();
@@ -111,12 +113,13 @@ public final class SlowWriteLog {
     }
   }
 
-  /// Any thread: how long the entries of each step took until a quorum had them.
+  /// Returns the time that each step's entries took to reach a quorum. May be called from any
+  /// thread.
   public Histogram commitTimes() {
     return commitTimes;
   }
 
-  /// The effects of the step are on disk, and everything up to `appliedIndex` is applied.
+  /// Called when the step's effects are on disk, and everything up to `appliedIndex` is applied.
   public void onPersisted(Effects effects, long appliedIndex) {
     if (effects.entries().isEmpty() && committed.isEmpty()) {
       return;
@@ -149,7 +152,7 @@ public final class SlowWriteLog {
                 more));
   }
 
-  /// Logs once that clients wait without a primary, however many do.
+  /// Logs once per outage that clients are waiting for a primary.
   private void onOutage(long now) {
     if (outageNanos.isEmpty()) {
       outageNanos = OptionalLong.of(now);
@@ -159,14 +162,14 @@ public final class SlowWriteLog {
 
   private void onPrimary(long now) {
     if (outageNanos.isPresent()) {
-      log.info("over after {}: {}", Durations.format(now - outageNanos.getAsLong()), OUTAGE);
+      log.info("resolved after {}: {}", Durations.format(now - outageNanos.getAsLong()), OUTAGE);
       outageNanos = OptionalLong.empty();
     }
   }
 
-  /// Periodic work.
+  /// Performs the periodic checks.
   ///
-  /// @param oldestNanos when the oldest unanswered write of this server's clients arrived
+  /// @param oldestNanos the arrival time of the oldest pending write from a local client
   public void onTime(Replica replica, OptionalLong oldestNanos, long now) {
     if (!uncommitted.isEmpty()) {
       Step oldest = uncommitted.getFirst();
@@ -178,7 +181,7 @@ public final class SlowWriteLog {
       }
     }
     if (oldestNanos.isEmpty()) {
-      // It was refused.
+      // No write is pending, so the proposed one was rejected.
       arrivedNanos = OptionalLong.empty();
     }
     Optional<ServerId> primary = replica.primary();

@@ -10,31 +10,31 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs each warning once when its condition begins and once when it is over, with its duration.
+/// Logs each warning twice: when its condition begins, and with its duration when it is resolved.
 /// Owned by the replica thread.
 final class WarningLog {
-  /// A condition is over when it has been absent for this long, so that one that comes and goes
-  /// does not fill the log.
+  /// A condition counts as resolved after it has been absent for this long, so that a flapping
+  /// condition does not flood the log.
   static final long ABSENT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Logger log = LoggerFactory.getLogger(WarningLog.class);
 
   private final Map<Key, Span> spans = new LinkedHashMap<>();
 
-  /// A condition stays the same one while its numbers change.
+  /// Identifies a condition independently of its changing numbers.
   private record Key(Class<? extends Condition> kind, ServerId server) {}
 
-  /// The time from the first to the last pass in which a condition was present, and the condition
-  /// as it began.
+  /// A condition as it was first seen, with the times of the first and last pass in which it was
+  /// present.
   private record Span(Condition first, long firstNanos, long lastNanos) {
     Span until(long nowNanos) {
       return new Span(first, firstNanos, nowNanos);
     }
   }
 
-  /// @param present the warnings of now
-  /// @param primary whether this server is primary. If not, it cannot know whether a condition that
-  ///   it saw as primary is over.
+  /// @param present the current warnings
+  /// @param primary whether this server is primary. A backup cannot know whether a condition that
+  ///   it saw as primary is resolved.
   void update(List<Condition> present, boolean primary, long nowNanos) {
     for (Condition condition : present) {
       Key key = new Key(condition.getClass(), condition.server());
@@ -53,13 +53,13 @@ final class WarningLog {
       if (span.first() instanceof Condition.SeenByPrimary && !primary) {
         all.remove();
       } else if (isWorse) {
-        // It is not over: the worse one has been logged in its place.
+        // The condition is not resolved: a worse one has replaced it, and has been logged.
         entry.setValue(span.until(nowNanos));
       } else if (nowNanos - span.lastNanos() >= ABSENT_NANOS) {
         all.remove();
         long lasted = span.lastNanos() - span.firstNanos();
         log.info(
-            "over{}: {}",
+            "resolved{}: {}",
             lasted > 0 ? " after " + Durations.format(lasted) : "",
             span.first().text());
       }

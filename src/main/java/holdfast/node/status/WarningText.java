@@ -10,9 +10,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The `warning` of STATUS: one line per warning, however many servers report it.
+/// Formats the `warning` field of STATUS, which has one line per warning regardless of how many
+/// servers report it.
+///
+/// Warnings travel between servers, and to clients, as text. The form `[server N: ]body[ (also on
+/// …)]` is therefore a wire format, which older versions also write and parse. The body is opaque.
 public final class WarningText {
-  /// A warning, after the name of the server that reports it and before those of the others.
+  /// Matches a line: the reporting server, the body, and the other servers that report it.
   private static final Pattern LINE =
       Pattern.compile("(?s)(?:(?<server>server \\d+): )?(?<body>.*?)(?: \\(also on [^()]*\\))?");
 
@@ -25,7 +29,7 @@ public final class WarningText {
         : condition.text();
   }
 
-  /// Joins the warnings of all servers. Empty if there are none.
+  /// Joins the warnings of all servers, or returns empty if there are none.
   static Optional<String> of(List<String> warnings) {
     Map<String, List<String>> byBody = new LinkedHashMap<>();
     warnings.stream()
@@ -36,7 +40,7 @@ public final class WarningText {
         .filter(text -> !text.isEmpty());
   }
 
-  /// A server's own warning comes last, and may lack its name.
+  /// Merges lines with the same body. This server's own line comes last, and may have no prefix.
   private static String merge(List<String> equal) {
     String others =
         equal.subList(0, equal.size() - 1).stream()
@@ -52,7 +56,7 @@ public final class WarningText {
 
   private static Matcher parts(String line) {
     Matcher parts = LINE.matcher(line);
-    Check.that(parts.matches(), "every text is a line");
+    Check.that(parts.matches(), "the pattern must match any text");
     return parts;
   }
 }

@@ -1,3 +1,3 @@
-/// What a node tells its server and its operator: the published [ClusterView], the table of STATUS,
-/// health, the log of slow writes, and warnings. [Condition] has the sentences that operators read.
+/// What a node reports to its server and to operators: the published [ClusterView], the STATUS
+/// table, health, slow writes and warnings. [Condition] contains the warning texts.
 package holdfast.node.status;

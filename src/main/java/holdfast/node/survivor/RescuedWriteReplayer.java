@@ -28,11 +28,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs writes of a lost timeline again, which only this server had: one at a time, in order, with
-/// their original request ids (survivor rule 9). Each is submitted to `PendingWrites` like a
-/// client's write. Its row is deleted when it is applied here. Owned by the replica thread.
+/// Replays *rescued* writes: those of a lost timeline that only this server has. They are replayed
+/// one at a time, in order, with their original request ids (survivor rule 9). Each is submitted to
+/// `PendingWrites` like a client's write, and its row is deleted once it is applied locally. Owned
+/// by the replica thread.
 public final class RescuedWriteReplayer {
-  /// Pause before a failed write is tried again.
+  /// Delay before a failed write is retried.
   static final long RETRY_NANOS = 200_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(RescuedWriteReplayer.class);
@@ -43,14 +44,14 @@ public final class RescuedWriteReplayer {
   private final LongSupplier nanoTime;
   private final WriteSession session = new WriteSession();
 
-  /// The write being logged again.
+  /// The write being replayed.
   private Optional<RescuedCommand> current = Optional.empty();
 
-  /// The result of the last write, to be stored in the next step: the reason for refusing it, or
-  /// empty if it is logged.
+  /// The result of the last write, which the next step stores. Its rejection is empty if the write
+  /// succeeded.
   private Optional<Finished> finished = Optional.empty();
 
-  /// Deletions requested by operators, for the next step.
+  /// Deletions requested by operators, which the next step stores.
   private final List<Deletion> deletions = new ArrayList<>();
 
   private long notBeforeNanos;
@@ -71,17 +72,18 @@ public final class RescuedWriteReplayer {
     this.machine = machine;
     if (rescue.waiting() > 0) {
       log.warn(
-          "logging {} writes again that this server accepted while the cluster was split",
+          "replaying {} writes that this server accepted while the cluster was split",
           rescue.waiting());
     }
   }
 
-  /// The number of writes still to be logged again, and of those that could not be.
+  /// Returns the number of writes that are waiting to be replayed, and of those that could not be
+  /// replayed.
   public PeerFrame.Rescue counts() {
     return new PeerFrame.Rescue(rescue.waiting(), rescue.unreplayableCount());
   }
 
-  /// Whether there is a next write and none is in progress.
+  /// Returns true if a write is waiting and none is in progress.
   public boolean isIdle() {
     return rescue.waiting() > 0 && current.isEmpty() && finished.isEmpty();
   }
@@ -102,8 +104,8 @@ public final class RescuedWriteReplayer {
     });
   }
 
-  /// Submitted as not repeatable, because otherwise a failed write would block the later ones until
-  /// it is repeated. This class keeps the order itself, and the failed write may never succeed.
+  /// Submits the write as not retryable. Otherwise a failure would block all later writes until
+  /// this one is retried, and it may never succeed. This class preserves the order itself.
   private void submit(RescuedCommand row, Command.Write command) {
     boolean repeatable = false;
     pendingWrites.submit(
@@ -156,8 +158,8 @@ public final class RescuedWriteReplayer {
       if (!isCurrent()) {
         return;
       }
-      // Not every member can read the command yet. It was acknowledged, so it waits for the
-      // upgrade.
+      // UNKNOWN_TYPE means that a member cannot read the command yet. The write was acknowledged,
+      // so keep retrying until that member is upgraded.
       if (refusal.code().retry() || refusal.code() == ErrorCode.UNKNOWN_TYPE) {
         current = Optional.empty();
         notBeforeNanos = nanoTime.getAsLong() + RETRY_NANOS;
@@ -169,19 +171,19 @@ public final class RescuedWriteReplayer {
 
   // ---- rows
 
-  /// Whether there are results or deletions to store.
+  /// Returns true if there are results or deletions to store.
   public boolean hasRows() {
     return finished.isPresent() || !deletions.isEmpty();
   }
 
-  /// Deletes the unreplayable writes up to the position `upTo`, at an operator's request. `done` is
-  /// completed when that is on disk.
+  /// Deletes the unreplayable writes up to the position `upTo`, at an operator's request. Completes
+  /// `done` when the deletion is on disk.
   public void forget(long upTo, CompletableFuture<Void> done) {
     deletions.add(new Deletion(upTo, done));
   }
 
-  /// Stores results and deletions. If a result were lost, the write would be submitted again and
-  /// found to be a repeat.
+  /// Stores results and deletions. Losing a result is harmless: the write would be resubmitted and
+  /// detected as a duplicate.
   public void write() {
     finished.ifPresent(this::write);
     finished = Optional.empty();
@@ -199,17 +201,17 @@ public final class RescuedWriteReplayer {
     }
     if (rescue.waiting() == 0) {
       log.info(
-          "all writes of the lost timeline are processed; {} could not be logged again",
+          "all writes of the lost timeline are processed; {} could not be replayed",
           rescue.unreplayableCount());
     }
   }
 
-  /// Writes that could not be logged again, after `position`, oldest first.
+  /// Returns the unreplayable writes after `position`, oldest first.
   public List<UnreplayableWrite> unreplayable(long position, int max) {
     return rescue.unreplayable(position, max);
   }
 
-  /// The warnings for STATUS and the log.
+  /// Returns the warnings for STATUS and the log.
   public List<Condition> warnings(ServerId self) {
     PeerFrame.Rescue counts = counts();
     List<Condition> warnings = new ArrayList<>();

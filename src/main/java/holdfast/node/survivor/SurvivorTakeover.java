@@ -19,11 +19,11 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets this server continue alone as the last survivor (docs/DESIGN.md): when the core says that
-/// no acknowledged write can be lost, or when an operator orders it. Also creates the warnings
-/// about it. Owned by the replica thread.
+/// Lets this server continue alone as the last survivor (docs/DESIGN.md), either when the core
+/// determines that no acknowledged write can be lost, or at an operator's request. Also creates the
+/// related warnings. Owned by the replica thread.
 public final class SurvivorTakeover {
-  /// Time for an operator's request; then it fails.
+  /// How long an operator's request may take before it fails.
   static final long REQUEST_NANOS_MAX = 3_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(SurvivorTakeover.class);
@@ -38,10 +38,11 @@ public final class SurvivorTakeover {
 
   private record OperatorRequest(CompletableFuture<ChangeResult> result, long deadlineNanos) {}
 
-  /// @param takeover from `survivor.takeover`; empty: this server never continues alone
-  /// @param refused whether another server says that this one is no member any more
-  ///   (`MembershipManager.isRefused`): then it does not continue alone by itself
-  /// @param stamp supplies the time of the next entry
+  /// @param takeover the value of `survivor.takeover`, or empty if this server never continues
+  ///   alone
+  /// @param rejected whether a peer says that this server is no longer a member, which prevents an
+  ///   automatic take-over
+  /// @param stamp supplies the timestamp of the next entry
   public SurvivorTakeover(
       ServerId self,
       Replica replica,
@@ -71,7 +72,7 @@ public final class SurvivorTakeover {
         isForced ? replica.forcedSoloMembership() : replica.soloMembership();
     if (list.isPresent() && isForced) {
       log.warn(
-          "server {} continues alone by order of an operator; writes that only other servers have are missing",
+          "server {} continues alone at an operator's request; writes that only other servers have are missing",
           self);
     } else if (list.isPresent()) {
       log.warn(
@@ -83,8 +84,8 @@ public final class SurvivorTakeover {
     return list.map(next -> founding(next, isForced));
   }
 
-  /// Founds a timeline above that of `primary`, which was away for longer than the log is kept
-  /// (survivor rule 8). Only a voter may: a learner can lack much.
+  /// Creates a timeline that outranks that of `primary`, which was absent for longer than the log
+  /// is retained (survivor rule 8). Only a voter may do this, because a learner may be far behind.
   public Optional<Event> outrank(ServerId primary) {
     Optional<Membership> list =
         takeover.isEmpty() || refused.getAsBoolean() || !replica.membership().counts(self)
@@ -92,7 +93,7 @@ public final class SurvivorTakeover {
             : replica.forcedSoloMembership();
     list.ifPresent(_ ->
         log.warn(
-            "server {} was away for longer than the log is kept: server {} founds a later timeline for it to join",
+            "server {} was absent for longer than the log is retained: server {} creates a later timeline for it to join",
             primary,
             self));
     return list.map(next -> founding(next, true));
@@ -122,7 +123,7 @@ public final class SurvivorTakeover {
   private Optional<String> refusal() {
     if (takeover.isEmpty()) {
       return Optional.of(
-          "survivor.takeover is off at server %s; use `restore` to found a new cluster from the remaining data"
+          "survivor.takeover is off at server %s; use `restore` to create a new cluster from the remaining data"
               .formatted(self));
     }
     if (operatorRequest.isPresent()) {
@@ -138,12 +139,13 @@ public final class SurvivorTakeover {
                 : Optional.empty());
   }
 
-  /// Whether this server continues alone and its disk has recorded that.
+  /// Returns true if this server continues alone and has recorded that on disk.
   private boolean isAlone() {
     return replica.isSolo() && replica.committedInOwnTerm();
   }
 
-  /// The primary, if there is one. Then this server must not continue alone.
+  /// Returns a message that names the current primary, if there is one. This server must not
+  /// continue alone in that case.
   private Optional<String> existingPrimary() {
     return replica
         .higherTimelinePrimary()
@@ -186,7 +188,7 @@ public final class SurvivorTakeover {
 
   // ---- warnings
 
-  /// On the primary: warnings about reduced safety.
+  /// Returns warnings about reduced redundancy. Only the primary has any.
   public List<Condition> warnings() {
     if (takeover.isEmpty() || replica.role() != Role.PRIMARY) {
       return List.of();
@@ -208,13 +210,13 @@ public final class SurvivorTakeover {
         .toList();
   }
 
-  /// Members without a vote that are down.
+  /// Returns the non-voting members that are down.
   private List<ServerId> absent() {
     return withoutVote().stream().filter(id -> !replica.isUp(id)).toList();
   }
 
-  /// Advice for an operator who has only this server left. Follows the reason for having no
-  /// primary.
+  /// Returns advice for an operator who has only this server left. It is appended to the reason for
+  /// having no primary.
   public Optional<Condition> advice() {
     if (takeover.isEmpty() || replica.higherTimelinePrimary().isPresent()) {
       return Optional.empty();

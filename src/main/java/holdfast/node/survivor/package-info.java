@@ -1,3 +1,3 @@
-/// The last survivor (docs/DESIGN.md). [SurvivorTakeover] lets a server continue alone, and
-/// [RescuedWriteReplayer] logs the writes of a lost timeline again.
+/// Last-survivor operation (docs/DESIGN.md). [SurvivorTakeover] lets a server continue alone, and
+/// [RescuedWriteReplayer] replays the writes of a lost timeline.
 package holdfast.node.survivor;

@@ -52,13 +52,13 @@ import org.shredzone.acme4j.exception.AcmeServerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gets the cluster one certificate for the names of its page from a public authority (ACME, RFC
-/// 8555), and renews it. The primary orders it. For each name, the authority connects to port 443
-/// of a server that the name leads to, and expects a proof (RFC 8737). All servers know it from the
-/// replicated state by then.
+/// Obtains and renews one certificate for the cluster's web host names from a public CA (ACME, RFC
+/// 8555). The primary places the order. For each name, the CA connects to port 443 of any server
+/// that the name resolves to, and expects the response to a TLS-ALPN-01 challenge (RFC 8737). By
+/// then, all servers have that response from the replicated state.
 ///
-/// The first order waits for the end of the rolling restart that brings the new settings: the
-/// authority may connect to any server, and tries only once.
+/// The first order waits until the rolling restart that introduces the new settings has finished,
+/// because the CA may connect to any server and tries only once.
 public final class AcmeOrders implements Workers.Work, CertificateOrders {
   /// How long an operator waits for the result of an order.
   public static final Duration ANSWER_MAX = Duration.ofMinutes(3);
@@ -70,19 +70,19 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   /// How long the first order waits for a server that is down, and may be restarting.
   private static final Duration RESTART_MAX = Duration.ofMinutes(1);
 
-  /// For each step of the authority.
+  /// Timeout for each step at the CA.
   private static final Duration STEP_MAX = Duration.ofMinutes(2);
 
-  /// How long servers may take to apply what they have to show. One that is up but slower risks the
-  /// attempt.
+  /// How long to wait for servers to apply a state change. If a server is up but takes longer, the
+  /// challenge may fail.
   private static final Duration APPLY_MAX = Duration.ofSeconds(10);
 
-  /// A proposal may be lost with a primary; it is repeated.
+  /// Maximum number of attempts to propose a state change. A proposal is lost if the primary fails.
   private static final int PROPOSALS_MAX = 6;
 
   private static final Duration POLL = Duration.ofMillis(50);
 
-  /// More than a key of P-256 has.
+  /// The seed is longer than a P-256 key.
   private static final int KEY_SEED_BYTES = 48;
 
   private final ServerConfig config;
@@ -93,10 +93,11 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   private final ReplicaExecutor replica;
   private volatile Optional<String> warning = Optional.empty();
 
-  /// An operator's request for an order. It completes with the fault, which is empty on success.
+  /// An operator's request for an order. It completes with the error message, or with "" on
+  /// success.
   private final BlockingQueue<CompletableFuture<String>> requests = new ArrayBlockingQueue<>(1);
 
-  /// Since when the first order has waited only for servers that are down, by `System.nanoTime`.
+  /// When the first order started waiting only for servers that are down, by `System.nanoTime`.
   private Optional<Long> awaitedNanos = Optional.empty();
 
   public AcmeOrders(
@@ -110,7 +111,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     certificates.setChallengeCertificate(this::proof);
   }
 
-  /// What an operator should know, for STATUS.
+  /// Returns the warning for STATUS, if there is one.
   public Optional<String> warning() {
     return warning;
   }
@@ -144,8 +145,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     return keys.keys(ClusterSecret.Use.CERTIFICATES);
   }
 
-  /// The name of all servers, then those of the servers that are up: the authority connects to
-  /// each.
+  /// Returns the cluster's shared host name, followed by the names of the servers that are up. The
+  /// CA connects to each of them.
   private List<String> names() {
     return Stream.concat(
             config.web().url().stream(),
@@ -190,18 +191,18 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
 
   private static void logFailure(RuntimeException failure) {
     if (!Thread.currentThread().isInterrupted()) {
-      log.warn("the public certificate was not checked; the next attempt follows", failure);
+      log.warn("cannot check the public certificate; will retry", failure);
     }
   }
 
-  /// Whether the name of all servers has no certificate yet.
+  /// Returns true if the cluster's shared host name has no certificate yet.
   private boolean isFirst(Optional<X509Certificate> used) {
     return used.filter(present -> AcmeState.namesOf(present).contains(names().getFirst()))
         .isEmpty();
   }
 
-  /// Names the running servers for which the first order waits: their page is not where this
-  /// server's configuration has it.
+  /// Returns a warning that lists the running servers for which the first order waits, because
+  /// their web URLs differ from those in this server's config file.
   private Optional<String> restartWarning(Optional<X509Certificate> used) {
     String outdated =
         views.current().servers().stream()
@@ -211,11 +212,11 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     return outdated.isEmpty() || !isFirst(used)
         ? Optional.empty()
         : Optional.of(
-            "no public certificate for %s yet: the order waits for server %s to serve the page with the same web settings. Copy the settings and restart it, or order now: `certificate`"
+            "no public certificate for %s yet: the order waits for server %s to use the same web settings. Copy the settings and restart it, or run `certificate` to order now"
                 .formatted(names().getFirst(), outdated));
   }
 
-  /// Whether the first order has to wait for a restart.
+  /// Returns true if the first order has to wait for a restart.
   private boolean awaitsRestart(Optional<X509Certificate> used) {
     boolean isOutdated = restartWarning(used).isPresent();
     if (isOutdated
@@ -238,7 +239,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   private void renew(AcmeState state) throws InterruptedException {
     Optional<PrivateKey> key = state.key(secrets());
     if (key.isPresent() && !state.isEncryptedUnder(secrets())) {
-      log.info("encrypting the key of the public certificate under the present cluster.secret");
+      log.info("encrypting the key of the public certificate with the current cluster.secret");
       store(state.encrypted(key.get(), secrets()));
       return;
     }
@@ -280,10 +281,10 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     return result;
   }
 
-  // ---- the authority
+  // ---- the CA
 
-  /// A name that does not lead here must not keep the others without a certificate: it is left out,
-  /// unless it is the first.
+  /// Orders a certificate for `names`. A name that fails its challenge is omitted, so that the
+  /// other names still get a certificate. The first name is required.
   private AcmeState order(
       Login login, List<String> names, Optional<X509Certificate> used, AcmeState attempt)
       throws AcmeException, InterruptedException {
@@ -336,7 +337,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     }
   }
 
-  /// What the authority is shown by the server that it asks; empty: it is not about to ask.
+  /// Returns the challenge certificate to present to the CA, or empty if no challenge is pending.
   private Optional<ClusterAuthority.Identity> proof() {
     AcmeState state = state();
     return state.challenged().isEmpty()
@@ -344,11 +345,11 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
         : Optional.of(keys.authority().challengeCertificate(state.challenged(), state.answer()));
   }
 
-  /// acme4j turns an interruption into a failure.
+  /// Rethrows an interruption that acme4j has wrapped in another exception.
   private static void endIfInterrupted(Exception failure) throws InterruptedException {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof InterruptedException) {
-        throw new InterruptedException("interrupted while a certificate was ordered");
+        throw new InterruptedException("interrupted while ordering a certificate");
       }
     }
   }
@@ -359,7 +360,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
         : Instant.EPOCH;
   }
 
-  /// The reason and its remedy.
+  /// Returns a message with the reason for the failure and its remedy.
   private String sentence(Exception failure) {
     if (!(failure instanceof AcmeServerException answer)) {
       return "%s cannot be reached or used (%s): the primary needs outgoing HTTPS, directly or through https_proxy"
@@ -396,7 +397,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
         return;
       }
     }
-    throw new IllegalStateException("no majority of the servers stores the certificate's state");
+    throw new IllegalStateException(
+        "cannot replicate the certificate's state to a majority of the servers");
   }
 
   /// Waits until all servers that are up have applied what this one has.

@@ -30,17 +30,17 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The certificate that the cluster gets from a public authority, and the state of its order. It is
-/// replicated as a preference of the account 0, which stands for the cluster.
+/// The cluster's certificate from a public CA, and the state of its order. It is replicated as a
+/// preference of account 0, which represents the cluster.
 ///
-/// @param chain the certificate and those that vouch for it (DER); empty: there is none
-/// @param keys its private key, encrypted once under each valid cluster secret, the newest first
+/// @param chain the certificate chain (DER), or empty if there is none
+/// @param keys the private key, encrypted once with each valid cluster secret, newest first
 /// @param domain the first name of the last order
-/// @param failures attempts since the last success, including the one in progress
-/// @param next when to try again after a failure, ms since the epoch
-/// @param fault why the last attempt failed, and what to do; empty: it did not
-/// @param challenged the name that the authority is about to check; empty: none
-/// @param answer what a server of that name has to show it
+/// @param failures the attempts since the last success, including the one in progress
+/// @param next when to retry after a failure, in ms since the epoch
+/// @param fault why the last attempt failed and what to do, or empty if it did not fail
+/// @param challenged the name that the CA is about to validate, or empty if there is none
+/// @param answer the challenge response that a server of that name must present
 public record AcmeState(
     byte[] chain,
     List<byte[]> keys,
@@ -52,7 +52,7 @@ public record AcmeState(
     byte[] answer) {
   static final String PREFERENCE = "certificate";
 
-  /// For tests: the directory of another authority, which asks at any port.
+  /// The directory URL of a test CA, which can validate on any port.
   private static final Optional<String> OTHER_AUTHORITY =
       Optional.ofNullable(System.getProperty("holdfast.acme"));
 
@@ -60,40 +60,43 @@ public record AcmeState(
 
   private static final int PORT = 443;
 
-  /// Authorities check names of the DNS at that port only.
+  /// Matches a URL with a DNS name and the default port. CAs validate only such names, and only on
+  /// port 443.
   static final Pattern URL = Pattern.compile("https://([a-z0-9-]+\\.)+[a-z][a-z0-9-]*");
 
   private static final byte[] NOTHING = {};
 
   static final AcmeState NONE = new AcmeState(NOTHING, List.of(), "", 0, 0, "", "", NOTHING);
 
-  /// The wait after the first failure. It doubles with each further one: Let's Encrypt allows five
-  /// failures per name and hour.
+  /// The back-off after the first failure. It doubles with each further failure, because Let's
+  /// Encrypt allows only five failures per name and hour.
   static final Duration WAIT_MIN = Duration.ofMinutes(5);
 
   static final Duration WAIT_MAX = Duration.ofDays(1);
 
-  /// The longest wait that an authority asks for. A longer one comes from a clock that was wrong.
+  /// The longest back-off that a CA requests. A longer one must have been computed with a wrong
+  /// clock.
   static final Duration WAIT_ASKED_MAX = Duration.ofDays(8);
 
   private static final int DOUBLINGS_MAX = 10;
 
-  /// The certificate is renewed when this part of its life is left: a third.
+  /// The certificate is renewed when only 1/`LIFETIME_DIVISOR` of its lifetime remains.
   private static final int LIFE_PARTS = 3;
 
   private static final String CIPHER = "AES/GCM/NoPadding";
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
 
-  /// The kind of a DNS name in a certificate (RFC 5280, GeneralName).
+  /// The type of a DNS name in a certificate (RFC 5280, GeneralName).
   private static final Integer DNS_NAME = 2;
 
   public AcmeState {
     keys = List.copyOf(keys);
   }
 
-  /// Whether this server's page needs a public certificate: it is at port 443 under a name of the
-  /// DNS, and neither a file nor a proxy has one.
+  /// Returns true if this server needs a certificate from a public CA. That is the case if it
+  /// serves the web client on port 443 under a DNS name, and neither a file nor a proxy provides a
+  /// certificate.
   public static boolean isNeeded(ServerConfig config) {
     Optional<HttpAddress> page = config.web().address();
     return config.encryption().certificate().isEmpty()
@@ -103,7 +106,8 @@ public record AcmeState(
                 && page.filter(at -> at.port().equals(OptionalInt.of(PORT))).isPresent()));
   }
 
-  /// What cannot be read counts as no certificate: the next one is ordered.
+  /// Parses the stored state. An unreadable state is treated as having no certificate, so a new one
+  /// is ordered.
   static AcmeState of(Optional<String> preference) {
     try {
       return preference.isEmpty()
@@ -120,9 +124,9 @@ public record AcmeState(
 
   // ---- the order
 
-  /// Whether to order a certificate for `names` now.
+  /// Returns true if a certificate for `names` should be ordered now.
   ///
-  /// @param used the present one, if its key can be read
+  /// @param used the current certificate, if its key can be decrypted
   boolean isDue(Optional<X509Certificate> used, List<String> names, Instant now) {
     Duration wait = Duration.between(now, Instant.ofEpochMilli(next));
     boolean mustWait =
@@ -133,7 +137,8 @@ public record AcmeState(
     return !mustWait && isBetter(names, used, now);
   }
 
-  /// Whether a new certificate for `names` would be of more use than the present one.
+  /// Returns true if the current certificate is missing, lacks one of `names`, or is due for
+  /// renewal.
   static boolean isBetter(List<String> names, Optional<X509Certificate> used, Instant now) {
     return used.map(present -> !namesOf(present).containsAll(names) || isOld(present, now))
         .orElse(true);
@@ -157,8 +162,8 @@ public record AcmeState(
     }
   }
 
-  /// Begins an attempt. It counts as failed until it has succeeded, so that the next primary waits,
-  /// too, if this one dies meanwhile.
+  /// Begins an attempt. It counts as failed until it succeeds, so that the next primary also backs
+  /// off if this one crashes in the meantime.
   AcmeState attempt(String name, Instant now) {
     int count = name.equals(domain) ? failures + 1 : 1;
     Duration doubled = WAIT_MIN.multipliedBy(1L << Math.min(count - 1, DOUBLINGS_MAX));
@@ -171,7 +176,7 @@ public record AcmeState(
     return new AcmeState(chain, keys, domain, failures, next, fault, name, expected);
   }
 
-  /// @param notBefore when the authority accepts the next order
+  /// @param notBefore the earliest time at which the CA accepts the next order
   AcmeState failed(String why, Instant notBefore) {
     long later = Math.max(next, notBefore.toEpochMilli());
     return new AcmeState(chain, keys, domain, failures, later, why, "", NOTHING);
@@ -184,26 +189,27 @@ public record AcmeState(
         der.writeBytes(certificate.getEncoded());
       }
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("it was made of its encoded form", e);
+      throw new IllegalStateException("cannot encode a certificate that was just decoded", e);
     }
     return new AcmeState(der.toByteArray(), List.of(), domain, failures, next, "", "", NOTHING)
         .encrypted(key, secrets);
   }
 
-  /// Ends an attempt: if it has no fault, no failure is remembered.
+  /// Ends an attempt, and resets the failure count if it succeeded.
   AcmeState ended() {
     return fault.isEmpty() ? withoutFailures() : this;
   }
 
-  /// Forgets the failures so far, so that the wait after the next one is the shortest.
+  /// Resets the failure count, and with it the back-off.
   AcmeState withoutFailures() {
     return new AcmeState(chain, keys, domain, 0, 0, "", "", NOTHING);
   }
 
-  /// What an operator should know.
+  /// Returns a warning if orders fail while the certificate is missing, incomplete or about to
+  /// expire.
   ///
-  /// @param used the certificate that servers show
-  /// @param names what it should be for
+  /// @param used the certificate that the servers present
+  /// @param names the names that it should cover
   Optional<String> warning(Optional<X509Certificate> used, List<String> names, Instant now) {
     List<String> missing = new ArrayList<>(names);
     used.ifPresent(present -> missing.removeAll(namesOf(present)));
@@ -216,7 +222,7 @@ public record AcmeState(
         used.isEmpty()
             ? "no public certificate for " + domain
             : isNearEnd
-                ? "the public certificate ends at " + used.get().getNotAfter().toInstant()
+                ? "the public certificate expires at " + used.get().getNotAfter().toInstant()
                 : "the public certificate lacks " + String.join(", ", missing);
     return Optional.of(
         "%s: %s; next attempt at %s, or now with `certificate`"
@@ -233,16 +239,16 @@ public record AcmeState(
           .map(X509Certificate.class::cast)
           .toList();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a server stored it in this form", e);
+      throw new IllegalStateException("cannot decode the stored certificate chain", e);
     }
   }
 
-  /// The certificate. Empty if there is none, or if none of the secrets decrypts its key.
+  /// Returns the certificate, or empty if there is none or none of the secrets decrypts its key.
   Optional<X509Certificate> certificate(List<byte[]> secrets) {
     return key(secrets).map(_ -> certificates().getFirst());
   }
 
-  /// The private key. Empty if there is none, or if none of the secrets decrypts it.
+  /// Returns the private key, or empty if there is none or none of the secrets decrypts it.
   Optional<PrivateKey> key(List<byte[]> secrets) {
     return keys.stream()
         .flatMap(key -> secrets.stream().flatMap(secret -> decrypted(key, secret).stream()))
@@ -255,7 +261,7 @@ public record AcmeState(
     return new AcmeState(chain, all, domain, failures, next, fault, challenged, answer);
   }
 
-  /// Whether the key is encrypted under these secrets, and under no other.
+  /// Returns true if the key is encrypted with exactly these secrets.
   boolean isEncryptedUnder(List<byte[]> secrets) {
     return keys.size() == secrets.size()
         && IntStream.range(0, keys.size())

@@ -1,3 +1,3 @@
-/// Gets the cluster's certificate from a public authority such as Let's Encrypt (ACME, RFC 8555),
-/// and renews it. Start with [AcmeOrders].
+/// Obtains and renews the cluster's certificate from a public CA such as Let's Encrypt (ACME, RFC
+/// 8555). Start with [AcmeOrders].
 package holdfast.server.acme;

@@ -15,15 +15,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Creates and renews the TLS certificates of this server. Their authority is derived from the
-/// cluster's secret. There are none where all servers and clients are on this machine.
+/// Issues and renews this server's TLS certificates. Their CA is derived from the cluster secret.
+/// No certificates are needed if all servers and clients are on this machine.
 public final class ServerEncryption implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ServerEncryption.class);
 
   /// Interval between two checks for changed files and expiring certificates.
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
-  /// Interval between two checks whether the cluster has been founded, whose salt is another.
+  /// Interval between checks until the cluster is bootstrapped, which changes the salt.
   private static final Duration FOUNDING_INTERVAL = Duration.ofMillis(50);
 
   private static final Duration END_MAX = Duration.ofSeconds(2);
@@ -103,7 +103,7 @@ public final class ServerEncryption implements AutoCloseable {
         certificates.fingerprint());
   }
 
-  /// Warnings for STATUS.
+  /// Returns the warning about the public certificate, if there is one.
   public Optional<String> warning() {
     return certificates.flatMap(ServerCertificates::warning);
   }

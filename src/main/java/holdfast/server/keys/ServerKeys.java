@@ -14,17 +14,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The keys of this server, derived from the cluster's secret and salt. The salt is part of the
-/// replicated state. Until this server has that, it uses a random one of its own: every peer that
-/// connects is told, so that two servers need not agree on one before they have talked. The
-/// founder's becomes the cluster's, and all others have computed the keys for it by then.
-/// Thread-safe.
+/// This server's keys, derived from the cluster's secret and salt. The salt is part of the
+/// replicated state. Until this server has that state, it uses its own random salt and sends it to
+/// every peer that connects, so two servers need not agree on a salt in advance. The salt of the
+/// server that bootstraps the cluster becomes the cluster's salt, and all other servers have
+/// already derived the keys for it by then. Thread-safe.
 public final class ServerKeys implements ServiceKeys {
-  /// Bytes queued for one peer; beyond, the link is closed. Greater than the core's replication
-  /// window, so that the window slows a slow backup down first.
+  /// Maximum bytes queued for one peer before its link is closed. This exceeds the core's
+  /// replication window, so that the window throttles a slow backup first.
   private static final long PEER_QUEUE_BYTES_MAX = 48L << 20;
 
-  /// The longest frame between servers, in bytes without the newline.
+  /// Maximum length of a frame between servers, excluding the newline.
   private static final int PEER_FRAME_BYTES_MAX = 4 << 20;
 
   private final ClusterSecret secret;
@@ -32,8 +32,8 @@ public final class ServerKeys implements ServiceKeys {
   private final Supplier<Optional<String>> clusterSalt;
   private final KeySalt own;
 
-  /// @param own for the time without a cluster
-  /// @param clusterSalt that of the cluster, once this server has its founding entry
+  /// @param own the salt to use until this server has a cluster
+  /// @param clusterSalt supplies the cluster's salt once this server has the bootstrap entry
   public ServerKeys(
       ClusterSecret secret,
       String clusterName,
@@ -63,8 +63,8 @@ public final class ServerKeys implements ServiceKeys {
     return secret.valid().stream().map(each -> each.key(use, salt.text())).toList();
   }
 
-  /// The authority that issues this server's certificates, as of now. While a secret is replaced,
-  /// the authority of the one before vouches for it.
+  /// Returns the CA that currently issues this server's certificates. While the secret is being
+  /// rotated, the previous CA cross-signs it.
   public ClusterAuthority authority() {
     List<ClusterAuthority> all = authorities(salt());
     return all.size() == 1 ? all.getFirst() : all.getFirst().replacing(all.getLast());
@@ -89,9 +89,9 @@ public final class ServerKeys implements ServiceKeys {
         salt -> authorities(salt).stream().map(ClusterAuthority::fingerprint).toList());
   }
 
-  /// The settings of the links that server `self` makes with these keys.
+  /// Returns the settings for the links that server `self` opens with these keys.
   ///
-  /// @param certificates empty: links are not encrypted
+  /// @param certificates empty if links are not encrypted
   public PeerLinks.Settings linkSettings(ServerId self, Optional<ServerCertificates> certificates) {
     return PeerLinks.Settings.of(
         self.value(),

@@ -1,3 +1,3 @@
-/// The keys that a server derives from the cluster's secret ([ServerKeys]), and the TLS
-/// certificates that it makes with them ([ServerEncryption]).
+/// The keys that a server derives from the cluster secret ([ServerKeys]), and the TLS certificates
+/// that it issues with them ([ServerEncryption]).
 package holdfast.server.keys;

@@ -1,9 +1,5 @@
 package holdfast.gateway.metrics;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import holdfast.gateway.http.HostCheck;
 import holdfast.node.status.ServerHealth;
 import java.io.IOException;
@@ -17,6 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 final class HttpPortTest {
   private static final String HOST = "127.0.0.1";
@@ -49,7 +48,7 @@ final class HttpPortTest {
     "GET /metrics, 200, metrics",
     "HEAD /metrics, 200, ''",
     "GET /healthz, 200, 'alive\n'",
-    "GET /, 404, 'there is no such page\n'",
+    "GET /, 404, 'not found\n'",
     "POST /metrics, 405, 'only GET and HEAD are allowed\n'",
   })
   void eachPageIsOnlyRead(String what, int status, String body) throws Exception {
