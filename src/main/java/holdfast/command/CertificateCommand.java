@@ -37,7 +37,7 @@ final class CertificateCommand extends ConfiguredCommand {
       link.ask(
           new ServerAdmin.OrderCertificate(RequestHeader.PLAIN),
           OkPayload.Empty.class,
-          AcmeOrders.ANSWER_MAX.multipliedBy(2));
+          AcmeOrders.ORDER_TIMEOUT.multipliedBy(2));
     }
     say("the certificate was issued; all servers will use it within a few seconds");
     return 0;

@@ -68,12 +68,12 @@ final class HealthCommand extends ConfiguredCommand {
         patience.orElse(Duration.ZERO),
         () -> {
           last.set(health(config, member));
-          return Optional.of(last.get()).filter(ServerHealth::serves);
+          return Optional.of(last.get()).filter(ServerHealth::healthy);
         });
     PrintWriter out = spec.commandLine().getOut();
-    out.println(last.get().sentence());
+    out.println(last.get().message());
     out.flush();
-    return last.get().serves() ? 0 : ExitStatus.FAILED;
+    return last.get().healthy() ? 0 : ExitStatus.FAILED;
   }
 
   private ServerHealth health(ServerConfig config, Member member) throws InterruptedException {
@@ -83,10 +83,10 @@ final class HealthCommand extends ConfiguredCommand {
     if (own.answers().isEmpty()) {
       return SilentServers.causes(config, List.of(member), own).stream()
           .findFirst()
-          .map(cause -> new ServerHealth(false, health.sentence() + "; " + cause.sentence()))
+          .map(cause -> new ServerHealth(false, health.message() + "; " + cause.sentence()))
           .orElse(health);
     }
-    if (patience.isEmpty() || live || !health.serves()) {
+    if (patience.isEmpty() || live || !health.healthy()) {
       return health;
     }
     ClusterStatus all = ClusterStatus.askCluster(config, ANSWER_MAX);

@@ -10,7 +10,7 @@ import holdfast.operate.BackgroundProcess;
 import holdfast.operate.JavaCommand;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.ServerId;
-import holdfast.server.Leftovers;
+import holdfast.server.LeftoverDirectories;
 import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
@@ -77,7 +77,7 @@ final class JoinCommand extends ConfiguredCommand {
     List<Path> unused =
         isMember
             ? List.of()
-            : Leftovers.directories(before.dataDir()).stream()
+            : LeftoverDirectories.directories(before.dataDir()).stream()
                 .filter(directory -> !(given.isMoved() && directory.equals(moved)))
                 .toList();
     for (Path directory : unused) {
@@ -98,7 +98,7 @@ final class JoinCommand extends ConfiguredCommand {
     for (Path directory : unused) {
       say(
           "renamed %s to %s: a cluster without accounts"
-              .formatted(directory, Leftovers.rename(directory)));
+              .formatted(directory, LeftoverDirectories.rename(directory)));
     }
     return start(given.id());
   }

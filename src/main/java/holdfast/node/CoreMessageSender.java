@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /// heartbeat acks. Owned by the replica thread.
 final class CoreMessageSender {
   /// The STATUS table is attached to one in this many heartbeat rounds.
-  private static final long STATUS_EVERY_ROUNDS = 5;
+  private static final long STATUS_INTERVAL_ROUNDS = 5;
 
   private final Peers peers;
   private final ClusterClock clock;
@@ -51,7 +51,7 @@ final class CoreMessageSender {
           case PeerMessage.Heartbeat heartbeat ->
               new PeerFrame.Heartbeat(
                   heartbeat,
-                  heartbeat.round() % STATUS_EVERY_ROUNDS == 0
+                  heartbeat.round() % STATUS_INTERVAL_ROUNDS == 0
                       ? Optional.of(views.clusterReport())
                       : Optional.empty());
           case PeerMessage.HeartbeatAck ack -> new PeerFrame.HeartbeatAck(ack, report.get());

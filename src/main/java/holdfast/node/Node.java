@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// thread and everything that it owns. Thread-safe.
 public final class Node {
   /// How long `stop` waits for the replica thread to finish its current pass.
-  private static final Duration REPLICA_END_MAX = Duration.ofSeconds(30);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Logger log = LoggerFactory.getLogger(Node.class);
 
@@ -62,7 +62,7 @@ public final class Node {
     this.executor = new ReplicaExecutor(settings, store, peers, clients, host);
     this.driver = executor.loop().driver();
     this.consistency = new ReadConsistency(executor, store.reads());
-    this.indexRepair = new IndexRepair(self, store, scrub.delay(), this::restartIfSpare);
+    this.indexRepair = new IndexRepair(self, store, scrub.delay(), this::restartIfTolerated);
     this.scrubber =
         driver.addScrubber(
             scrub,
@@ -149,7 +149,7 @@ public final class Node {
     repairWorker = Optional.of(host.start("index-repair", indexRepair));
   }
 
-  private void restartIfSpare() {
+  private void restartIfTolerated() {
     if (views().current().failuresTolerated() > 0) {
       host.restart();
     }
@@ -171,7 +171,7 @@ public final class Node {
         && EntryId.indexOf(store.reads().appliedId()) < committed) {
       applied = store.reads().appliedId();
       try {
-        consistency.awaitIndex(committed, ReadConsistency.CATCH_UP);
+        consistency.awaitIndex(committed, ReadConsistency.CATCH_UP_TIMEOUT);
         return;
       } catch (RequestRejectedException e) {
         log.info("applying the log: at entry {} of {}", EntryId.indexOf(applied), committed);
@@ -185,21 +185,21 @@ public final class Node {
   /// Stops the replica thread and waits for it. Halts the process if the thread does not exit in
   /// time.
   public void stop() {
-    if (!executor.stop(REPLICA_END_MAX)) {
+    if (!executor.stop(STOP_TIMEOUT)) {
       // The store cannot be closed while the replica thread uses it. Halting is safe: the log has
       // all writes.
       log.error(
           "the replica thread has not stopped within {} s, probably because the disk does not"
               + " respond: halting the process",
-          REPLICA_END_MAX.toSeconds());
+          STOP_TIMEOUT.toSeconds());
       ProcessEnd.halt(1);
     }
   }
 
   /// Stops the other threads that read the store, and waits for each. Must be called after `stop`.
-  public void close(Duration atMost) {
-    driver.snapshots().close(atMost);
-    scrubber.close(atMost);
-    repairWorker.ifPresent(worker -> worker.close(atMost));
+  public void close(Duration timeout) {
+    driver.snapshots().close(timeout);
+    scrubber.close(timeout);
+    repairWorker.ifPresent(worker -> worker.close(timeout));
   }
 }

@@ -36,8 +36,8 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
 
   public static final String LOST_DISK = "LOST_DISK";
   static final String VERSION = "VERSION";
-  static final String NOT_FOUNDED = "NOT_FOUNDED";
-  static final String REFUSED = "REFUSED";
+  static final String NOT_BOOTSTRAPPED = "NOT_FOUNDED";
+  static final String REJECTED = "REFUSED";
   static final String UNKNOWN = "TIMEOUT";
 
   private static final Logger log = LoggerFactory.getLogger(PeerLinkHandler.class);
@@ -72,57 +72,57 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   @Override
   public Optional<PeerLinks.Rejection> admit(int peer, PeerIdentity other) {
     if (other.hasCluster() && views.current().clusterId().isEmpty()) {
-      post(() -> driver.founding().onSeen(new ServerId(peer), other));
+      post(() -> driver.bootstrap().onAuthenticated(new ServerId(peer), other));
     }
-    Optional<PeerLinks.Rejection> refusal =
-        strangerRefusal(peer, other).or(() -> versionRefusal(peer, other));
-    refusal.ifPresent(
-        why -> post(() -> driver.peerConditions().onRefusal(new ServerId(peer), why.sentence())));
-    return refusal;
+    Optional<PeerLinks.Rejection> rejection =
+        checkMembership(peer, other).or(() -> checkVersion(peer, other));
+    rejection.ifPresent(
+        why -> post(() -> driver.peerConditions().onRejection(new ServerId(peer), why.sentence())));
+    return rejection;
   }
 
   /// Rejects the link if one of the two servers cannot read this cluster's log. That server would
   /// stop at the first newer command.
-  private Optional<PeerLinks.Rejection> versionRefusal(int peer, PeerIdentity shown) {
+  private Optional<PeerLinks.Rejection> checkVersion(int peer, PeerIdentity presented) {
     Versions own = views.commandVersions();
-    Versions other = shown.commandVersions();
+    Versions other = presented.commandVersions();
     if (own.overlaps(other)) {
       return Optional.empty();
     }
-    return refusal(
+    return rejection(
         VERSION,
         "server %s runs an older version of Holdfast, which cannot read this cluster's log: upgrade it to the version of the other servers"
             .formatted(other.max() < own.min() ? Integer.toString(peer) : self.toString()));
   }
 
-  private Optional<PeerLinks.Rejection> strangerRefusal(int peer, PeerIdentity other) {
+  private Optional<PeerLinks.Rejection> checkMembership(int peer, PeerIdentity other) {
     ServerId id = new ServerId(peer);
     ClusterView view = views.current();
     Optional<String> clusterId = other.clusterId();
     if (clusterId.isPresent()
         && view.clusterId().isPresent()
         && !clusterId.equals(view.clusterId())) {
-      onStranger(id, other);
+      onForeignServer(id, other);
       // Omit the data counts: they change with every message, and the line should be logged only
       // once.
-      return refusal(
+      return rejection(
           OTHER_CLUSTER,
           "server %d belongs to %s, but server %s belongs to %s; `status` shows how much data each has"
               .formatted(peer, other.clusterName(), self, identity.get().clusterName()));
     }
     if (view.retired().contains(id)) {
-      return refusal(
+      return rejection(
           PeerLinks.Rejection.REMOVED,
           "server %d was removed from the cluster, and its id cannot be used again. Start a new server with an empty data directory and an unused id"
               .formatted(peer));
     }
     Optional<Member> member =
-        view.membership().member(id).or(() -> view.views().before().member(id));
+        view.membership().member(id).or(() -> view.jointMembership().before().member(id));
     if (member.isEmpty()) {
       // This server's membership may be outdated, so accept any server with the same cluster id.
       return clusterId.isPresent()
           ? Optional.empty()
-          : refusal(
+          : rejection(
               PeerLinks.Rejection.NOT_A_MEMBER,
               view.clusterId().isPresent()
                   ? "server %d is not a member of the cluster of server %s; add it with `holdfast add`"
@@ -132,7 +132,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     }
     Optional<String> known = member.get().key();
     if (known.isPresent() && !known.get().equals(other.memberKey())) {
-      return refusal(
+      return rejection(
           LOST_DISK,
           "server %d has a different data directory from the one it joined the cluster with. %s"
               .formatted(peer, lostDiskAdvice(id, view)));
@@ -166,8 +166,8 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
             .formatted(unmounted, restored);
   }
 
-  private static Optional<PeerLinks.Rejection> refusal(String code, String sentence) {
-    return Optional.of(new PeerLinks.Rejection(code, sentence));
+  private static Optional<PeerLinks.Rejection> rejection(String code, String message) {
+    return Optional.of(new PeerLinks.Rejection(code, message));
   }
 
   /// Queues the frames as one task, so that they share one step of the core and one fsync.
@@ -247,47 +247,47 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   }
 
   @Override
-  public void onRejected(int peer, PeerLinks.Rejection refusal, Optional<PeerIdentity> by) {
+  public void onRejected(int peer, PeerLinks.Rejection rejection, Optional<PeerIdentity> by) {
     ServerId id = new ServerId(peer);
-    by.ifPresent(other -> post(() -> driver.founding().onRefused(id, other, refusal)));
-    switch (refusal.code()) {
+    by.ifPresent(other -> post(() -> driver.bootstrap().onRejected(id, other, rejection)));
+    switch (rejection.code()) {
       // The peer repeats these rejections until this server stops. MembershipManager decides when
       // it does.
       case PeerLinks.Rejection.REMOVED, LOST_DISK, PeerLinks.Rejection.COPY ->
-          post(() -> driver.members().onRefusedBy(id, refusal));
-      case OTHER_CLUSTER -> by.ifPresent(other -> onStranger(id, other));
+          post(() -> driver.members().onRejectedBy(id, rejection));
+      case OTHER_CLUSTER -> by.ifPresent(other -> onForeignServer(id, other));
       // The link logs the reason and reconnects. A server with an outdated membership rejects new
       // members only until it catches up.
       default -> {}
     }
   }
 
-  private void onStranger(ServerId peer, PeerIdentity other) {
+  private void onForeignServer(ServerId peer, PeerIdentity other) {
     inOtherCluster.add(peer);
     Condition condition = new Condition.OtherCluster(peer, other, self, identity.get());
-    post(() -> driver.members().onStranger(condition));
+    post(() -> driver.members().onForeignServer(condition));
   }
 
   @Override
   public CompletableFuture<HandshakeFrame> onJoin(int newcomer, HandshakeFrame.Join join) {
     ClusterView view = views.current();
     Optional<String> own = view.clusterId();
-    Optional<String> shown = join.identity().clusterId();
+    Optional<String> presented = join.identity().clusterId();
     if (own.isEmpty()) {
       return CompletableFuture.completedFuture(
           new HandshakeFrame.JoinRejected(
-              NOT_FOUNDED,
+              NOT_BOOTSTRAPPED,
               "server %s belongs to no cluster yet: join through a server that does (see `status`)"
                   .formatted(self)));
     }
-    if (shown.isPresent() && !shown.equals(own)) {
+    if (presented.isPresent() && !presented.equals(own)) {
       return CompletableFuture.completedFuture(
           new HandshakeFrame.JoinRejected(
               OTHER_CLUSTER,
               "this data directory belongs to %s, but server %s belongs to %s"
                   .formatted(join.identity().clusterText(), self, identity.get().clusterText())));
     }
-    Optional<PeerLinks.Rejection> tooOld = versionRefusal(newcomer, join.identity());
+    Optional<PeerLinks.Rejection> tooOld = checkVersion(newcomer, join.identity());
     if (tooOld.isPresent()) {
       return CompletableFuture.completedFuture(
           new HandshakeFrame.JoinRejected(VERSION, tooOld.get().sentence()));
@@ -304,11 +304,11 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
         "server {} requests to join with address {}:{}", newcomer, join.host(), join.peerPort());
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
     post(() -> driver.changeMembers(new MemberChange.Add(member), result));
-    return result.thenApply(made -> joinReply(own.get(), member, made));
+    return result.thenApply(outcome -> joinReply(own.get(), member, outcome));
   }
 
-  private HandshakeFrame joinReply(String clusterId, Member member, ChangeResult made) {
-    return switch (made) {
+  private HandshakeFrame joinReply(String clusterId, Member member, ChangeResult outcome) {
+    return switch (outcome) {
       case ChangeResult.Done _ -> {
         // This server's membership may lag behind the primary's.
         Membership known = views.current().membership();
@@ -316,10 +316,10 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
             clusterId,
             (known.member(member.id()).isPresent() ? known : known.with(member)).members());
       }
-      case ChangeResult.Refused(String sentence) ->
-          new HandshakeFrame.JoinRejected(REFUSED, sentence);
-      case ChangeResult.Unknown(String sentence) ->
-          new HandshakeFrame.JoinRejected(UNKNOWN, sentence);
+      case ChangeResult.Rejected(String message) ->
+          new HandshakeFrame.JoinRejected(REJECTED, message);
+      case ChangeResult.Unknown(String message) ->
+          new HandshakeFrame.JoinRejected(UNKNOWN, message);
     };
   }
 }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 public final class ReadConsistency {
   /// How long to wait for a primary to confirm a read index before a rejection, or for this server
   /// to catch up with a cursor or an index.
-  public static final Duration CATCH_UP = Duration.ofSeconds(2);
+  public static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
   private final ReplicaExecutor replicaExecutor;
   private final Reads reads;
@@ -32,29 +32,29 @@ public final class ReadConsistency {
 
   /// A read of the local database.
   public interface Query<T> {
-    T answer() throws RequestRejectedException, InterruptedException;
+    T run() throws RequestRejectedException, InterruptedException;
   }
 
   /// Runs `query`. If its rejection could be caused by lag, confirms a read index and runs it
   /// again.
   public <T> T confirmed(Query<T> query) throws RequestRejectedException, InterruptedException {
     try {
-      return query.answer();
+      return query.run();
     } catch (RequestRejectedException e) {
       if (!e.mayBeCausedByLag()) {
         throw e;
       }
       confirmAbsence();
-      return query.answer();
+      return query.run();
     }
   }
 
   /// Runs `lookup`. If `mayBeStale` accepts the result, confirms a read index and runs it again.
-  public <T> T confirmed(Supplier<T> lookup, Predicate<T> isDoubtful)
+  public <T> T confirmed(Supplier<T> lookup, Predicate<T> mayBeStale)
       throws RequestRejectedException, InterruptedException {
-    T found = lookup.get();
-    if (!isDoubtful.test(found)) {
-      return found;
+    T result = lookup.get();
+    if (!mayBeStale.test(result)) {
+      return result;
     }
     confirmAbsence();
     return lookup.get();
@@ -63,18 +63,18 @@ public final class ReadConsistency {
   /// Waits until every write that any server acknowledged before this call is applied locally
   /// (thesis §6.4). Fails with NO_PRIMARY if no primary confirms the read index before the timeout,
   /// or with BEHIND if this server does not catch up in time.
-  public void confirm(Duration within) throws RequestRejectedException, InterruptedException {
+  public void confirm(Duration timeout) throws RequestRejectedException, InterruptedException {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    long deadline = System.nanoTime() + within.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     replicaExecutor.run((driver, _) -> driver.readIndexes().confirm(done, deadline));
-    ReplicaExecutor.await(done, within);
+    ReplicaExecutor.await(done, timeout);
   }
 
   /// Ensures that no acknowledged write is missing locally. Call this before rejecting a request
   /// because something does not exist. Fails with BEHIND if no primary confirms the read index.
   public void confirmAbsence() throws RequestRejectedException, InterruptedException {
     try {
-      confirm(CATCH_UP);
+      confirm(CATCH_UP_TIMEOUT);
     } catch (RequestRejectedException e) {
       throw new RequestRejectedException(
           ErrorCode.BEHIND,
@@ -87,7 +87,7 @@ public final class ReadConsistency {
   public void awaitMinIndex(String index) throws RequestRejectedException, InterruptedException {
     Optional<Long> id = idOf(index);
     if (id.isPresent()) {
-      awaitApplied(id.get(), CATCH_UP);
+      awaitApplied(id.get(), CATCH_UP_TIMEOUT);
     }
   }
 
@@ -96,11 +96,11 @@ public final class ReadConsistency {
   ///
   /// Also returns if the command's timeline has not arrived by then and a primary confirms that
   /// this server is up to date, because the servers of that timeline may never return.
-  public void awaitApplied(long id, Duration within)
+  public void awaitApplied(long id, Duration timeout)
       throws RequestRejectedException, InterruptedException {
     try {
       // A new timeline is committed to the database immediately, so readers know all timelines.
-      awaitIndex(() -> reads.timelines().indexOf(id), within);
+      awaitIndex(() -> reads.timelines().indexOf(id), timeout);
     } catch (RequestRejectedException e) {
       if (e.code() != ErrorCode.BEHIND || !reads.timelines().isAhead(id)) {
         throw e;
@@ -137,17 +137,17 @@ public final class ReadConsistency {
   }
 
   /// Waits until the log is applied locally up to `index`. Fails with BEHIND after the timeout.
-  public void awaitIndex(long index, Duration within)
+  public void awaitIndex(long index, Duration timeout)
       throws RequestRejectedException, InterruptedException {
-    awaitIndex(() -> index, within);
+    awaitIndex(() -> index, timeout);
   }
 
-  private void awaitIndex(LongSupplier index, Duration within)
+  private void awaitIndex(LongSupplier index, Duration timeout)
       throws RequestRejectedException, InterruptedException {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    long deadline = System.nanoTime() + within.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     replicaExecutor.run(
         (driver, _) -> driver.readIndexes().await(index.getAsLong(), done, deadline));
-    ReplicaExecutor.await(done, within);
+    ReplicaExecutor.await(done, timeout);
   }
 }

@@ -4,14 +4,14 @@ import holdfast.chat.Command;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.log.Applier;
+import holdfast.node.members.BootstrapEntry;
 import holdfast.node.members.ChangeResult;
+import holdfast.node.members.ClusterBootstrap;
 import holdfast.node.members.ClusterClock;
-import holdfast.node.members.ClusterFounding;
 import holdfast.node.members.CommandVersions;
-import holdfast.node.members.FoundingEntry;
+import holdfast.node.members.DedupFreezePolicy;
 import holdfast.node.members.MembershipManager;
 import holdfast.node.members.PrimaryTransfers;
-import holdfast.node.members.RequestFreeze;
 import holdfast.node.pending.PendingWrites;
 import holdfast.node.pending.PrimaryRoute;
 import holdfast.node.pending.ReadIndexWaiters;
@@ -76,7 +76,7 @@ public final class ReplicaDriver {
   private final ClusterViews views;
   private final SnapshotManager snapshots;
   private final MembershipManager members;
-  private final ClusterFounding founding;
+  private final ClusterBootstrap bootstrap;
   private final SurvivorTakeover takeover;
   private final PrimaryRoute route;
   private final RequestRouter requests;
@@ -124,10 +124,15 @@ public final class ReplicaDriver {
             statusTable, settings.version(), settings.commandVersion(), host, store, replica);
     snapshots = new SnapshotManager(settings, replica, store, applier, peers, host, statusTable);
     members = newMembershipManager();
-    founding = newFounding();
+    bootstrap = newBootstrap();
     takeover =
         new SurvivorTakeover(
-            self, replica, settings.survivorTakeover(), members::isRefused, clock::stamp, nanoTime);
+            self,
+            replica,
+            settings.survivorTakeover(),
+            members::isRejected,
+            clock::stamp,
+            nanoTime);
     route =
         new PrimaryRoute(replica, clock, statusTable, members.versions(), () -> diskFull, applier);
     requests =
@@ -157,12 +162,15 @@ public final class ReplicaDriver {
   }
 
   private MembershipManager newMembershipManager() {
-    RequestFreeze freeze =
-        new RequestFreeze(
+    DedupFreezePolicy freeze =
+        new DedupFreezePolicy(
             // Without a database neither is known, and keeping requests is the safe side.
             () -> !store.hasState() || store.chat().dedupFreeze().outside(),
             () -> !store.hasState() || mayRescue(),
-            () -> survives() && !snapshots.logIsFull() && !applier.machine().isDedupTableFull());
+            () ->
+                isTakeoverEnabled()
+                    && !snapshots.logIsFull()
+                    && !applier.machine().isDedupTableFull());
     CommandVersions versions =
         new CommandVersions(
             self,
@@ -170,17 +178,17 @@ public final class ReplicaDriver {
             () -> store.chat().commandVersion(),
             replica::membership);
     return new MembershipManager(
-        replica, peers, clock, freeze, versions, nanoTime, host::onRefused);
+        replica, peers, clock, freeze, versions, nanoTime, host::onRejected);
   }
 
-  private ClusterFounding newFounding() {
-    FoundingEntry entry =
-        new FoundingEntry(self, store, host, members.keysShown(), members.versions()::common);
-    return new ClusterFounding(
-        self, store, replica, entry, peerConditions(), settings.putAside(), nanoTime);
+  private ClusterBootstrap newBootstrap() {
+    BootstrapEntry entry =
+        new BootstrapEntry(self, store, host, members.peerKeys(), members.versions()::common);
+    return new ClusterBootstrap(
+        self, store, replica, entry, peerConditions(), settings.oldData(), nanoTime);
   }
 
-  private boolean survives() {
+  private boolean isTakeoverEnabled() {
     return settings.survivorTakeover().isPresent();
   }
 
@@ -226,8 +234,8 @@ public final class ReplicaDriver {
   }
 
   /// Starts the next scrub round as soon as possible.
-  public void hurryScrubber() {
-    scrubber.ifPresent(Scrubber::hurry);
+  public void scrubNow() {
+    scrubber.ifPresent(Scrubber::scrubNow);
   }
 
   /// See [Scrubber#yieldTo]. Returns true if this server has no database, because it then needs a
@@ -250,8 +258,8 @@ public final class ReplicaDriver {
   }
 
   /// Bootstraps a cluster at an operator's request, even if some servers are unreachable.
-  public void foundCluster(CompletableFuture<ChangeResult> result) {
-    founding.order(result);
+  public void bootstrapCluster(CompletableFuture<ChangeResult> result) {
+    bootstrap.request(result);
   }
 
   /// Accepts that entries may have been lost with a corrupt log record, so that this server takes
@@ -262,7 +270,7 @@ public final class ReplicaDriver {
 
   /// Makes this server continue alone at an operator's request (survivor rule 12).
   public void continueAlone(CompletableFuture<ChangeResult> result) {
-    takeover.survive(result);
+    takeover.continueAlone(result);
   }
 
   // ---- for this package
@@ -270,9 +278,9 @@ public final class ReplicaDriver {
   /// Creates the scrubber. Must be called once, before the replica thread starts. The scrubber
   /// stays idle if this server has no database.
   Scrubber addScrubber(Scrubber.Settings schedule, Scrubber.Database database) {
-    Scrubber made = snapshots.newScrubber(schedule, database);
-    scrubber = Optional.of(made).filter(_ -> store.hasState());
-    return made;
+    Scrubber created = snapshots.newScrubber(schedule, database);
+    scrubber = Optional.of(created).filter(_ -> store.hasState());
+    return created;
   }
 
   Applier applier() {
@@ -291,8 +299,8 @@ public final class ReplicaDriver {
     return snapshots;
   }
 
-  ClusterFounding founding() {
-    return founding;
+  ClusterBootstrap bootstrap() {
+    return bootstrap;
   }
 
   MembershipManager members() {
@@ -334,7 +342,7 @@ public final class ReplicaDriver {
 
   /// @param listened the number of elapsed ticks during which the replica thread waited for input
   void onTick(int elapsed, int listened) {
-    events.add(new Event.Tick(elapsed, listened, founding.mayStand()));
+    events.add(new Event.Tick(elapsed, listened, bootstrap.mayStartElection()));
     periodTicks -= elapsed;
   }
 
@@ -351,10 +359,10 @@ public final class ReplicaDriver {
     boolean newTerm = route.term() != replica.term();
     if (replica.role() == Role.PRIMARY && (newTerm || role != Role.PRIMARY)) {
       clock.onNewestEntry(applier.newestTime(replica));
-      clock.follow(replica.membership().voters(), replica.isSolo(), applier.isHeld(replica));
+      clock.follow(replica.membership().voters(), replica.isSolo(), applier.isDedupFrozen(replica));
     }
     if (effects.bootstrapNeeded()) {
-      events.add(new Event.BootstrapProposed(founding.entry(clock.stamp())));
+      events.add(new Event.BootstrapProposed(bootstrap.entry(clock.stamp())));
     }
     if (newTerm || role != replica.role() || !route.primary().equals(replica.primary())) {
       onRoleChanged();
@@ -370,7 +378,8 @@ public final class ReplicaDriver {
           requests
               .writes()
               .onApplied(write.request(), entry.applied().outcome(), entry.applied().duplicate());
-      case Command.Found found -> views.onFounded(found.clusterId(), found.tokenKey());
+      case Command.Found bootstrapCommand ->
+          views.onBootstrapped(bootstrapCommand.clusterId(), bootstrapCommand.tokenKey());
       case Command.Noop noop -> {}
       case Command.Members members -> {}
       case Command.Seen _, Command.Sessions _, Command.Purge _ -> {}
@@ -421,7 +430,7 @@ public final class ReplicaDriver {
     diskFull = true;
     status.publish();
     transfers.toAnySuccessor().ifPresent(events::add);
-    statusTable.linked().forEach(this::tellDisk);
+    statusTable.linked().forEach(this::sendDiskState);
     requests.onDiskFull();
   }
 
@@ -429,10 +438,10 @@ public final class ReplicaDriver {
   void onDiskSpaceFreed() {
     diskFull = false;
     status.publish();
-    statusTable.linked().forEach(this::tellDisk);
+    statusTable.linked().forEach(this::sendDiskState);
   }
 
-  private void tellDisk(ServerId peer) {
+  private void sendDiskState(ServerId peer) {
     peers.send(peer, new PeerFrame.DiskFull(0, diskFull));
   }
 
@@ -455,19 +464,19 @@ public final class ReplicaDriver {
 
   private void onTime(long now) {
     if (role == Role.PRIMARY) {
-      clock.follow(replica.membership().voters(), replica.isSolo(), applier.isHeld(replica));
+      clock.follow(replica.membership().voters(), replica.isSolo(), applier.isDedupFrozen(replica));
     } else {
       clock.onNewestEntry(applier.newestTime(replica));
     }
     requests.onTime(now);
     clients.onTime(now, requests::propose);
-    founding.onTime(now);
+    bootstrap.onTime(now);
     members.dial(statusTable.reportedMembers());
-    events.addAll(members.onTime(now, founding.isJoining()));
+    events.addAll(members.onTime(now, bootstrap.isJoining()));
     takeover.onTime(now).ifPresent(events::add);
     snapshots.onTime(now).ifPresent(events::add);
     events.addAll(transfers.onTime(diskFull, applyStopped, now));
-    stopIfNoCopyCanCome();
+    stopIfNoSnapshotSource();
     status.publish();
     members.dropRemovedMembers();
     status.pushCluster();
@@ -475,7 +484,7 @@ public final class ReplicaDriver {
 
   /// Stops this server if it has lost its database and no other member can send a snapshot that
   /// matches its log.
-  private void stopIfNoCopyCanCome() {
+  private void stopIfNoSnapshotSource() {
     if (!store.hasState()
         && replica.membership().members().stream()
             .map(Member::id)
@@ -498,9 +507,9 @@ public final class ReplicaDriver {
     if (!replica.acceptsMessagesFrom(from, memberKey)) {
       return;
     }
-    peerConditions().onHeard(from);
+    peerConditions().onFrame(from);
     switch (frame) {
-      case PeerFrame.Core(PeerMessage.RequestVote vote) when founding.ignores(vote) -> {}
+      case PeerFrame.Core(PeerMessage.RequestVote vote) when bootstrap.ignores(vote) -> {}
       case PeerFrame.Core(PeerMessage.Replicate replicate) when diskFull -> {}
       case PeerFrame.Core(PeerMessage message) -> {
         electionLog.onMessage(from, message);
@@ -515,14 +524,16 @@ public final class ReplicaDriver {
       }
       case PeerFrame.HeartbeatAck ack -> onHeartbeatAck(from, ack);
       case PeerFrame.VoteResponse(var vote, var time) -> {
-        clock.onHeard(from, time);
+        clock.onPeerClock(from, time);
         electionLog.onVote(from, vote);
         events.add(new Event.Received(from, vote));
       }
       case PeerFrame.RequestFrame request -> requests.onFrame(from, request);
       case PeerFrame.SnapshotOffer offer -> {
         Optional<Event> outranking =
-            snapshots.isFromLongAgo(from, offer) ? takeover.outrank(from) : Optional.empty();
+            snapshots.divergedBeforeLogStart(from, offer)
+                ? takeover.outrank(from)
+                : Optional.empty();
         outranking.ifPresentOrElse(events::add, () -> snapshots.onOffer(from, offer));
       }
       case PeerFrame.SnapshotRows rows -> snapshots.onRows(from, rows);
@@ -549,7 +560,7 @@ public final class ReplicaDriver {
 
   private void onHeartbeatAck(ServerId from, PeerFrame.HeartbeatAck ack) {
     events.add(new Event.Received(from, ack.message()));
-    clock.onHeard(from, ack.report().time());
+    clock.onPeerClock(from, ack.report().time());
     electionLog.onHeartbeatAck(from);
     if (!route.isOwnTimeline(ack.message().term())) {
       return;
@@ -566,7 +577,7 @@ public final class ReplicaDriver {
 
   /// Called when an authenticated link to `peer` has opened.
   void onLinkUp(ServerId peer, PeerIdentity identity) {
-    members.onShown(peer, identity);
+    members.onHandshake(peer, identity);
     if (identity.content().databaseLost()) {
       databaseLost.add(peer);
     } else {
@@ -574,17 +585,17 @@ public final class ReplicaDriver {
     }
     scrubber.ifPresent(one -> one.onLinkUp(peer, identity.bootId()));
     statusTable.linkUp(peer);
-    founding.onLinkUp(peer, identity);
+    bootstrap.onLinkUp(peer, identity);
     events.add(new Event.PeerAlive(peer));
     clients.onLinkUp(peer);
     // Send this even if the disk is not full: the last update may have been lost with the old link.
-    tellDisk(peer);
+    sendDiskState(peer);
     requests.onLinkUp(peer);
   }
 
   void onLinkDown(ServerId peer) {
     statusTable.linkDown(peer);
-    founding.onLinkDown(peer);
+    bootstrap.onLinkDown(peer);
     members.onLinkDown(peer);
     electionLog.onLinkDown(peer);
     clients.onPeerGone(peer);

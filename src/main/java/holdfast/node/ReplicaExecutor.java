@@ -34,7 +34,7 @@ import java.util.function.BiFunction;
 public final class ReplicaExecutor {
   /// Extra time that the replica thread gets to respond after a deadline. If it takes longer, it is
   /// probably blocked on the disk.
-  private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
+  private static final Duration RESPONSE_GRACE = Duration.ofSeconds(2);
 
   private final ReplicaDriver driver;
   private final SessionRegistry sessions;
@@ -51,7 +51,8 @@ public final class ReplicaExecutor {
         new SessionRegistry(settings.self(), store, peers, clients, task -> tasks.add(task, 0));
     this.loop = new ReplicaLoop(settings, store, peers, sessions, host, tasks::runUntil);
     this.driver = loop.driver();
-    this.thread = ProcessEnd.criticalThread("replica").unstarted(() -> runUntilDamage(store, host));
+    this.thread =
+        ProcessEnd.criticalThread("replica").unstarted(() -> runUntilCorruption(store, host));
   }
 
   // ---- tasks
@@ -66,7 +67,7 @@ public final class ReplicaExecutor {
   /// and never will.
   public <T> T call(BiFunction<ReplicaDriver, SessionRegistry, T> task)
       throws RequestRejectedException, InterruptedException {
-    return tasks.call(() -> task.apply(driver, sessions), RESPONSE_MAX);
+    return tasks.call(() -> task.apply(driver, sessions), RESPONSE_GRACE);
   }
 
   /// Queues a task that must not be lost, even if the queue is full. The caller bounds the number
@@ -84,13 +85,13 @@ public final class ReplicaExecutor {
   }
 
   /// Waits for a future that the replica thread is expected to complete before the timeout.
-  public static <T> T await(CompletableFuture<T> future, Duration within)
+  public static <T> T await(CompletableFuture<T> future, Duration timeout)
       throws RequestRejectedException, InterruptedException {
     try {
-      return future.get(within.plus(RESPONSE_MAX).toNanos(), TimeUnit.NANOSECONDS);
+      return future.get(timeout.plus(RESPONSE_GRACE).toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof RequestRejectedException refused) {
-        throw refused;
+      if (e.getCause() instanceof RequestRejectedException rejected) {
+        throw rejected;
       }
       throw new IllegalStateException("task of the replica thread failed", e.getCause());
     } catch (TimeoutException e) {
@@ -120,8 +121,8 @@ public final class ReplicaExecutor {
       WriteSession session,
       Optional<String> requestId,
       WriteReply reply,
-      RequestRejectedException refusal) {
-    if (!post((_, _) -> driver.pendingWrites().failEarly(session, requestId, reply, refusal))) {
+      RequestRejectedException rejection) {
+    if (!post((_, _) -> driver.pendingWrites().failEarly(session, requestId, reply, rejection))) {
       reply.failed(RequestRejectedException.shuttingDown());
     }
   }
@@ -141,7 +142,7 @@ public final class ReplicaExecutor {
     try {
       run((_, _) -> request.accept(driver, result));
     } catch (RequestRejectedException e) {
-      result.complete(new ChangeResult.Refused(e.getMessage()));
+      result.complete(new ChangeResult.Rejected(e.getMessage()));
     }
     return result;
   }
@@ -163,9 +164,9 @@ public final class ReplicaExecutor {
 
   /// Stops accepting tasks, and waits for the thread to exit. Returns false if it is still running.
   /// The wait is uninterruptible, because the caller then closes resources that the thread uses.
-  boolean stop(Duration within) {
+  boolean stop(Duration timeout) {
     tasks.close();
-    long deadlineNanos = System.nanoTime() + within.toNanos();
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
     boolean interrupted = false;
     while (thread.isAlive() && deadlineNanos - System.nanoTime() > 0) {
       try {
@@ -182,7 +183,7 @@ public final class ReplicaExecutor {
 
   /// Runs the loop. If it fails on a corrupt file that can be discarded, restarts the server
   /// without that file.
-  private void runUntilDamage(SqliteStore store, Host host) {
+  private void runUntilCorruption(SqliteStore store, Host host) {
     try {
       runLoop(store.reads());
     } catch (RuntimeException e) {
@@ -204,9 +205,9 @@ public final class ReplicaExecutor {
     while (tasks.isOpen()) {
       heartbeat.passed();
       if (!commitRequested) {
-        long rest = loop.restNanos();
-        if (rest > 0) {
-          tasks.await(rest);
+        long idleNanos = loop.idleNanos();
+        if (idleNanos > 0) {
+          tasks.await(idleNanos);
         }
       }
       if (commitRequested) {

@@ -4,8 +4,8 @@ import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.log.Applier;
 import holdfast.node.pending.RequestRouter;
-import holdfast.replication.Effects.Envelope;
 import holdfast.replication.Effects;
+import holdfast.replication.Effects.Envelope;
 import holdfast.replication.Event;
 import holdfast.replication.Replica;
 import holdfast.replication.ReplicaResponse;
@@ -46,7 +46,7 @@ public final class ReplicaLoop {
 
   /// Maximum number of ticks between passes, so that the watchdog can tell an idle thread from a
   /// blocked one.
-  private static final int REST_TICKS_MAX = 10;
+  private static final int IDLE_TICKS_MAX = 10;
 
   /// Initial delay before a write to a full disk is retried.
   private static final long DISK_FULL_RETRY_NANOS = 1_000_000_000L;
@@ -82,7 +82,7 @@ public final class ReplicaLoop {
 
   /// The number of ticks that the thread intended to wait for input since the last pass; at least
   /// 1.
-  private int restTicks = 1;
+  private int idleTicks = 1;
 
   private final UnsavedState unsaved = new UnsavedState();
   private boolean diskFull;
@@ -124,7 +124,7 @@ public final class ReplicaLoop {
   }
 
   /// Returns the time until the next pass is due if no input arrives.
-  public long restNanos() {
+  public long idleNanos() {
     if (hasWork()) {
       return 0;
     }
@@ -132,8 +132,8 @@ public final class ReplicaLoop {
     if (now - tickTime(1) >= 0) {
       return 0;
     }
-    restTicks = Math.min(driver.ticksToWork(), REST_TICKS_MAX);
-    long toTick = tickTime(restTicks) - now;
+    idleTicks = Math.min(driver.ticksToWork(), IDLE_TICKS_MAX);
+    long toTick = tickTime(idleTicks) - now;
     return Math.min(toTick, store.commitDueNanos().orElse(toTick));
   }
 
@@ -149,21 +149,21 @@ public final class ReplicaLoop {
     int elapsed = elapsedTicks();
     if (elapsed > 0) {
       if (!isFirst) {
-        logIfLate(elapsed - restTicks);
+        logIfLate(elapsed - idleTicks);
       }
       // Ticks come first, so that a primary that was paused checks its quorum before it handles any
       // message.
-      driver.onTick(elapsed, Math.min(elapsed, restTicks));
-      carryOut(driver.takeEvents());
+      driver.onTick(elapsed, Math.min(elapsed, idleTicks));
+      step(driver.takeEvents());
     }
-    restTicks = 1;
+    idleTicks = 1;
     input.accept(deadline);
     do {
-      carryOut(driver.takeEvents());
+      step(driver.takeEvents());
     } while (hasWork() && nanoTime.getAsLong() - deadline < 0);
     driver.afterPass();
     while (driver.hasEvents() && nanoTime.getAsLong() - deadline < 0) {
-      carryOut(driver.takeEvents());
+      step(driver.takeEvents());
     }
     messages.sendCommits();
     messages.flush();
@@ -222,7 +222,7 @@ public final class ReplicaLoop {
     return elapsed;
   }
 
-  private void carryOut(List<Event> events) {
+  private void step(List<Event> events) {
     if (events.isEmpty() && !applier.hasWork(replica) && unsaved.isEmpty() && !driver.hasRows()) {
       return;
     }
@@ -241,8 +241,8 @@ public final class ReplicaLoop {
       }
       send(effects.sendAfterSync());
     }
-    for (ReplicaResponse answer : effects.responses()) {
-      requests.onAnswer(answer);
+    for (ReplicaResponse response : effects.responses()) {
+      requests.onResponse(response);
     }
     requests.slowWrites().onPersisted(effects, applier.appliedIndex());
     if (!applied.isEmpty()) {
@@ -300,10 +300,10 @@ public final class ReplicaLoop {
   }
 
   private void apply(List<AppliedEntry> applied) {
-    long begun = nanoTime.getAsLong();
+    long startedNanos = nanoTime.getAsLong();
     applied.addAll(applier.apply(replica));
     if (!applied.isEmpty()) {
-      applyTimes.observe(Unit.nanosToSeconds(nanoTime.getAsLong() - begun));
+      applyTimes.observe(Unit.nanosToSeconds(nanoTime.getAsLong() - startedNanos));
     }
   }
 

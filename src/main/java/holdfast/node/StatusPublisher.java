@@ -65,7 +65,7 @@ final class StatusPublisher {
         driver.clock().wallMs(),
         store.syncMs(),
         driver.rescue().counts(),
-        driver.snapshots().doubt());
+        driver.snapshots().databaseState());
   }
 
   /// Publishes a new [ClusterView], and sends this server's warnings to the other members.
@@ -79,7 +79,7 @@ final class StatusPublisher {
     ClusterViews.Diagnosis diagnosis =
         new ClusterViews.Diagnosis(
             warnings(fault, now),
-            driver.founding().whyWaiting(),
+            driver.bootstrap().whyWaiting(),
             driver.takeover().advice(),
             fault,
             isAvoided());
@@ -87,7 +87,9 @@ final class StatusPublisher {
     List<Condition> all = new ArrayList<>(host.warnings());
     all.addAll(views.publish(replica, applier, store, driver.rescue().counts(), diagnosis));
     List<String> lines = all.stream().map(WarningText::forPeers).toList();
-    driver.peerConditions().tell(lines, replica.term(), replica.membership().members(), peers, now);
+    driver
+        .peerConditions()
+        .broadcast(lines, replica.term(), replica.membership().members(), peers, now);
   }
 
   /// Notifies the clients if the primary or the members have changed in the published view.
@@ -107,7 +109,7 @@ final class StatusPublisher {
       warnings.add(new Condition.DatabaseLost(self));
     }
     if (replica.mayHaveLostEntries()) {
-      warnings.add(new Condition.LogInDoubt(self));
+      warnings.add(new Condition.LogTailCorrupt(self));
     }
     warnings.addAll(
         health.warnings(replica, host.stats(), store.syncMs(), driver.isDiskFull(), now));
@@ -122,7 +124,7 @@ final class StatusPublisher {
     warnings.addAll(driver.takeover().warnings());
     warnings.addAll(driver.snapshots().warnings());
     warnings.addAll(driver.rescue().warnings(self));
-    store.logQuarantine().ifPresent(path -> warnings.add(new Condition.LogDamaged(self, path)));
+    store.logQuarantine().ifPresent(path -> warnings.add(new Condition.LogCorrupt(self, path)));
     return warnings;
   }
 

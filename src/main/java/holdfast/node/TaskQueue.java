@@ -85,7 +85,7 @@ final class TaskQueue {
   /// Runs `task` and returns its result. Cancels the task if it has not started before the timeout.
   /// A task that has started is always awaited, because it may already have responded to its
   /// request.
-  <T> T call(Supplier<T> task, Duration within)
+  <T> T call(Supplier<T> task, Duration timeout)
       throws RequestRejectedException, InterruptedException {
     AtomicBoolean claimed = new AtomicBoolean();
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -97,7 +97,7 @@ final class TaskQueue {
         },
         0);
     try {
-      return result.get(within.toNanos(), TimeUnit.NANOSECONDS);
+      return result.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException | ExecutionException e) {
       if (claimed.compareAndSet(false, true)) {
         throw ReplicaExecutor.timedOut();

@@ -35,7 +35,7 @@ final class ClientPorts implements AutoCloseable {
   /// All connections together may use 3/8 of the heap, and unauthenticated ones 2/8.
   private static final int EIGHTHS_OF_HEAP = 3;
 
-  private static final int EIGHTHS_OF_STRANGERS = 2;
+  private static final int EIGHTHS_UNAUTHENTICATED = 2;
 
   /// The heap required per allowed connection, with and without TLS. At the limit, idle connections
   /// use about three quarters of the budget.
@@ -44,7 +44,7 @@ final class ClientPorts implements AutoCloseable {
   private static final int HEAP_PER_PLAIN_CONNECTION = 22 << 10;
 
   /// Minimum interval between two log lines about rejected connections.
-  private static final Duration REJECTED_LOG_PAUSE = Duration.ofMinutes(1);
+  private static final Duration REJECTED_LOG_INTERVAL = Duration.ofMinutes(1);
 
   private static final Logger log = LoggerFactory.getLogger(ClientPorts.class);
 
@@ -53,7 +53,7 @@ final class ClientPorts implements AutoCloseable {
   private final Optional<TlsPort> tls;
   private final ConnectionLimit limit;
   private final LineServer lines;
-  private final LogThrottle rejectedLog = new LogThrottle(REJECTED_LOG_PAUSE);
+  private final LogThrottle rejectedLog = new LogThrottle(REJECTED_LOG_INTERVAL);
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
   /// The protocol of a port.
@@ -64,7 +64,7 @@ final class ClientPorts implements AutoCloseable {
   record Protocol(
       int lineBytesMax,
       Function<ClientChannel, LineHandler> open,
-      Function<Response.Rejected, byte[]> refusal) {}
+      Function<Response.Rejected, byte[]> rejection) {}
 
   /// @param certificates empty if TLS is off
   ClientPorts(
@@ -73,15 +73,16 @@ final class ClientPorts implements AutoCloseable {
       Optional<ServerCertificates> certificates) {
     this.connections = connections;
     this.certificates = certificates;
-    boolean takesPlain = config.encryption().plainClients();
+    boolean allowsPlain = config.encryption().plainClients();
     tls =
         certificates.map(
-            shown -> new TlsPort(shown, socket -> takesPlain || TlsPort.isLocal(socket)));
+            shown -> new TlsPort(shown, socket -> allowsPlain || TlsPort.isLocal(socket)));
     long heapBytes = Runtime.getRuntime().maxMemory();
     ConnectionBudget budget =
-        new ConnectionBudget(heapBytes / 8 * EIGHTHS_OF_HEAP, heapBytes / 8 * EIGHTHS_OF_STRANGERS);
+        new ConnectionBudget(
+            heapBytes / 8 * EIGHTHS_OF_HEAP, heapBytes / 8 * EIGHTHS_UNAUTHENTICATED);
     int fitting = connectionsMax(config.connectionsMax(), heapBytes, tls.isPresent());
-    limit = new ConnectionLimit(budget, OpenFiles.connectionsMax(fitting));
+    limit = new ConnectionLimit(budget, FileDescriptorLimit.connectionsMax(fitting));
     lines =
         new LineServer(new LineServer.Settings(tls, budget, QUEUE_BYTES_MAX, config.idleTimeout()));
   }
@@ -112,7 +113,7 @@ final class ClientPorts implements AutoCloseable {
                 limit,
                 Thread.ofVirtual().name("client").factory(),
                 socket -> lines.serve(socket, protocol.lineBytesMax(), protocol.open()),
-                socket -> lines.reject(socket, protocol.refusal().apply(reject()))));
+                socket -> lines.reject(socket, protocol.rejection().apply(reject()))));
     listeners.add(listener);
     return listener.port();
   }
@@ -129,7 +130,7 @@ final class ClientPorts implements AutoCloseable {
   }
 
   /// Returns true if browsers get the cluster's own certificate, because there is no public one.
-  boolean showsOwnCertificate() {
+  boolean usesClusterCertificate() {
     return certificates.filter(all -> all.expiry().publicCertificate().isEmpty()).isPresent();
   }
 

@@ -30,13 +30,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// up take only a few milliseconds each on first use.
 final class CodecWarmUp {
   private static final CompletableFuture<Void> DONE = new CompletableFuture<>();
-  private static final AtomicBoolean BEGUN = new AtomicBoolean();
+  private static final AtomicBoolean STARTED = new AtomicBoolean();
 
   private CodecWarmUp() {}
 
   /// Starts the warm-up on a separate thread, unless it has already started.
   static void begin() {
-    if (!BEGUN.getAndSet(true)) {
+    if (!STARTED.getAndSet(true)) {
       CompletableFuture<Void> _ =
           DONE.completeAsync(
               CodecWarmUp::run,

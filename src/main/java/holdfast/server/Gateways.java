@@ -63,7 +63,7 @@ final class Gateways {
             ClientCodec.LINE_BYTES_MAX,
             channel ->
                 new JsonConnection(chat, channel, JsonFormat.LINES, ClientCodec.LINE_BYTES_MAX),
-            refusal -> JsonFormat.LINES.response(Optional.empty(), refusal)));
+            rejection -> JsonFormat.LINES.response(Optional.empty(), rejection)));
   }
 
   /// Opens the port for browsers.

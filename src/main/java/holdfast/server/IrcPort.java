@@ -18,7 +18,7 @@ final class IrcPort {
 
   /// How many further ports to try if several servers share a machine. After one server is
   /// replaced, the others keep their ports until they restart, so the computed port may be taken.
-  private static final int NEIGHBOURS_MAX = 16;
+  private static final int EXTRA_PORTS_MAX = 16;
 
   private static final int PORT_MAX = 65_535;
 
@@ -47,7 +47,7 @@ final class IrcPort {
                 channel -> new IrcConnection(service, channel, shared),
                 IrcConnection::error);
     int first = port.getAsInt();
-    int last = config.hasNeighbours(own) ? Math.min(first + NEIGHBOURS_MAX, PORT_MAX) : first;
+    int last = config.hasNeighbours(own) ? Math.min(first + EXTRA_PORTS_MAX, PORT_MAX) : first;
     String why = "";
     for (int tried = first; tried <= last; tried++) {
       if (tried > first && HttpEndpoints.isPortOfMember(config, tried)) {

@@ -25,7 +25,7 @@ import java.util.OptionalInt;
 /// Asks a cluster to accept this server as a new member, or as a returning member with a new
 /// address.
 public final class JoinClient {
-  private static final int REFUSED = 4;
+  private static final int REJECTED = 4;
   private static final int FAILED = 1;
 
   /// Maximum number of attempts if the seed does not respond.
@@ -84,19 +84,19 @@ public final class JoinClient {
   List<Member> admitted(ServerConfig config, ClusterSecret secret, SqliteStore store)
       throws StartException {
     if (members.isEmpty()) {
-      members = Optional.of(ask(config, secret, store));
+      members = Optional.of(join(config, secret, store));
     }
     return members.get();
   }
 
-  private List<Member> ask(ServerConfig config, ClusterSecret secret, SqliteStore store)
+  private List<Member> join(ServerConfig config, ClusterSecret secret, SqliteStore store)
       throws StartException {
-    HandshakeFrame reply = reply(config, secret, store, 1);
+    HandshakeFrame reply = sendJoin(config, secret, store, 1);
     return switch (reply) {
       case HandshakeFrame.Joined(_, List<Member> all) -> all;
       case HandshakeFrame.JoinRejected(_, String reason) ->
           throw new StartException(
-              REFUSED, "server %s may not join: %s".formatted(own.id(), reason));
+              REJECTED, "server %s may not join: %s".formatted(own.id(), reason));
       case HandshakeFrame.Hello _,
           HandshakeFrame.Welcome _,
           HandshakeFrame.Proof _,
@@ -109,7 +109,7 @@ public final class JoinClient {
 
   /// Sends JOIN, and retries after a failure. The seed may still be starting, and a cold JVM may be
   /// too slow for the handshake timeout.
-  private HandshakeFrame reply(
+  private HandshakeFrame sendJoin(
       ServerConfig config, ClusterSecret secret, SqliteStore store, int attempt)
       throws StartException {
     try {
@@ -125,7 +125,7 @@ public final class JoinClient {
           new PeerJoin.OwnAddress(own.host(), own.clientPort(), own.peerPort()));
     } catch (IOException e) {
       if (attempt < ATTEMPTS_MAX) {
-        return reply(config, secret, store, attempt + 1);
+        return sendJoin(config, secret, store, attempt + 1);
       }
       throw new StartException(
           FAILED, "server %s cannot join: %s".formatted(own.id(), e.getMessage()));

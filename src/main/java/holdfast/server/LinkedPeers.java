@@ -35,7 +35,7 @@ final class LinkedPeers implements Peers, FileService.Links {
 
   /// Creates the links. Must be called once, before `start`. The constructor cannot do this,
   /// because the links report to the node, and the node needs this object first.
-  void connect(PeerLinks.Settings settings, OwnIdentity identity, Node node, FileService files) {
+  void connect(PeerLinks.Settings settings, LocalIdentity identity, Node node, FileService files) {
     links =
         new PeerLinks(settings, identity, node.newLinkHandler(identity, files::onFrame), addresses);
   }

@@ -31,7 +31,7 @@ public final class OfflineLogReplay {
             "the directory with the newest log has a corrupt database: retry without that directory");
       }
       Applier applier = new Applier(store, ChatLimits.defaults());
-      applier.applyRest();
+      applier.applyRemaining();
       if (applier.stopped().isPresent()) {
         throw StoreException.rejected(applier.stopped().get().text());
       }

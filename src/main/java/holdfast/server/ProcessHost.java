@@ -118,7 +118,7 @@ final class ProcessHost implements Host {
   }
 
   @Override
-  public Optional<String> page(Member member) {
+  public Optional<String> webUrl(Member member) {
     return config.page(member);
   }
 
@@ -143,11 +143,11 @@ final class ProcessHost implements Host {
   }
 
   @Override
-  public void onRefused(PeerLinks.Rejection refusal) {
+  public void onRejected(PeerLinks.Rejection rejection) {
     if (exit.complete(Server.REMOVED)) {
-      log.error("this server must stop: {}", refusal.sentence());
-      if (refusal.code().equals(PeerLinks.Rejection.REMOVED)) {
-        RemovalNote.write(config.directory(self), refusal.sentence());
+      log.error("this server must stop: {}", rejection.sentence());
+      if (rejection.code().equals(PeerLinks.Rejection.REMOVED)) {
+        RemovalMarker.write(config.directory(self), rejection.sentence());
       }
     }
   }

@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 /// overloaded machine, where the process consumes none. Not thread-safe.
 final class SchedulerProbe {
   enum State {
-    WORKS,
+    OK,
     BUSY,
-    HANGS
+    HUNG
   }
 
   /// The scheduler counts as busy after this many consecutive checks find the probe still waiting.
@@ -45,15 +45,15 @@ final class SchedulerProbe {
       isWaiting = true;
       checks = 0;
       threads.execute(() -> isWaiting = false);
-      return State.WORKS;
+      return State.OK;
     }
     checks++;
     if (checks < BUSY_CHECKS) {
-      return State.WORKS;
+      return State.OK;
     }
     if (checks == BUSY_CHECKS) {
       cpuWhenBusy = cpu.get();
     }
-    return cpu.get().minus(cpuWhenBusy).compareTo(CPU_MAX) < 0 ? State.BUSY : State.HANGS;
+    return cpu.get().minus(cpuWhenBusy).compareTo(CPU_MAX) < 0 ? State.BUSY : State.HUNG;
   }
 }

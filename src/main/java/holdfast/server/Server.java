@@ -65,12 +65,12 @@ public final class Server implements AutoCloseable {
       Optional.ofNullable(Server.class.getPackage().getImplementationVersion()).orElse("dev");
 
   /// How long to wait for each reader of the store when the process exits.
-  private static final Duration READERS_END_MAX = Duration.ofSeconds(2);
+  private static final Duration READER_STOP_TIMEOUT = Duration.ofSeconds(2);
 
   /// How long to wait for each reader when this process will reopen the directory. POSIX locks
   /// belong to the process, so a file that is closed late would release SQLite's new locks. The
   /// threads check for interruption after each step, so this timeout is never reached.
-  private static final Duration READERS_END_ANEW_MAX = Duration.ofDays(1);
+  private static final Duration READER_STOP_TIMEOUT_ON_RESTART = Duration.ofDays(1);
 
   private static final Logger log = LoggerFactory.getLogger(Server.class);
 
@@ -95,20 +95,20 @@ public final class Server implements AutoCloseable {
   ///
   /// @param limits must be the same on all servers
   /// @param hashKib the memory cost of hashing a password, which also determines its duration
-  public record Surroundings(
+  public record Dependencies(
       InstantSource wallClock,
       ChatLimits limits,
       int hashKib,
       PushSender.Settings push,
       Scrubber.Settings scrub,
       Preallocation preallocation) {
-    public static final Surroundings USUAL =
-        new Surroundings(
+    public static final Dependencies DEFAULT =
+        new Dependencies(
             InstantSource.system(),
             ChatLimits.defaults(),
             PasswordHasher.MEMORY_KIB,
             PushSender.Settings.DEFAULT,
-            Scrubber.Settings.USUAL,
+            Scrubber.Settings.DEFAULT,
             Preallocation.DEFAULT);
   }
 
@@ -120,12 +120,12 @@ public final class Server implements AutoCloseable {
       Membership configured,
       SqliteStore store,
       ClusterSecret secret,
-      Optional<String> putAside,
-      Surroundings surroundings) {
+      Optional<String> oldData,
+      Dependencies dependencies) {
     ServerId self = own.id();
     Path directory = config.directory(self);
-    InstantSource clock = surroundings.wallClock();
-    ChatLimits limits = surroundings.limits();
+    InstantSource clock = dependencies.wallClock();
+    ChatLimits limits = dependencies.limits();
     this.config = config;
     this.own = own;
     this.store = store;
@@ -141,8 +141,8 @@ public final class Server implements AutoCloseable {
     stats = new ServerStatsProbe(directory, backups::last, gateways::web, gateways::ircPort);
     host = new ProcessHost(config, self, clock, clients.connections(), stats, this::warnings);
 
-    NodeSettings settings = NodeSettings.of(config, self, configured, limits, VERSION, putAside);
-    node = new Node(settings, surroundings.scrub(), store, peers, clients, host);
+    NodeSettings settings = NodeSettings.of(config, self, configured, limits, VERSION, oldData);
+    node = new Node(settings, dependencies.scrub(), store, peers, clients, host);
 
     ServerKeys keys =
         new ServerKeys(secret, config.clusterName(), host.ownSalt(), views()::keySalt);
@@ -153,9 +153,9 @@ public final class Server implements AutoCloseable {
         encryption
             .certificates()
             .filter(_ -> AcmeState.isNeeded(config))
-            .map(shown -> new AcmeOrders(config, keys, shown, node));
+            .map(certificates -> new AcmeOrders(config, keys, certificates, node));
     Services.Settings serviceSettings =
-        new Services.Settings(config, clock, limits, surroundings.hashKib(), surroundings.push());
+        new Services.Settings(config, clock, limits, dependencies.hashKib(), dependencies.push());
     services =
         new Services(
             serviceSettings,
@@ -168,7 +168,7 @@ public final class Server implements AutoCloseable {
             this::status);
     peers.connect(
         keys.linkSettings(self, encryption.certificates()),
-        new OwnIdentity(own, store, putAside, views()),
+        new LocalIdentity(own, store, oldData, views()),
         node,
         services.files());
     watchdog = new Watchdog(views(), clients, gateways, config.requestTimeout());
@@ -183,19 +183,19 @@ public final class Server implements AutoCloseable {
   ///
   /// @throws StartException if a port or the directory is in use, or the database is rejected
   public static Server start(ServerConfig config, ServerId self) throws StartException {
-    return start(config, self, Surroundings.USUAL);
+    return start(config, self, Dependencies.DEFAULT);
   }
 
   /// Starts the server `self` with the given dependencies.
-  public static Server start(ServerConfig config, ServerId self, Surroundings surroundings)
+  public static Server start(ServerConfig config, ServerId self, Dependencies dependencies)
       throws StartException {
     CodecWarmUp.begin();
     requireLocal(config, self);
-    Leftovers.checkNoDataIsIgnored(config, self);
+    LeftoverDirectories.checkNoDataIsIgnored(config, self);
     ClusterSecret secret = secret(config);
     SqliteStore store =
-        StoreOpening.open(
-            config, self, secret, surroundings.wallClock(), surroundings.preallocation());
+        StoreOpener.open(
+            config, self, secret, dependencies.wallClock(), dependencies.preallocation());
     Membership configured = new Membership(0, config.servers());
     try {
       return start(
@@ -204,7 +204,7 @@ public final class Server implements AutoCloseable {
           configured,
           store,
           secret,
-          surroundings);
+          dependencies);
     } catch (ConfigException e) {
       store.close();
       throw new StartException(2, e.getMessage());
@@ -218,12 +218,17 @@ public final class Server implements AutoCloseable {
     requireLocal(config, joinClient.own().id());
     ClusterSecret secret = secret(config);
     SqliteStore store =
-        StoreOpening.open(
+        StoreOpener.open(
             config, joinClient.own().id(), secret, InstantSource.system(), Preallocation.DEFAULT);
     try {
       List<Member> members = joinClient.admitted(config, secret, store);
       return start(
-          config, joinClient.own(), new Membership(0, members), store, secret, Surroundings.USUAL);
+          config,
+          joinClient.own(),
+          new Membership(0, members),
+          store,
+          secret,
+          Dependencies.DEFAULT);
     } catch (StartException e) {
       store.close();
       throw e;
@@ -259,25 +264,25 @@ public final class Server implements AutoCloseable {
       Membership configured,
       SqliteStore store,
       ClusterSecret secret,
-      Surroundings surroundings)
+      Dependencies dependencies)
       throws StartException {
-    Optional<String> putAside;
+    Optional<String> oldData;
     try {
-      putAside = NewDirectories.describeNearbyData(config.directory(own.id()));
+      oldData = NewDirectories.describeNearbyData(config.directory(own.id()));
     } catch (IOException e) {
       store.close();
       throw new StartException(1, "the data directory cannot be used: " + FileOwner.describe(e));
     }
     Server server;
     try {
-      server = new Server(config, own, configured, store, secret, putAside, surroundings);
+      server = new Server(config, own, configured, store, secret, oldData, dependencies);
     } catch (DiskFailedException e) {
       store.close();
       throw new StartException(DatabaseFile.markIfCorrupt(e) ? RESTART : 1, e.getMessage());
     }
     try {
       server.open();
-      Leftovers.renameOthers(config, own.id());
+      LeftoverDirectories.renameOthers(config, own.id());
       return server;
     } catch (IOException e) {
       server.close();
@@ -353,7 +358,7 @@ public final class Server implements AutoCloseable {
   }
 
   private OkPayload.Status status() {
-    OkPayload.Status status = views().shown().status(warnings());
+    OkPayload.Status status = views().forClients().status(warnings());
     return gateways.webFault().map(Condition::text).map(status::withFaultIfAbsent).orElse(status);
   }
 
@@ -394,7 +399,7 @@ public final class Server implements AutoCloseable {
   /// Shuts down gracefully: moves clients to other servers ([GracefulShutdown]), and then closes.
   public void stop() {
     log.info("server {} is stopping", own.id());
-    new GracefulStop(node, clients, gateways).run(host.exitsWith(REMOVED));
+    new GracefulShutdown(node, clients, gateways).run(host.exitsWith(REMOVED));
     log.info("server {} has stopped", own.id());
     close();
   }
@@ -407,16 +412,17 @@ public final class Server implements AutoCloseable {
     }
     gateways.stopListening();
     watchdog.close();
-    acme.ifPresent(Workers.Worker::end);
+    acme.ifPresent(Workers.Worker::stop);
     services.stop();
     node.stop();
     gateways.close();
     encryption.close();
     // These components' threads read the store, so they must exit before it is closed.
-    Duration readersMax = host.exitsWith(RESTART) ? READERS_END_ANEW_MAX : READERS_END_MAX;
-    services.close(readersMax);
-    node.close(readersMax);
-    backups.close(readersMax);
+    Duration readerTimeout =
+        host.exitsWith(RESTART) ? READER_STOP_TIMEOUT_ON_RESTART : READER_STOP_TIMEOUT;
+    services.close(readerTimeout);
+    node.close(readerTimeout);
+    backups.close(readerTimeout);
     peers.close();
     store.close();
     host.onClosed();

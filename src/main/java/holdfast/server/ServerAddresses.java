@@ -41,7 +41,7 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
   /// The members being dialled, by id.
   private final Map<Integer, Member> listed = new ConcurrentHashMap<>();
 
-  private final Map<Integer, PeerIdentity.Address> named = new ConcurrentHashMap<>();
+  private final Map<Integer, PeerIdentity.Address> advertised = new ConcurrentHashMap<>();
 
   ServerAddresses(ServerConfig config) {
     this.config = config;
@@ -66,7 +66,7 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
     identity
         .address()
         .filter(own -> !own.host().isEmpty() && own.peerPort() > 0 && own.peerPort() < 1 << 16)
-        .ifPresent(own -> named.put(peer, own));
+        .ifPresent(own -> advertised.put(peer, own));
   }
 
   @Override
@@ -75,7 +75,7 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
     if (member == null || route(member).isPresent()) {
       return Optional.empty();
     }
-    return Optional.ofNullable(named.get(peer))
+    return Optional.ofNullable(advertised.get(peer))
         .map(own -> new PeerLinks.PeerAddress(peer, own.host(), own.peerPort()))
         .or(() ->
             inFile(config, member.id())

@@ -42,12 +42,12 @@ final class StartingPeerPort implements AutoCloseable {
     try {
       // A directory without accounts opens quickly, and the server may still discard its cluster.
       Optional<DirectorySummary> summary =
-          DirectorySummary.inspect(config.directory(self)).filter(found -> found.accounts() > 0);
+          DirectorySummary.inspect(config.directory(self)).filter(stored -> stored.accounts() > 0);
       if (summary.isEmpty()) {
         return Optional.empty();
       }
       Member own = config.server(self);
-      PeerIdentity identity = OwnIdentity.stored(summary.get(), OwnIdentity.newBootId());
+      PeerIdentity identity = LocalIdentity.stored(summary.get(), LocalIdentity.newBootId());
       ServerKeys keys =
           new ServerKeys(
               secret,
@@ -60,7 +60,7 @@ final class StartingPeerPort implements AutoCloseable {
           new PeerLinks(
               keys.linkSettings(self, encryption.certificates()),
               () -> identity,
-              new Refusing(self));
+              new RejectAll(self));
       StartingPeerPort port = new StartingPeerPort(encryption, links);
       try {
         Member listening = config.listening(own);
@@ -83,20 +83,20 @@ final class StartingPeerPort implements AutoCloseable {
   }
 
   /// Rejects every server.
-  private record Refusing(ServerId self) implements PeerLinks.Handler {
-    private String sentence() {
+  private record RejectAll(ServerId self) implements PeerLinks.Handler {
+    private String message() {
       return "server %s is starting".formatted(self);
     }
 
     @Override
     public Optional<PeerLinks.Rejection> admit(int peer, PeerIdentity identity) {
-      return Optional.of(new PeerLinks.Rejection(PeerLinks.Rejection.STARTING, sentence()));
+      return Optional.of(new PeerLinks.Rejection(PeerLinks.Rejection.STARTING, message()));
     }
 
     @Override
     public CompletableFuture<HandshakeFrame> onJoin(int newcomer, HandshakeFrame.Join join) {
       return CompletableFuture.completedFuture(
-          new HandshakeFrame.JoinRejected(PeerLinks.Rejection.STARTING, sentence() + ": retry later"));
+          new HandshakeFrame.JoinRejected(PeerLinks.Rejection.STARTING, message() + ": retry later"));
     }
 
     @Override
@@ -114,6 +114,6 @@ final class StartingPeerPort implements AutoCloseable {
     public void onPeerDied(int peer) {}
 
     @Override
-    public void onRejected(int peer, PeerLinks.Rejection refusal, Optional<PeerIdentity> by) {}
+    public void onRejected(int peer, PeerLinks.Rejection rejection, Optional<PeerIdentity> by) {}
   }
 }

@@ -25,7 +25,7 @@ final class Watchdog implements AutoCloseable {
   /// The replica thread counts as blocked if this many consecutive checks find it in the same pass.
   /// The watchdog counts checks instead of measuring time, because a paused process resumes with an
   /// old heartbeat.
-  private static final int HANGING_LOOKS = 10;
+  private static final int BLOCKED_CHECKS = 10;
 
   private static final Logger log = LoggerFactory.getLogger(Watchdog.class);
 
@@ -36,7 +36,7 @@ final class Watchdog implements AutoCloseable {
   private final Gateways gateways;
   private final SchedulerProbe scheduler = new SchedulerProbe();
   private volatile boolean isBusy;
-  private final int timeoutLooks;
+  private final int timeoutChecks;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread;
 
@@ -48,7 +48,7 @@ final class Watchdog implements AutoCloseable {
     this.gate = clients.gate();
     this.connections = clients.connections();
     this.gateways = gateways;
-    this.timeoutLooks = Math.max(1, Math.toIntExact(requestTimeout.dividedBy(INTERVAL)));
+    this.timeoutChecks = Math.max(1, Math.toIntExact(requestTimeout.dividedBy(INTERVAL)));
     this.thread = Thread.ofPlatform().name("watchdog").daemon().unstarted(this::run);
   }
 
@@ -64,26 +64,27 @@ final class Watchdog implements AutoCloseable {
   private void run() {
     long pass = heartbeat.lastPass();
     long blockedNanos = pass;
-    int looks = 0;
+    int checks = 0;
     boolean sentAway = false;
     while (!isClosedAfter(INTERVAL)) {
       checkScheduler();
       long now = heartbeat.lastPass();
-      looks = now == pass ? looks + 1 : 0;
+      checks = now == pass ? checks + 1 : 0;
       pass = now;
       // A single server has nowhere to send its clients, so they wait.
       boolean alone = views.current().membership().members().size() == 1;
-      boolean hangs = looks >= HANGING_LOOKS && !alone;
+      boolean hangs = checks >= BLOCKED_CHECKS && !alone;
       if (hangs != gate.isStalled()) {
         gate.setStalled(hangs);
         if (hangs) {
           blockedNanos = now;
           log.error(
               "replica thread blocked for {} ms: sending clients to other servers; check the disk",
-              INTERVAL.toMillis() * looks);
+              INTERVAL.toMillis() * checks);
         } else {
           log.info(
-              "replica thread resumed after {}", Durations.format(System.nanoTime() - blockedNanos));
+              "replica thread resumed after {}",
+              Durations.format(System.nanoTime() - blockedNanos));
         }
       }
       boolean avoided = hangs || views.current().avoided();
@@ -94,7 +95,7 @@ final class Watchdog implements AutoCloseable {
       }
       sentAway = avoided;
       gateways.setAvoided(avoided);
-      if (looks >= timeoutLooks) {
+      if (checks >= timeoutChecks) {
         closeWaiting();
       }
     }
@@ -102,8 +103,8 @@ final class Watchdog implements AutoCloseable {
 
   private void checkScheduler() {
     SchedulerProbe.State state = scheduler.check();
-    isBusy = state != SchedulerProbe.State.WORKS;
-    if (state == SchedulerProbe.State.HANGS) {
+    isBusy = state != SchedulerProbe.State.OK;
+    if (state == SchedulerProbe.State.HUNG) {
       ProcessEnd.onHang("the threads of client connections are in infinite loops");
     }
   }

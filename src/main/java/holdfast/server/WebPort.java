@@ -97,10 +97,10 @@ final class WebPort implements AutoCloseable {
             config.idleTimeout(),
             new WebOrigins(() -> addresses(views), config.web().url().stream().toList(), this::url),
             () -> {
-              ClusterView view = views.shown();
+              ClusterView view = views.forClients();
               return ServerHealth.of(own, Optional.of(view.status(List.of())), false);
             },
-            ports::showsOwnCertificate);
+            ports::usesClusterCertificate);
     this.server =
         new HttpServer(
             new HttpServer.Settings(
@@ -263,7 +263,7 @@ final class WebPort implements AutoCloseable {
   /// Closes the port permanently. Existing connections stay open.
   synchronized void stopListening() {
     isClosed = true;
-    worker.end();
+    worker.stop();
     closeListeners();
   }
 

@@ -69,7 +69,7 @@ final class ServerInfo {
   }
 
   OkPayload hello() {
-    ClusterView view = views.shown();
+    ClusterView view = views.forClients();
     return new OkPayload.Hello(
         /* protocol= */ PROTOCOL,
         /* cluster= */ clusterName,

@@ -153,7 +153,7 @@ public final class Services {
 
   /// Stops the background work. Call this while the replica thread is still running.
   public void stop() {
-    workers.forEach(Workers.Worker::end);
+    workers.forEach(Workers.Worker::stop);
     files.close();
   }
 

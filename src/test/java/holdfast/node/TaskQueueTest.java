@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 final class TaskQueueTest {
-  /// Never reached: a test that waits that long fails by its timeout.
+  /// Longer than the test timeout, so a test that waits this long fails.
   private static final long EVER = Duration.ofHours(1).toNanos();
 
   private final TaskQueue tasks = new TaskQueue();
@@ -28,7 +28,7 @@ final class TaskQueueTest {
   }
 
   @Test
-  void tasksRunInOrderAndThoseOfPeersFirst() {
+  void tasksRunInOrderWithPeerTasksFirst() {
     tasks.add(() -> ran.add("client 1"), 0);
     tasks.addFromPeer(() -> ran.add("peer 1"), 0);
     tasks.add(() -> ran.add("client 2"), 0);
@@ -79,7 +79,7 @@ final class TaskQueueTest {
   }
 
   @Test
-  void aLinkWaitsWhileItsQueueIsFull() throws Exception {
+  void linkBlocksWhileThePeerQueueIsFull() throws Exception {
     tasks.addFromPeer(() -> ran.add("larger than all"), 2 * TaskQueue.PEER_BYTES_MAX);
     Thread link = Thread.ofPlatform().start(() -> tasks.addFromPeer(() -> ran.add("second"), 1));
     await().until(() -> link.getState() == Thread.State.TIMED_WAITING);
@@ -90,7 +90,7 @@ final class TaskQueueTest {
   }
 
   @Test
-  void fullQueueRefusesRequestsWithoutBlocking() throws Exception {
+  void fullQueueRejectsRequestsWithoutBlocking() throws Exception {
     for (int i = 0; i < TaskQueue.QUEUE_MAX; i++) {
       tasks.offer(() -> {}, 0);
     }
@@ -108,7 +108,7 @@ final class TaskQueueTest {
   }
 
   @Test
-  void tasksBeyondTheByteLimitAreRefusedUntilEarlierOnesHaveRun() {
+  void tasksBeyondTheByteLimitAreRejectedUntilEarlierOnesHaveRun() {
     assertTrue(tasks.tryOffer(() -> ran.add("first"), TaskQueue.BYTES_MAX - 10));
     assertTrue(tasks.tryOffer(() -> ran.add("second"), 10));
     assertFalse(tasks.tryOffer(() -> ran.add("refused"), 1));
@@ -118,7 +118,7 @@ final class TaskQueueTest {
     assertEquals(List.of("first", "second", "larger than all"), ran);
   }
 
-  /// The caller answers BUSY, and the task would answer the same request again.
+  /// The caller responds with BUSY, so running the task would send a second response.
   @Test
   void callThatTimedOutNeverRuns() {
     assertEquals(ErrorCode.BUSY, refusal(() -> tasks.call(() -> ran.add("answer"), Duration.ZERO)));
@@ -127,7 +127,7 @@ final class TaskQueueTest {
   }
 
   @Test
-  void callThatHasBegunIsAwaitedDespiteAnInterrupt() throws Exception {
+  void startedCallIsAwaitedDespiteAnInterrupt() throws Exception {
     FutureTask<String> caller =
         new FutureTask<>(() -> {
           Thread waiting = Thread.currentThread();
@@ -141,7 +141,7 @@ final class TaskQueueTest {
     assertEquals("answered", caller.get());
   }
 
-  /// Returns once `waiting` has given up its timed wait.
+  /// Interrupts `waiting`, and returns once it has left its timed wait.
   private String interruptAndReturn(Thread waiting) {
     waiting.interrupt();
     await().until(() -> !waiting.isAlive() || waiting.getState() == Thread.State.WAITING);

@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 final class WorkerThreadTest {
-  /// A stopping server must not begin a backup, for example.
+  /// For example, a stopping server must not start a backup.
   @Test
-  void aWorkerThatIsEndedWhileItWaitsTakesNoFurtherStep() {
+  void workerStoppedWhileWaitingRunsNoFurtherStep() {
     AtomicReference<Thread> thread = new AtomicReference<>();
     AtomicInteger stepsAfterEnd = new AtomicInteger();
     Workers.Worker worker =
@@ -32,8 +32,8 @@ final class WorkerThreadTest {
             });
     await()
         .until(() -> thread.get() != null && thread.get().getState() == Thread.State.TIMED_WAITING);
-    worker.end();
-    await().until(worker::hasEnded);
+    worker.stop();
+    await().until(worker::hasStopped);
     assertEquals(0, stepsAfterEnd.get());
   }
 }

@@ -3,7 +3,7 @@ package holdfast.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.server.FurtherPort;
+import holdfast.server.ExtraPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ final class EachProtocolTest {
   @BeforeAll
   static void start() throws Exception {
     servers = TestServers.start(folder, 1, "web.address=127.0.0.1:0", "http.address=127.0.0.1:0");
-    wordsPort = FurtherPort.open(servers.server(1), WordsProtocol::new, WordsProtocol::answer);
+    wordsPort = ExtraPort.open(servers.server(1), WordsProtocol::new, WordsProtocol::answer);
   }
 
   @AfterAll
@@ -157,7 +157,7 @@ final class EachProtocolTest {
   @Test
   void aStoppingServerTellsClientsOfEveryProtocol(@TempDir Path itsFolder) throws Exception {
     try (TestServers stopping = TestServers.start(itsFolder, 1, "web.address=127.0.0.1:0")) {
-      int port = FurtherPort.open(stopping.server(1), WordsProtocol::new, WordsProtocol::answer);
+      int port = ExtraPort.open(stopping.server(1), WordsProtocol::new, WordsProtocol::answer);
       try (AnyProtocolClient json = new AnyProtocolClient.OfJson(stopping.port(1));
           AnyProtocolClient web =
               new AnyProtocolClient.OfJson(stopping.server(1).web().orElseThrow());

@@ -148,9 +148,9 @@ final class MembersChangeTest {
       awaitUp(servers, primary, other, true);
       String sentence =
           assertInstanceOf(
-                  ChangeResult.Refused.class,
+                  ChangeResult.Rejected.class,
                   change(servers.server(primary), new MemberChange.Remove(new ServerId(other))))
-              .sentence();
+              .message();
       assertTrue(sentence.contains("server %d is needed".formatted(other)), sentence);
       assertTrue(sentence.contains("server %d is not responding".formatted(closed)), sentence);
       assertEquals(

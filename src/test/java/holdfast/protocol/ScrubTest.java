@@ -362,7 +362,7 @@ final class ScrubTest {
     servers.restart(backup);
     CompletableFuture<Integer> exit = exit(backup);
     try (RawClient client = servers.as(alice, servers.primary())) {
-      for (int sent = 0; sent < Applier.DIGEST_EVERY; sent += MESSAGES) {
+      for (int sent = 0; sent < Applier.DIGEST_INTERVAL; sent += MESSAGES) {
         List<String> requests = new ArrayList<>();
         for (int i = 0; i < MESSAGES; i++) {
           requests.add(client.send("SEND", "{'to':'@%s','text':'a'}".formatted(alice.name())));

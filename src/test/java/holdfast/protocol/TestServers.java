@@ -55,7 +55,7 @@ public final class TestServers implements AutoCloseable {
   private static final Preallocation SMALL_FILES = new Preallocation(1 << 20, 0);
 
   /// The defaults, except for cheap password hashes and small files.
-  public static final Server.Surroundings CHEAP =
+  public static final Server.Dependencies CHEAP =
       with(InstantSource.system(), ChatLimits.defaults());
 
   private static final AtomicInteger names = new AtomicInteger();
@@ -75,7 +75,7 @@ public final class TestServers implements AutoCloseable {
   private final List<Server> servers = new ArrayList<>();
   private final List<Integer> clientPorts = new ArrayList<>();
   private ServerConfig config;
-  private List<Server.Surroundings> surroundings = List.of();
+  private List<Server.Dependencies> surroundings = List.of();
   private List<String> sets = List.of();
 
   /// Three servers for all tests of this process that need no settings, leave every server running
@@ -132,12 +132,12 @@ public final class TestServers implements AutoCloseable {
   static TestServers startWithPush(Path folder, int count, PushSender.Settings push)
       throws Exception {
     var surroundings =
-        new Server.Surroundings(
+        new Server.Dependencies(
             InstantSource.system(),
             ChatLimits.defaults(),
             HASH_KIB,
             push,
-            Scrubber.Settings.USUAL,
+            Scrubber.Settings.DEFAULT,
             SMALL_FILES);
     return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings));
   }
@@ -145,15 +145,15 @@ public final class TestServers implements AutoCloseable {
   static TestServers startWithClockAndPush(
       Path folder, InstantSource clock, PushSender.Settings push, String... sets) throws Exception {
     var surroundings =
-        new Server.Surroundings(
-            clock, ChatLimits.defaults(), HASH_KIB, push, Scrubber.Settings.USUAL, SMALL_FILES);
+        new Server.Dependencies(
+            clock, ChatLimits.defaults(), HASH_KIB, push, Scrubber.Settings.DEFAULT, SMALL_FILES);
     return start(folder, FreePorts.take(2), List.of(surroundings), sets);
   }
 
   static TestServers startWithScrub(Path folder, int count, Scrubber.Settings scrub, String... sets)
       throws Exception {
     var surroundings =
-        new Server.Surroundings(
+        new Server.Dependencies(
             InstantSource.system(),
             ChatLimits.defaults(),
             HASH_KIB,
@@ -168,13 +168,18 @@ public final class TestServers implements AutoCloseable {
     return start(folder, ports, Collections.nCopies(ports.size() / 2, CHEAP), sets);
   }
 
-  private static Server.Surroundings with(InstantSource clock, ChatLimits limits) {
-    return new Server.Surroundings(
-        clock, limits, HASH_KIB, PushSender.Settings.DEFAULT, Scrubber.Settings.USUAL, SMALL_FILES);
+  private static Server.Dependencies with(InstantSource clock, ChatLimits limits) {
+    return new Server.Dependencies(
+        clock,
+        limits,
+        HASH_KIB,
+        PushSender.Settings.DEFAULT,
+        Scrubber.Settings.DEFAULT,
+        SMALL_FILES);
   }
 
   private static TestServers start(
-      Path folder, List<Integer> ports, List<Server.Surroundings> surroundings, String... sets)
+      Path folder, List<Integer> ports, List<Server.Dependencies> surroundings, String... sets)
       throws Exception {
     return start(folder, ports, surroundings, _ -> {}, sets);
   }
@@ -182,7 +187,7 @@ public final class TestServers implements AutoCloseable {
   private static TestServers start(
       Path folder,
       List<Integer> ports,
-      List<Server.Surroundings> surroundings,
+      List<Server.Dependencies> surroundings,
       Consumer<Path> prepare,
       String... sets)
       throws Exception {
@@ -285,7 +290,7 @@ public final class TestServers implements AutoCloseable {
     servers.set(number - 1, startServer(number, surroundings.getFirst()));
   }
 
-  private Server startServer(int number, Server.Surroundings dependencies) throws StartException {
+  private Server startServer(int number, Server.Dependencies dependencies) throws StartException {
     return Processes.withoutForks(() -> Server.start(config, new ServerId(number), dependencies));
   }
 

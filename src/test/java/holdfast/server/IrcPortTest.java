@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class IrcPortTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final List<String> faults = new ArrayList<>();
 
-  /// The port that server `id` gets while `taken` are in use.
+  /// Returns the port that server `id` gets while the ports `taken` are in use.
   private Optional<Long> open(String servers, int id, Set<Integer> taken)
       throws IOException, ConfigException {
-    Path file = folder.resolve("servers.properties");
+    Path file = directory.resolve("servers.properties");
     Files.writeString(file, servers + "irc.port=6697\n");
     ServerConfig config = ServerConfig.load(file, Map.of(), List.of());
     return IrcPort.open(
@@ -41,7 +41,7 @@ class IrcPortTest {
         faults::add);
   }
 
-  /// Server 5 has replaced server 1. Its neighbours keep the ports they had.
+  /// Server 5 has replaced server 1. The other servers on the machine keep their ports.
   @Test
   void aNewServerTakesAPortThatIsFree() throws Exception {
     String servers =
@@ -52,12 +52,12 @@ class IrcPortTest {
         """;
     assertEquals(Optional.of(6697L), open(servers, 2, Set.of()));
     assertEquals(Optional.of(6699L), open(servers, 5, Set.of(6698)));
-    // 6701 is a neighbour's port for its peers.
+    // 6701 is another server's peer port.
     assertEquals(Optional.of(6702L), open(servers, 5, Set.of(6698, 6699, 6700)));
   }
 
   @Test
-  void aServerAloneOnItsMachineTakesThePortOfTheFileOrNone() throws Exception {
+  void onlyServerOnAMachineUsesTheConfiguredPortOrNone() throws Exception {
     String servers = "server.1=127.0.0.1:8091:8081\n";
     assertEquals(Optional.of(6697L), open(servers, 1, Set.of()));
     assertEquals(List.of(), faults);

@@ -13,9 +13,9 @@ final class SchedulerProbeTest {
   private Duration cpu = Duration.ZERO;
   private final SchedulerProbe probe = new SchedulerProbe(waiting::add, () -> cpu);
 
-  /// The last state of this many checks.
+  /// Runs the given number of checks, and returns the last state.
   private State after(int checks, boolean threadsRun, Duration cpuEach) {
-    State state = State.WORKS;
+    State state = State.OK;
     for (int i = 0; i < checks; i++) {
       if (threadsRun) {
         waiting.forEach(Runnable::run);
@@ -28,12 +28,12 @@ final class SchedulerProbeTest {
   }
 
   @Test
-  void onlyThreadsThatComputeWithoutEndHang() {
+  void schedulerIsHungOnlyIfTheProcessKeepsConsumingCpu() {
     Duration fifth = SchedulerProbe.CPU_MAX.dividedBy(5);
-    assertEquals(State.WORKS, after(1_000, true, fifth), "under load");
-    assertEquals(State.BUSY, after(1_000, false, Duration.ZERO), "without processor time");
-    assertEquals(State.WORKS, after(1, true, Duration.ZERO));
+    assertEquals(State.OK, after(1_000, true, fifth), "under load");
+    assertEquals(State.BUSY, after(1_000, false, Duration.ZERO), "without CPU time");
+    assertEquals(State.OK, after(1, true, Duration.ZERO));
     assertEquals(State.BUSY, after(SchedulerProbe.BUSY_CHECKS + 4, false, fifth));
-    assertEquals(State.HANGS, after(1, false, fifth));
+    assertEquals(State.HUNG, after(1, false, fifth));
   }
 }

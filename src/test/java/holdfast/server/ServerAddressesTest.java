@@ -1,9 +1,5 @@
 package holdfast.server;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.HardState;
@@ -24,13 +20,16 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 final class ServerAddressesTest {
   private static final ServerId TWO = new ServerId(2);
   private static final Member TWO_IN_FILE = at(2, 8092, 9982);
   private static final Member TWO_IN_LOG = at(2, 8092, 8082);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private ServerConfig config;
 
   private static Member at(int id, int clientPort, int peerPort) {
@@ -56,7 +55,7 @@ final class ServerAddressesTest {
 
   @BeforeEach
   void readTheFile() throws IOException, ConfigException {
-    Path file = folder.resolve("servers.properties");
+    Path file = directory.resolve("servers.properties");
     Files.writeString(file, "server.1=127.0.0.1:8091:8081\nserver.2=127.0.0.1:8092:9982\n");
     config = ServerConfig.load(file, Map.of(), List.of());
   }
@@ -70,11 +69,11 @@ final class ServerAddressesTest {
     ServerAddresses addresses = new ServerAddresses(config);
     assertEquals(dialled(TWO_IN_LOG), addresses.of(TWO_IN_LOG));
     assertEquals(Optional.of(dialled(TWO_IN_FILE)), addresses.alternate(2, false));
-    assertEquals(Optional.empty(), addresses.alternate(2, true), "a link is not given up for it");
+    assertEquals(Optional.empty(), addresses.alternate(2, true), "an open link is kept");
   }
 
   @Test
-  void theAddressThatAServerNamesIsTriedThoughItIsLinked() {
+  void advertisedAddressIsTriedEvenWhileConnected() {
     ServerAddresses addresses = new ServerAddresses(config);
     addresses.of(TWO_IN_LOG);
     PeerIdentity.Address named = new PeerIdentity.Address("10.0.0.9", 8092, 8082);
@@ -103,7 +102,7 @@ final class ServerAddressesTest {
   }
 
   @Test
-  void unknownServerIsRefused() {
+  void unknownServerIsRejected() {
     assertThrows(
         ConfigException.class,
         () -> ServerAddresses.own(config, new ServerId(7), stating(TWO_IN_LOG)));

@@ -1,8 +1,5 @@
 package holdfast.server;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import holdfast.chat.TestCommands;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
@@ -28,15 +25,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/// A server that is still opening its data says at its peer port which cluster it has.
+/// Tests that a server that is still opening its data reports its cluster on the peer port.
 final class StartingPeerPortTest {
   private static final ServerId FULL = new ServerId(1);
   private static final long SECONDS_MAX = 60;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
-  /// An empty server that dials.
+  /// A server without data that dials the starting server.
   private static final class Empty implements PeerLinks.Handler {
     private final CompletableFuture<PeerIdentity> refusedBy = new CompletableFuture<>();
 
@@ -60,8 +59,8 @@ final class StartingPeerPortTest {
     public void onPeerDied(int peer) {}
 
     @Override
-    public void onRejected(int peer, PeerLinks.Rejection refusal, Optional<PeerIdentity> by) {
-      assertEquals(PeerLinks.Rejection.STARTING, refusal.code());
+    public void onRejected(int peer, PeerLinks.Rejection rejection, Optional<PeerIdentity> by) {
+      assertEquals(PeerLinks.Rejection.STARTING, rejection.code());
       refusedBy.complete(by.orElseThrow());
     }
 
@@ -75,13 +74,13 @@ final class StartingPeerPortTest {
     List<Integer> ports = FreePorts.take(2);
     Path file =
         Files.writeString(
-            folder.resolve("servers.properties"),
+            directory.resolve("servers.properties"),
             "server.1=127.0.0.1:%d:%d\n".formatted(ports.get(0), ports.get(1)));
     return ServerConfig.load(file, Map.of(), List.of());
   }
 
   @Test
-  void anEmptyServerIsToldWhichClusterThereIs() throws Exception {
+  void emptyServerLearnsOfTheExistingCluster() throws Exception {
     ServerConfig config = config();
     ClusterSecret secret = LocalSecret.forServer(config);
     assertTrue(

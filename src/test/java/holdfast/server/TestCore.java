@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/// The core of server 1, for tests of its surroundings: with a log of memberships, and effects that
-/// are carried out at once.
+/// The replication core of server 1, for testing the components around it. Its log consists of
+/// memberships, and its effects are executed immediately.
 public final class TestCore {
   public static final ServerId ONE = new ServerId(1);
   public static final ServerId TWO = new ServerId(2);
@@ -39,13 +39,13 @@ public final class TestCore {
   private final ReplicaSettings settings;
   private final List<LogEntry> disk = new ArrayList<>();
   private final Map<ServerId, Long> lastRounds = new HashMap<>();
-  private Consumer<ReplicaResponse> answered = answer -> {};
+  private Consumer<ReplicaResponse> responseListener = response -> {};
   private boolean diskFull;
   private long applied;
 
-  /// @param applied the number of memberships applied
-  /// @param lists memberships like `1 2 3l`: ids, with an `l` for learners; none: a server without
-  ///   a cluster
+  /// @param applied the number of applied memberships
+  /// @param lists memberships such as `1 2 3l`, where `l` marks a learner; omit them for a server
+  ///   without a cluster
   public TestCore(ReplicaSettings settings, int applied, String... lists) {
     this.settings = settings;
     this.applied = applied;
@@ -81,8 +81,8 @@ public final class TestCore {
             new SplittableRandom(1));
   }
 
-  /// A primary of three servers in term 2, whose backups have everything and have just acknowledged
-  /// a heartbeat.
+  /// Returns the primary of three servers in term 2. Its backups are up to date and have just
+  /// acknowledged a heartbeat.
   public static TestCore primary(ReplicaSettings settings) {
     TestCore core = new TestCore(settings, 1, "1 2 3");
     core.winElection();
@@ -107,9 +107,9 @@ public final class TestCore {
     return new Membership(0, members);
   }
 
-  /// Passes the core's answers to `consumer`.
-  public void answerTo(Consumer<ReplicaResponse> consumer) {
-    answered = consumer;
+  /// Passes the core's responses to `consumer`.
+  public void respondTo(Consumer<ReplicaResponse> consumer) {
+    responseListener = consumer;
   }
 
   /// Makes the disk full.
@@ -133,7 +133,7 @@ public final class TestCore {
       }
     }
     disk.addAll(effects.entries());
-    effects.responses().forEach(answered);
+    effects.responses().forEach(responseListener);
     if (effects.mustSync() && !diskFull) {
       step(new Event.Synced(replica.last()));
     }
@@ -153,42 +153,42 @@ public final class TestCore {
     }
   }
 
-  public void hear(ServerId from, PeerMessage message) {
+  public void receive(ServerId from, PeerMessage message) {
     step(new Event.Received(from, message));
   }
 
   public void winElection() {
     Steps.until(() -> replica.role() == Role.CANDIDATE, () -> tick(1));
     long term = replica.term() + 1;
-    hear(TWO, new PeerMessage.VoteResponse(term, true, Optional.empty()));
-    hear(TWO, new PeerMessage.VoteResponse(term, false, Optional.empty()));
+    receive(TWO, new PeerMessage.VoteResponse(term, true, Optional.empty()));
+    receive(TWO, new PeerMessage.VoteResponse(term, false, Optional.empty()));
   }
 
-  /// These servers acknowledge the whole log.
+  /// Makes the given servers acknowledge the whole log.
   public void hold(ServerId... peers) {
     for (ServerId peer : peers) {
-      hear(peer, new PeerMessage.ReplicateAck(replica.term(), replica.last().index()));
+      receive(peer, new PeerMessage.ReplicateAck(replica.term(), replica.last().index()));
     }
   }
 
-  /// Sends a heartbeat, which these servers acknowledge.
+  /// Sends a heartbeat, which the given servers acknowledge.
   public void beat(ServerId... peers) {
     tick(settings.heartbeatTicks());
     acknowledgeBeat(peers);
   }
 
-  /// These servers acknowledge the last heartbeat.
+  /// Makes the given servers acknowledge the last heartbeat.
   public void acknowledgeBeat(ServerId... peers) {
     for (ServerId peer : peers) {
-      hear(
+      receive(
           peer,
           TestEvents.heartbeatAck(
               replica.term(), lastRounds.get(peer), replica.matchIndex(peer), 1));
     }
   }
 
-  /// Another server starts an election, because this one transfers its role to it, or seems dead.
+  /// Makes this server step down by delivering another server's vote request for a higher term.
   public void losePrimaryRole() {
-    hear(THREE, new PeerMessage.RequestVote(replica.term() + 1, false, true, replica.last()));
+    receive(THREE, new PeerMessage.RequestVote(replica.term() + 1, false, true, replica.last()));
   }
 }

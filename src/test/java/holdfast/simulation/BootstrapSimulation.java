@@ -1,7 +1,7 @@
 package holdfast.simulation;
 
 import holdfast.node.members.ChangeResult;
-import holdfast.node.members.ClusterFounding;
+import holdfast.node.members.ClusterBootstrap;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
@@ -104,7 +104,7 @@ final class BootstrapSimulation {
       Server asked = empty.get(random.nextInt(empty.size()));
       asked
           .process()
-          .ifPresent(process -> process.arrive(() -> process.driver().foundCluster(result)));
+          .ifPresent(process -> process.arrive(() -> process.driver().bootstrapCluster(result)));
       world.scheduler().after(random.nextLong(5 * Scheduler.SECOND), this::requestBootstrap);
     }
   }
@@ -134,7 +134,7 @@ final class BootstrapSimulation {
     world.scheduler().runUntil(world.scheduler().now() + random.nextLong(2 * Scheduler.SECOND));
     world.crash(full);
     full.configure(file);
-    boolean isUnused = ClusterFounding.isUnused(full.id(), full.disk(), file);
+    boolean isUnused = ClusterBootstrap.isUnused(full.id(), full.disk(), file);
     ViolationException.unless(isUnused != isUsed, "used %s, unused %s", isUsed, isUnused);
     if (isUnused) {
       full.loseDisk();

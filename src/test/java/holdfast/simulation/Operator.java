@@ -121,7 +121,7 @@ final class Operator {
         world.invariants().changed(wanted.change());
         wanted.newcomer().ifPresent(world::join);
       }
-      case ChangeResult.Refused _ -> current = Optional.empty();
+      case ChangeResult.Rejected _ -> current = Optional.empty();
       case ChangeResult.Unknown _ -> {}
     }
   }

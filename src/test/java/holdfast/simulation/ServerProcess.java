@@ -209,7 +209,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
       }
       loop.pass();
       world.invariants().observe(this);
-      long rest = loop.restNanos();
+      long rest = loop.idleNanos();
       idle = true;
       awake = !inbox.isEmpty() || rest == 0;
       waitFor(awake ? WAKE_US : server.untilUs(rest));
@@ -408,7 +408,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
   }
 
   @Override
-  public Optional<String> page(Member member) {
+  public Optional<String> webUrl(Member member) {
     return Optional.empty();
   }
 
@@ -429,7 +429,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
   }
 
   @Override
-  public void onRefused(PeerLinks.Rejection refusal) {
+  public void onRejected(PeerLinks.Rejection refusal) {
     later(() -> world.leaves(server));
   }
 
@@ -469,8 +469,8 @@ final class ServerProcess implements Peers, LocalClients, Host {
       steps++;
       try {
         long rest = work.step();
-        if (rest == Work.OVER) {
-          end();
+        if (rest == Work.DONE) {
+          stop();
         } else if (rest != Work.IDLE) {
           plan(Math.max(WAKE_US, rest / 1_000));
         }
@@ -485,7 +485,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
     }
 
     @Override
-    public void end() {
+    public void stop() {
       if (!ended) {
         ended = true;
         work.close();
@@ -493,13 +493,13 @@ final class ServerProcess implements Peers, LocalClients, Host {
     }
 
     @Override
-    public boolean hasEnded() {
+    public boolean hasStopped() {
       return ended;
     }
 
     @Override
     public void close(Duration atMost) {
-      end();
+      stop();
     }
   }
 }

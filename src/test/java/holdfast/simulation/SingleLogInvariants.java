@@ -337,9 +337,9 @@ final class SingleLogInvariants extends Invariants {
             process
                 .driver()
                 .pendingWrites()
-                .repeats()
-                .remembered(request.key())
-                .equals(first.driver().pendingWrites().repeats().remembered(request.key())),
+                .duplicates()
+                .findEarlier(request.key())
+                .equals(first.driver().pendingWrites().duplicates().findEarlier(request.key())),
             "server %s has a different record of request %s than server %s",
             server.id(),
             request.name(),

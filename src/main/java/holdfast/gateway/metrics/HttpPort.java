@@ -97,7 +97,7 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private static void respond(Exchange exchange, ServerHealth health) {
-    exchange.respondText(health.serves() ? 200 : 503, health.sentence());
+    exchange.respondText(health.healthy() ? 200 : 503, health.message());
   }
 
   /// Closes the port and all connections.

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 /// Exposes a server's metrics in Prometheus text format. Values are read from the server's
 /// components at each scrape. docs/OPERATING.md lists the metrics. Thread-safe.
 public final class ServerMetrics {
-  private static final double MS_A_SECOND = TimeUnit.SECONDS.toMillis(1);
+  private static final double MS_PER_SECOND = TimeUnit.SECONDS.toMillis(1);
 
   private final Sources from;
 
@@ -139,7 +139,7 @@ public final class ServerMetrics {
             from.status()
                 .get()
                 .servers()
-                .forEach(row -> value.add(row.lagMs() / MS_A_SECOND, row.serverId())),
+                .forEach(row -> value.add(row.lagMs() / MS_PER_SECOND, row.serverId())),
         "server");
     gauge(
         to,
@@ -158,7 +158,7 @@ public final class ServerMetrics {
     if (from.isPrimary()) {
       from.node()
           .clockOffsetsMs()
-          .forEach((voter, ms) -> value.add(ms / MS_A_SECOND, voter.toString()));
+          .forEach((voter, ms) -> value.add(ms / MS_PER_SECOND, voter.toString()));
     }
   }
 
@@ -229,7 +229,7 @@ public final class ServerMetrics {
         value ->
             from.stats()
                 .flatMap(ServerStats::lastBackup)
-                .ifPresent(time -> value.add(time / MS_A_SECOND)));
+                .ifPresent(time -> value.add(time / MS_PER_SECOND)));
     gauge(
         to,
         "holdfast_build_info",

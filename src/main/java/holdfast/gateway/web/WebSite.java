@@ -109,7 +109,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
         .ifPresent(origin -> exchange.with("Access-Control-Allow-Origin", origin));
     exchange
         .with("Vary", "Origin")
-        .respondText(health.serves() ? 200 : 503, health.serves() ? "ready" : health.sentence());
+        .respondText(health.healthy() ? 200 : 503, health.healthy() ? "ready" : health.message());
   }
 
   private void file(Exchange exchange, String path) throws InterruptedException {

@@ -32,7 +32,7 @@ public interface Host extends Workers {
   ServerStats stats();
 
   /// Returns the configured URL of `member`'s web client.
-  Optional<String> page(Member member);
+  Optional<String> webUrl(Member member);
 
   /// Returns the warnings of components outside the replica thread.
   List<Condition> warnings();
@@ -46,5 +46,5 @@ public interface Host extends Workers {
   void onDatabaseLost();
 
   /// Stops this server, because the cluster rejects it.
-  void onRefused(PeerLinks.Rejection refusal);
+  void onRejected(PeerLinks.Rejection rejection);
 }

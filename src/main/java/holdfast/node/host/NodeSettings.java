@@ -34,7 +34,7 @@ public record NodeSettings(
     PrimaryPreference preference,
     String version,
     int commandVersion,
-    Optional<String> putAside) {
+    Optional<String> oldData) {
   private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(10);
   private static final long TICK_NANOS = 10_000_000;
 
@@ -45,7 +45,7 @@ public record NodeSettings(
       Membership configured,
       ChatLimits limits,
       String version,
-      Optional<String> putAside) {
+      Optional<String> oldData) {
     return new NodeSettings(
         self,
         configured,
@@ -59,7 +59,7 @@ public record NodeSettings(
         config.primaryPreference(),
         version,
         CommandCodec.VERSION,
-        putAside);
+        oldData);
   }
 
   private static ReplicaSettings core(ServerConfig config) {

@@ -22,7 +22,7 @@ public final class WorkerThread implements Workers.Worker {
 
   private static void run(Workers.Work work) {
     try {
-      for (long nanos = work.step(); nanos != Workers.Work.OVER; nanos = work.step()) {
+      for (long nanos = work.step(); nanos != Workers.Work.DONE; nanos = work.step()) {
         LockSupport.parkNanos(nanos);
         if (Thread.currentThread().isInterrupted()) {
           return;
@@ -41,21 +41,21 @@ public final class WorkerThread implements Workers.Worker {
   }
 
   @Override
-  public void end() {
+  public void stop() {
     thread.interrupt();
   }
 
   @Override
-  public boolean hasEnded() {
+  public boolean hasStopped() {
     return !thread.isAlive();
   }
 
   @Override
-  public void close(Duration atMost) {
+  public void close(Duration timeout) {
     thread.interrupt();
     try {
-      if (thread.isAlive() && !thread.join(atMost)) {
-        log.warn("{} has not stopped after {} ms", thread.getName(), atMost.toMillis());
+      if (thread.isAlive() && !thread.join(timeout)) {
+        log.warn("{} has not stopped after {} ms", thread.getName(), timeout.toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

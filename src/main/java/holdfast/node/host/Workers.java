@@ -7,7 +7,7 @@ public interface Workers {
   /// Background work that is performed in steps.
   interface Work {
     /// Return value of `step`: the work is finished.
-    long OVER = -1;
+    long DONE = -1;
 
     /// Return value of `step`: wait until `Worker.wake`.
     long IDLE = Long.MAX_VALUE;
@@ -26,12 +26,12 @@ public interface Workers {
     void wake();
 
     /// Asks the work to stop, without waiting.
-    void end();
+    void stop();
 
-    boolean hasEnded();
+    boolean hasStopped();
 
     /// Asks the work to stop, and waits for it.
-    void close(Duration atMost);
+    void close(Duration timeout);
   }
 
   Worker start(String name, Work work);

@@ -26,7 +26,7 @@ import java.util.OptionalLong;
 /// the replica thread.
 public final class Applier {
   /// Digests are reported and compared at multiples of this log index.
-  public static final long DIGEST_EVERY = 1_000;
+  public static final long DIGEST_INTERVAL = 1_000;
 
   /// Limits of one batch: the number of entries, and the bytes of their commands.
   private static final int ENTRIES_MAX = 1_024;
@@ -101,7 +101,7 @@ public final class Applier {
   /// Returns true if expiry of deduplication entries is frozen, and will still be frozen at the
   /// next entry. Returns false while a membership entry is unapplied, because that entry may end
   /// the freeze.
-  public boolean isHeld(Replica replica) {
+  public boolean isDedupFrozen(Replica replica) {
     return store.chat().dedupFreeze().outside() && replica.membership().index() <= appliedIndex;
   }
 
@@ -161,7 +161,7 @@ public final class Applier {
 
   /// Applies the rest of the log, committed or not, and commits each batch. Used on a stopped
   /// server whose cluster has lost its quorum.
-  public void applyRest() {
+  public void applyRemaining() {
     long last = store.lastIndex();
     while (appliedIndex < last && stopped.isEmpty()) {
       apply(store.read(appliedIndex + 1, ENTRIES_MAX, BYTES_MAX), new ArrayList<>());
@@ -184,8 +184,8 @@ public final class Applier {
       digest.add(entry.index(), entry.command(), result.outcome());
       appliedIndex = entry.index();
       recentDigests[slot(appliedIndex)] = digest.value();
-      if (appliedIndex % DIGEST_EVERY == 0) {
-        remember(appliedIndex, digest.value());
+      if (appliedIndex % DIGEST_INTERVAL == 0) {
+        cacheDigest(appliedIndex, digest.value());
       }
       applied.add(new AppliedEntry(id, entry.index(), command, result, entry.command().length));
     }
@@ -222,7 +222,7 @@ public final class Applier {
     return cached.isPresent() ? cached.get().command() : CommandCodec.decode(entry.command());
   }
 
-  private void remember(long index, byte[] value) {
+  private void cacheDigest(long index, byte[] value) {
     digestIndex = index;
     digests.put(index, value);
     if (digests.size() > DIGESTS_KEPT) {

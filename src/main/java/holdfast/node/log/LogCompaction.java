@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 /// which entries may be deleted. Owned by the replica thread.
 public final class LogCompaction {
   /// Interval between attempts to shorten a log that is too long.
-  private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
+  private static final long LENGTH_CHECK_NANOS = Duration.ofMillis(10).toNanos();
 
   /// Interval between checks for old entries.
   static final long AGE_CHECK_NANOS = Duration.ofSeconds(10).toNanos();
@@ -27,7 +27,7 @@ public final class LogCompaction {
   private final LongSupplier appliedByAll;
   private final LongSupplier heldByVoters;
   private final LongSupplier nanoTime;
-  private final TimeToReturn timeToReturn = new TimeToReturn();
+  private final CatchUpGracePeriod gracePeriod = new CatchUpGracePeriod();
   private long pinnedIndex = Long.MAX_VALUE;
 
   /// The times of the next length check and the next age check.
@@ -61,7 +61,7 @@ public final class LogCompaction {
 
   /// Must be called about once a second.
   public void onTime(long nowNanos, Replica replica) {
-    timeToReturn.onTime(nowNanos, replica.primary().isPresent(), replica.commitIndex());
+    gracePeriod.onTime(nowNanos, replica.primary().isPresent(), replica.commitIndex());
   }
 
   /// Returns true if the log has grown by more than `log.keep` since a member lost its vote. Those
@@ -77,24 +77,24 @@ public final class LogCompaction {
   /// Compacts the log if a check is due. Only whole files are deleted, so the log can stay slightly
   /// longer than `log.keep`, and must then still be checked for old entries.
   public void run(Replica replica) {
-    store.corruptUpTo().ifPresent(last -> dropDamaged(replica, last));
+    store.corruptUpTo().ifPresent(last -> dropCorrupt(replica, last));
     long now = nanoTime.getAsLong();
     if (store.logBytes() > keepBytes && now - lengthCheckNanos >= 0) {
-      lengthCheckNanos = now + PAUSE_NANOS;
+      lengthCheckNanos = now + LENGTH_CHECK_NANOS;
       store
-          .compact(cut(replica, true).upTo(), keepBytes)
+          .compact(decide(replica, true).upTo(), keepBytes)
           .ifPresent(start -> moveStart(replica, start));
     }
     if (now - ageCheckNanos >= 0) {
       ageCheckNanos = now + AGE_CHECK_NANOS;
-      store.compact(cut(replica, false).upTo(), 0).ifPresent(start -> moveStart(replica, start));
+      store.compact(decide(replica, false).upTo(), 0).ifPresent(start -> moveStart(replica, start));
     }
   }
 
   /// Drops the applied entries up to `last`. The core discards them even before their file can be
   /// deleted, because the file's last entries may not commit until the member that needs them has
   /// received a snapshot.
-  private void dropDamaged(Replica replica, long last) {
+  private void dropCorrupt(Replica replica, long last) {
     long upTo = Math.min(last, applied(replica));
     var _ = store.compact(upTo, 0);
     replica.termAt(upTo).ifPresent(term -> moveStart(replica, new LogPosition(term, upTo)));
@@ -110,11 +110,11 @@ public final class LogCompaction {
     return Math.min(store.committedIndex(), replica.appliedAndSynced());
   }
 
-  private LogCut cut(Replica replica, boolean forLength) {
+  private CompactionDecision decide(Replica replica, boolean forLength) {
     long applied = applied(replica);
     long deleted = replica.compactedPosition().index();
-    return LogCut.of(
-        new LogCut.Facts(
+    return CompactionDecision.of(
+        new CompactionDecision.Inputs(
             forLength ? store.logBytes() : 0,
             keepBytes,
             deleted,
@@ -123,7 +123,7 @@ public final class LogCompaction {
             heldByVoters.getAsLong(),
             forLength ? 0 : lastOld(deleted + 1, applied),
             appliedByAll.getAsLong(),
-            timeToReturn.fetchable()));
+            gracePeriod.fetchable()));
   }
 
   /// Returns the index of the last old entry between `first` and `last`, or 0 if there is none. A

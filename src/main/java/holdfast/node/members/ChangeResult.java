@@ -6,8 +6,8 @@ public sealed interface ChangeResult {
   record Done() implements ChangeResult {}
 
   /// The change was rejected for the reason in `message`.
-  record Refused(String sentence) implements ChangeResult {}
+  record Rejected(String message) implements ChangeResult {}
 
   /// The change may or may not take effect. `message` says what it is waiting for.
-  record Unknown(String sentence) implements ChangeResult {}
+  record Unknown(String message) implements ChangeResult {}
 }

@@ -25,7 +25,7 @@ public final class ClusterClock {
   /// If the time is ahead of the median by more than this, it runs `SLOWDOWN_FACTOR` times slower.
   private static final long AHEAD_MAX_MS = 100;
 
-  private static final int SLOW_PACE = 10;
+  private static final int SLOWDOWN_FACTOR = 10;
 
   /// The time may jump forward by this much or more only while expiry of deduplication entries is
   /// frozen. The value is half of `ChatLimits.requestAgeMs`.
@@ -35,7 +35,7 @@ public final class ClusterClock {
   /// may have been switched off for days, but not for months.
   private static final long JUMP_ALONE_MAX_MS = Duration.ofDays(30).toMillis();
 
-  private static final long NANOS_A_MS = 1_000_000;
+  private static final long NANOS_PER_MS = 1_000_000;
 
   private final ServerId self;
   private final InstantSource wallClock;
@@ -46,7 +46,7 @@ public final class ClusterClock {
   private long timeMs;
 
   private long timeNanos;
-  private int pace = 1;
+  private int slowdown = 1;
 
   /// The time of the last entry that this server created or saw in its log.
   private long entryMs;
@@ -58,9 +58,9 @@ public final class ClusterClock {
   private boolean waitsToJump;
 
   /// A reading of another server's wall clock, with the local monotonic time of its arrival.
-  private record Reading(long wallMs, long heardNanos) {
+  private record Reading(long wallMs, long receivedNanos) {
     long at(long nowNanos) {
-      return wallMs + (nowNanos - heardNanos) / NANOS_A_MS;
+      return wallMs + (nowNanos - receivedNanos) / NANOS_PER_MS;
     }
   }
 
@@ -79,7 +79,7 @@ public final class ClusterClock {
   }
 
   /// Records another server's wall clock, received with a vote or a heartbeat ack.
-  public void onHeard(ServerId server, long wallMs) {
+  public void onPeerClock(ServerId server, long wallMs) {
     others.put(server, new Reading(wallMs, monotonicNanos.getAsLong()));
   }
 
@@ -89,7 +89,7 @@ public final class ClusterClock {
       entryMs = newestMs;
       timeMs = newestMs;
       timeNanos = monotonicNanos.getAsLong();
-      pace = 1;
+      slowdown = 1;
     }
   }
 
@@ -100,12 +100,12 @@ public final class ClusterClock {
   /// @param frozen whether expiry of deduplication entries is frozen (`DedupFreeze.outside`)
   public void follow(List<ServerId> voters, boolean alone, boolean frozen) {
     long now = monotonicNanos.getAsLong();
-    long ran = ranMs(now);
-    timeMs += ran;
-    timeNanos += ran * pace * NANOS_A_MS;
+    long elapsed = elapsedMs(now);
+    timeMs += elapsed;
+    timeNanos += elapsed * slowdown * NANOS_PER_MS;
     long median = median(voters, now);
     medianMs = alone && entryMs > 0 && median - timeMs > JUMP_ALONE_MAX_MS ? timeMs : median;
-    pace = timeMs - medianMs > AHEAD_MAX_MS ? SLOW_PACE : 1;
+    slowdown = timeMs - medianMs > AHEAD_MAX_MS ? SLOWDOWN_FACTOR : 1;
     waitsToJump = entryMs > 0 && medianMs - timeMs >= JUMP_MIN_MS && !frozen;
     if (medianMs > timeMs && !waitsToJump) {
       timeMs = medianMs;
@@ -121,7 +121,7 @@ public final class ClusterClock {
 
   /// Returns the timestamp that an entry would get now.
   public long now() {
-    return timeMs + ranMs(monotonicNanos.getAsLong());
+    return timeMs + elapsedMs(monotonicNanos.getAsLong());
   }
 
   /// Returns the time for the next entry.
@@ -130,8 +130,8 @@ public final class ClusterClock {
     return entryMs;
   }
 
-  private long ranMs(long now) {
-    return (now - timeNanos) / (pace * NANOS_A_MS);
+  private long elapsedMs(long now) {
+    return (now - timeNanos) / (slowdown * NANOS_PER_MS);
   }
 
   /// Returns the median of the voters' clocks. If some are unknown, returns the possible median
@@ -163,7 +163,7 @@ public final class ClusterClock {
     return voter.equals(self)
         ? Optional.of(wallMs())
         : Optional.ofNullable(others.get(voter))
-            .filter(reading -> now - reading.heardNanos() <= READING_NANOS_MAX)
+            .filter(reading -> now - reading.receivedNanos() <= READING_NANOS_MAX)
             .map(reading -> reading.at(now));
   }
 
@@ -174,15 +174,15 @@ public final class ClusterClock {
   }
 
   /// Returns warnings about clocks that are off by more than `skewMax`. Called on the primary.
-  public List<Condition> warnings(List<ServerId> voters, Duration offMax) {
+  public List<Condition> warnings(List<ServerId> voters, Duration skewMax) {
     List<Condition> warnings = new ArrayList<>();
     for (ServerId voter : voters) {
-      long off = offsetMs(voter).orElse(0L);
-      if (Math.abs(off) > offMax.toMillis()) {
-        warnings.add(new Condition.ClockOff(voter, off));
+      long offset = offsetMs(voter).orElse(0L);
+      if (Math.abs(offset) > skewMax.toMillis()) {
+        warnings.add(new Condition.ClockOff(voter, offset));
       }
     }
-    if (timeMs - medianMs > offMax.toMillis()) {
+    if (timeMs - medianMs > skewMax.toMillis()) {
       warnings.add(new Condition.TimeAhead(self, timeMs - medianMs));
     }
     return warnings;

@@ -25,7 +25,7 @@ public final class CommandVersions {
   private final Supplier<Membership> membership;
 
   /// The newest version that each server reported in its last handshake.
-  private final Map<ServerId, Integer> shown = new HashMap<>();
+  private final Map<ServerId, Integer> reported = new HashMap<>();
 
   /// @param ownVersion the newest version that this server can read
   /// @param inUse the newest version that may be logged, as of the applied log
@@ -38,8 +38,8 @@ public final class CommandVersions {
     this.membership = membership;
   }
 
-  void onShown(ServerId server, int version) {
-    shown.put(server, version);
+  void onHandshake(ServerId server, int version) {
+    reported.put(server, version);
   }
 
   int inUse() {
@@ -60,13 +60,13 @@ public final class CommandVersions {
   }
 
   private int versionOf(ServerId server) {
-    return server.equals(self) ? ownVersion : shown.getOrDefault(server, 1);
+    return server.equals(self) ? ownVersion : reported.getOrDefault(server, 1);
   }
 
   /// Returns why `command` may not be logged according to the locally applied log, or empty if it
   /// may. This server may lag behind the entry that allows the command, so a rejection is final
   /// only after a read index.
-  public Optional<RequestRejectedException> refusal(byte[] command) {
+  public Optional<RequestRejectedException> rejection(byte[] command) {
     int version = CommandCodec.versionOf(command);
     if (version <= inUse()) {
       return Optional.empty();
@@ -74,7 +74,7 @@ public final class CommandVersions {
     List<String> reasons = new ArrayList<>();
     for (Member member : membership.get().members()) {
       if (member.key().isPresent() && versionOf(member.id()) < version) {
-        boolean isKnown = shown.containsKey(member.id()) || member.id().equals(self);
+        boolean isKnown = reported.containsKey(member.id()) || member.id().equals(self);
         reasons.add(
             isKnown
                 ? "server %s runs an older version; upgrade it first".formatted(member.id())

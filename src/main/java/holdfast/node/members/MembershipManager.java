@@ -40,14 +40,14 @@ public final class MembershipManager {
   static final int PENDING_MAX = 64;
 
   /// How long a change may take before its outcome is reported as unknown.
-  static final long CHANGE_NANOS_MAX = 10_000_000_000L;
+  static final long CHANGE_TIMEOUT_NANOS = 10_000_000_000L;
 
   /// Interval between two requests to the primary.
-  static final long REPEAT_NANOS = 100_000_000L;
+  static final long RETRY_INTERVAL_NANOS = 100_000_000L;
 
   /// How long the warning about a server of another cluster lasts after that server's last
   /// connection.
-  static final long STRANGER_NANOS_MAX = 10_000_000_000L;
+  static final long FOREIGN_WARNING_NANOS = 10_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(MembershipManager.class);
 
@@ -55,11 +55,11 @@ public final class MembershipManager {
   private final Replica replica;
   private final Peers peers;
   private final ClusterClock clock;
-  private final RequestFreeze freeze;
+  private final DedupFreezePolicy freeze;
   private final LongSupplier nanoTime;
-  private final Consumer<Rejection> onRefused;
+  private final Consumer<Rejection> onRejected;
   private final Map<Long, PendingChange> pendingChanges = new LinkedHashMap<>();
-  private final Map<ServerId, String> keysShown = new TreeMap<>();
+  private final Map<ServerId, String> peerKeys = new TreeMap<>();
 
   /// The advertised addresses at which this server has successfully reached other servers.
   private final Map<ServerId, PeerIdentity.Address> reached = new TreeMap<>();
@@ -67,10 +67,10 @@ public final class MembershipManager {
   private final CommandVersions versions;
   private final Set<ServerId> dropped = new TreeSet<>();
 
-  private final Refusals refusals = new Refusals();
+  private final PeerRejections rejections = new PeerRejections();
 
   /// The servers that belong to other clusters.
-  private final Map<ServerId, Stranger> strangers = new TreeMap<>();
+  private final Map<ServerId, ForeignServer> foreignServers = new TreeMap<>();
 
   /// The committed membership when `logCommitted` last ran, or empty before its first run.
   private Optional<Membership> logged = Optional.empty();
@@ -79,20 +79,20 @@ public final class MembershipManager {
   private long lastChangeId;
 
   /// @param seenNanos the time of the last connection
-  private record Stranger(long seenNanos, Condition condition) {}
+  private record ForeignServer(long seenNanos, Condition condition) {}
 
   private static final class PendingChange {
     private final MemberChange change;
     private final CompletableFuture<ChangeResult> result;
     private final long deadlineNanos;
-    private long askNanos;
+    private long nextAttemptNanos;
     private String why = "there is no primary";
 
     PendingChange(MemberChange change, CompletableFuture<ChangeResult> result, long now) {
       this.change = change;
       this.result = result;
-      this.deadlineNanos = now + CHANGE_NANOS_MAX;
-      this.askNanos = now;
+      this.deadlineNanos = now + CHANGE_TIMEOUT_NANOS;
+      this.nextAttemptNanos = now;
     }
   }
 
@@ -103,10 +103,10 @@ public final class MembershipManager {
       Replica replica,
       Peers peers,
       ClusterClock clock,
-      RequestFreeze freeze,
+      DedupFreezePolicy freeze,
       CommandVersions versions,
       LongSupplier nanoTime,
-      Consumer<Rejection> onRefused) {
+      Consumer<Rejection> onRejected) {
     this.nanoTime = nanoTime;
     this.self = replica.self();
     this.replica = replica;
@@ -114,27 +114,27 @@ public final class MembershipManager {
     this.clock = clock;
     this.freeze = freeze;
     this.versions = versions;
-    this.onRefused = onRefused;
+    this.onRejected = onRejected;
   }
 
   /// Returns the member keys that other servers presented in their handshakes.
-  public Map<ServerId, String> keysShown() {
-    return keysShown;
+  public Map<ServerId, String> peerKeys() {
+    return peerKeys;
   }
 
   public CommandVersions versions() {
     return versions;
   }
 
-  public void onShown(ServerId peer, PeerIdentity identity) {
-    refusals.onLinkUp(peer);
-    keysShown.put(peer, identity.memberKey());
-    versions.onShown(peer, identity.commandVersions().max());
+  public void onHandshake(ServerId peer, PeerIdentity identity) {
+    rejections.onLinkUp(peer);
+    peerKeys.put(peer, identity.memberKey());
+    versions.onHandshake(peer, identity.commandVersions().max());
     identity.address().ifPresent(address -> reached.put(peer, address));
   }
 
   public void onLinkDown(ServerId peer) {
-    refusals.onLinkDown(peer);
+    rejections.onLinkDown(peer);
     reached.remove(peer);
   }
 
@@ -143,20 +143,21 @@ public final class MembershipManager {
   private void followAddresses() {
     for (Member member : replica.membership().members()) {
       ServerId id = member.id();
-      PeerIdentity.Address there = reached.get(id);
+      PeerIdentity.Address address = reached.get(id);
       boolean isOurs = replica.role() == Role.PRIMARY || replica.primary().equals(Optional.of(id));
-      if (there == null || !isOurs || !replica.membership().isBootstrapped()) {
+      if (address == null || !isOurs || !replica.membership().isBootstrapped()) {
         continue;
       }
       reached.remove(id);
       MemberChange.Move move =
-          new MemberChange.Move(id, there.host(), there.clientPort(), there.peerPort());
-      if (!member.sameAddress(member.movedTo(there.host(), there.clientPort(), there.peerPort()))) {
+          new MemberChange.Move(id, address.host(), address.clientPort(), address.peerPort());
+      if (!member.sameAddress(
+          member.movedTo(address.host(), address.clientPort(), address.peerPort()))) {
         CompletableFuture<ChangeResult> result = new CompletableFuture<>();
         var _ =
-            result.thenAccept(made -> {
-              if (made instanceof ChangeResult.Unknown) {
-                reached.putIfAbsent(id, there);
+            result.thenAccept(outcome -> {
+              if (outcome instanceof ChangeResult.Unknown) {
+                reached.putIfAbsent(id, address);
               }
             });
         request(move, result);
@@ -168,7 +169,7 @@ public final class MembershipManager {
   public void request(MemberChange change, CompletableFuture<ChangeResult> result) {
     if (pendingChanges.size() >= PENDING_MAX) {
       result.complete(
-          new ChangeResult.Refused("too many membership changes are pending at server " + self));
+          new ChangeResult.Rejected("too many membership changes are pending at server " + self));
       return;
     }
     pendingChanges.put(++lastChangeId, new PendingChange(change, result, nanoTime.getAsLong()));
@@ -195,9 +196,9 @@ public final class MembershipManager {
                 "timed out; the change may still take effect: check `status` before retrying ("
                     + one.why
                     + ")"));
-      } else if (now - one.askNanos >= 0) {
-        one.askNanos = now + REPEAT_NANOS;
-        ask(entry.getKey(), one, events);
+      } else if (now - one.nextAttemptNanos >= 0) {
+        one.nextAttemptNanos = now + RETRY_INTERVAL_NANOS;
+        submit(entry.getKey(), one, events);
       }
       if (one.result.isDone()) {
         each.remove();
@@ -206,11 +207,11 @@ public final class MembershipManager {
     if (events.isEmpty()) {
       ownChange().ifPresent(events::add);
     }
-    leaveIfRefused(now, joining);
+    stopIfRejected(now, joining);
     return events;
   }
 
-  private void ask(long changeId, PendingChange one, List<Event> events) {
+  private void submit(long changeId, PendingChange one, List<Event> events) {
     Optional<ChangeStep> step = replica.nextStep(one.change);
     if (step.isPresent()) {
       eventOf(step.get()).ifPresent(events::add);
@@ -225,20 +226,20 @@ public final class MembershipManager {
   }
 
   private static void applyReply(
-      PendingChange one, PeerFrame.ChangeReply.Progress progress, String sentence) {
+      PendingChange one, PeerFrame.ChangeReply.Progress progress, String message) {
     switch (progress) {
       case DONE -> one.result.complete(new ChangeResult.Done());
-      case REFUSED -> one.result.complete(new ChangeResult.Refused(sentence));
-      case LATER -> one.why = sentence;
+      case REFUSED -> one.result.complete(new ChangeResult.Rejected(message));
+      case LATER -> one.why = message;
     }
   }
 
   // ---- on the primary
 
   /// Handles a change requested by another server. Only the primary responds.
-  public Optional<Event> onChange(ServerId from, PeerFrame.Change asked) {
-    Optional<ChangeStep> step = replica.nextStep(asked.change());
-    step.ifPresent(next -> peers.send(from, reply(asked.changeId(), next)));
+  public Optional<Event> onChange(ServerId from, PeerFrame.Change request) {
+    Optional<ChangeStep> step = replica.nextStep(request.change());
+    step.ifPresent(next -> peers.send(from, reply(request.changeId(), next)));
     return step.flatMap(this::eventOf);
   }
 
@@ -257,7 +258,7 @@ public final class MembershipManager {
           case ChangeStep.Later _, ChangeStep.Propose _, ChangeStep.HandOver _ ->
               PeerFrame.ChangeReply.Progress.LATER;
         };
-    String sentence =
+    String message =
         switch (step) {
           case ChangeStep.Done _ -> "";
           case ChangeStep.Rejected(String why) -> why;
@@ -265,7 +266,7 @@ public final class MembershipManager {
           case ChangeStep.Propose _ -> "the change is not committed yet";
           case ChangeStep.HandOver _ -> "the primary role is being transferred first";
         };
-    return new PeerFrame.ChangeReply(replica.term(), changeId, progress, sentence);
+    return new PeerFrame.ChangeReply(replica.term(), changeId, progress, message);
   }
 
   private Optional<Event> eventOf(ChangeStep step) {
@@ -347,9 +348,9 @@ public final class MembershipManager {
   private Optional<Membership> withMissingKeys(Membership membership) {
     Membership added = membership;
     for (Member member : membership.members()) {
-      String shown = keysShown.get(member.id());
-      if (member.key().isEmpty() && shown != null) {
-        added = added.with(member.withKey(shown));
+      String key = peerKeys.get(member.id());
+      if (member.key().isEmpty() && key != null) {
+        added = added.with(member.withKey(key));
       }
     }
     return added.equals(membership) ? Optional.empty() : Optional.of(added);
@@ -384,10 +385,10 @@ public final class MembershipManager {
   /// Closes the links of removed members, so that they reconnect and learn of their removal. Must
   /// be called after the removal is published.
   public void dropRemovedMembers() {
-    for (ServerId gone : replica.appliedMembership().retired()) {
-      if (dropped.add(gone)) {
-        keysShown.remove(gone);
-        peers.drop(gone);
+    for (ServerId removed : replica.appliedMembership().retired()) {
+      if (dropped.add(removed)) {
+        peerKeys.remove(removed);
+        peers.drop(removed);
       }
     }
   }
@@ -395,45 +396,48 @@ public final class MembershipManager {
   // ---- rejections
 
   /// Records a warning about a server that belongs to another cluster.
-  public void onStranger(Condition condition) {
-    strangers.put(condition.server(), new Stranger(nanoTime.getAsLong(), condition));
+  public void onForeignServer(Condition condition) {
+    foreignServers.put(condition.server(), new ForeignServer(nanoTime.getAsLong(), condition));
   }
 
   /// Returns the warnings about servers of other clusters.
   public List<Condition> warnings(long now) {
-    strangers.values().removeIf(one -> now - one.seenNanos() >= STRANGER_NANOS_MAX);
-    return strangers.values().stream().map(Stranger::condition).toList();
+    foreignServers.values().removeIf(one -> now - one.seenNanos() >= FOREIGN_WARNING_NANOS);
+    return foreignServers.values().stream().map(ForeignServer::condition).toList();
   }
 
   /// Records that `peer` rejects this server permanently, because this server was removed or its
   /// data directory is not the one it joined with.
-  public void onRefusedBy(ServerId peer, Rejection refusal) {
-    refusals.add(peer, refusal, nanoTime.getAsLong());
+  public void onRejectedBy(ServerId peer, Rejection rejection) {
+    rejections.add(peer, rejection, nanoTime.getAsLong());
   }
 
   /// Returns true if another server rejects this one permanently.
-  public boolean isRefused() {
-    return !refusals.isEmpty();
+  public boolean isRejected() {
+    return !rejections.isEmpty();
   }
 
   /// Stops this server if the cluster rejects it. Rejections never expire on a server without a
   /// cluster, because it may have lost its disk and must not bootstrap a second cluster.
-  private void leaveIfRefused(long now, boolean joining) {
+  private void stopIfRejected(long now, boolean joining) {
     if (replica.membership().isBootstrapped()) {
-      refusals.removeLapsed(now);
+      rejections.removeExpired(now);
     }
-    if (refusals.isEmpty()) {
+    if (rejections.isEmpty()) {
       return;
     }
     if (joining) {
-      refusals.clear().forEach((peer, refusal) -> onStranger(new Condition.Refuses(peer, refusal)));
+      rejections
+          .drain()
+          .forEach(
+              (peer, rejection) -> onForeignServer(new Condition.RejectedByPeer(peer, rejection)));
       return;
     }
-    refusals
+    rejections
         .reasonToStop(
             othersOf(replica.membership()), replica.primary().isPresent(), replica.isSolo(), now)
         .ifPresent(why ->
-            onRefused.accept(
+            onRejected.accept(
                 new Rejection(
                     why.code(),
                     why.sentence()

@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
 /// server has been in sync for a while. Owned by the replica thread.
 final class PreferredPrimary {
   /// How long a server must have been in sync.
-  static final long KEPT_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
+  static final long IN_SYNC_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
   /// Minimum interval between attempts, because each attempt briefly stops writes.
-  static final long ATTEMPT_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  static final long ATTEMPT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final Logger log = LoggerFactory.getLogger(PreferredPrimary.class);
 
@@ -30,7 +30,7 @@ final class PreferredPrimary {
   private final PrimaryPreference preference;
 
   /// The time since which each preferred server has been in sync.
-  private final Map<ServerId, Long> keepingUpSince = new HashMap<>();
+  private final Map<ServerId, Long> inSyncSince = new HashMap<>();
 
   private Optional<Long> attemptNanos = Optional.empty();
 
@@ -42,23 +42,23 @@ final class PreferredPrimary {
   /// Returns a request to transfer the role if a preferred server has been in sync for long enough.
   ///
   /// @param isEligible whether a server's disk and database are good enough for a primary
-  Optional<Event> check(Replica replica, Predicate<ServerId> isFit, long nowNanos) {
+  Optional<Event> check(Replica replica, Predicate<ServerId> isEligible, long nowNanos) {
     if (preference.equals(PrimaryPreference.NONE)) {
       return Optional.empty();
     }
     if (replica.role() != Role.PRIMARY || !replica.committedInOwnTerm()) {
-      keepingUpSince.clear();
+      inSyncSince.clear();
       return Optional.empty();
     }
-    updateKeepingUp(replica, isFit, nowNanos);
+    updateInSync(replica, isEligible, nowNanos);
     boolean recently =
-        attemptNanos.isPresent() && nowNanos - attemptNanos.get() < ATTEMPT_EVERY_NANOS;
+        attemptNanos.isPresent() && nowNanos - attemptNanos.get() < ATTEMPT_INTERVAL_NANOS;
     if (recently || replica.handingOver()) {
       return Optional.empty();
     }
     Optional<ServerId> best =
-        keepingUpSince.entrySet().stream()
-            .filter(entry -> nowNanos - entry.getValue() >= KEPT_UP_NANOS)
+        inSyncSince.entrySet().stream()
+            .filter(entry -> nowNanos - entry.getValue() >= IN_SYNC_NANOS_MIN)
             .map(Map.Entry::getKey)
             .reduce((one, other) -> preference.prefers(one, other) ? one : other);
     if (best.isPresent()) {
@@ -70,16 +70,16 @@ final class PreferredPrimary {
     return best.map(target -> new Event.TakeOverRequested(Optional.of(target)));
   }
 
-  private void updateKeepingUp(Replica replica, Predicate<ServerId> isFit, long nowNanos) {
-    Set<ServerId> keepingUp = new HashSet<>();
+  private void updateInSync(Replica replica, Predicate<ServerId> isEligible, long nowNanos) {
+    Set<ServerId> inSync = new HashSet<>();
     for (ServerId voter : replica.membership().voters()) {
-      boolean keepsUp =
-          preference.prefers(voter, self) && replica.isInSync(voter) && isFit.test(voter);
-      if (keepsUp) {
-        keepingUp.add(voter);
-        keepingUpSince.putIfAbsent(voter, nowNanos);
+      boolean qualifies =
+          preference.prefers(voter, self) && replica.isInSync(voter) && isEligible.test(voter);
+      if (qualifies) {
+        inSync.add(voter);
+        inSyncSince.putIfAbsent(voter, nowNanos);
       }
     }
-    keepingUpSince.keySet().retainAll(keepingUp);
+    inSyncSince.keySet().retainAll(inSync);
   }
 }

@@ -46,7 +46,7 @@ public final class PrimaryTransfers {
       toAnySuccessor().ifPresent(requests::add);
     }
     slowDisk.check(replica, syncMs, nowNanos).ifPresent(requests::add);
-    preferred.check(replica, this::isFit, nowNanos).ifPresent(requests::add);
+    preferred.check(replica, this::isEligible, nowNanos).ifPresent(requests::add);
     return requests;
   }
 
@@ -57,7 +57,7 @@ public final class PrimaryTransfers {
         : Optional.empty();
   }
 
-  private boolean isFit(ServerId voter) {
+  private boolean isEligible(ServerId voter) {
     return !SlowDiskMonitor.isSlow(syncMs.applyAsLong(voter), syncMs.applyAsLong(replica.self()))
         && !suspects.get().contains(voter);
   }

@@ -19,7 +19,7 @@ final class SlowDiskMonitor {
   static final long FASTER_FACTOR_MIN = 4;
 
   /// Minimum interval between attempts.
-  static final long ATTEMPT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+  static final long ATTEMPT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final Logger log = LoggerFactory.getLogger(SlowDiskMonitor.class);
 
@@ -41,7 +41,7 @@ final class SlowDiskMonitor {
   /// @param syncMs returns a server's fsync latency
   Optional<Event> check(Replica replica, ToLongFunction<ServerId> syncMs, long nowNanos) {
     boolean recently =
-        attemptNanos.isPresent() && nowNanos - attemptNanos.get() < ATTEMPT_EVERY_NANOS;
+        attemptNanos.isPresent() && nowNanos - attemptNanos.get() < ATTEMPT_INTERVAL_NANOS;
     long own = syncMs.applyAsLong(self);
     if (replica.role() != Role.PRIMARY
         || own < HealthMonitor.SLOW_SYNC_MS

@@ -45,9 +45,9 @@ public final class PendingWrites {
   private static final long PENDING_BYTES_MAX = 24L << 20;
 
   private final Supplier<ChatMachine> machine;
-  private final RepeatedRequests repeats;
+  private final DuplicateRequests duplicates;
   private final Channel channel;
-  private final Function<byte[], Optional<RequestRejectedException>> versionRefusal;
+  private final Function<byte[], Optional<RequestRejectedException>> versionRejection;
   private final long timeoutNanos;
   private final LongSupplier nanoTime;
 
@@ -56,7 +56,7 @@ public final class PendingWrites {
 
   private final Map<RequestName, List<Waiting>> waiting = new HashMap<>();
   private final Map<Long, WriteSession> sessionsById = new HashMap<>();
-  private final ForwardFlow forwards = new ForwardFlow();
+  private final ForwardFlowControl forwards = new ForwardFlowControl();
 
   /// Sessions with writes that wait for space in the send window to the primary.
   private final Set<WriteSession> held = new LinkedHashSet<>();
@@ -92,14 +92,14 @@ public final class PendingWrites {
   /// Sends writes to the primary.
   public interface Channel {
     /// Returns why this server currently rejects all writes, or empty if it accepts them.
-    Optional<RequestRejectedException> refusal();
+    Optional<RequestRejectedException> rejection();
 
     /// Returns true if writes can be sent now, because this server is primary or has a link to the
     /// primary.
-    boolean open();
+    boolean isOpen();
 
     /// Returns true if this server is primary.
-    boolean local();
+    boolean isLocal();
 
     /// Proposes the write here, or forwards it to the primary. Returns false if neither is possible
     /// now.
@@ -114,34 +114,34 @@ public final class PendingWrites {
   ///   server. Otherwise a primary that is still running would mistake new writes for duplicates.
   public PendingWrites(
       Supplier<ChatMachine> machine,
-      Function<byte[], Optional<RequestRejectedException>> versionRefusal,
+      Function<byte[], Optional<RequestRejectedException>> versionRejection,
       Channel channel,
       long timeoutNanos,
       LongSupplier nanoTime,
       long firstSessionId) {
     this.nextSessionId = firstSessionId;
     this.machine = machine;
-    this.repeats = new RepeatedRequests(machine);
+    this.duplicates = new DuplicateRequests(machine);
     this.channel = channel;
-    this.versionRefusal = versionRefusal;
+    this.versionRejection = versionRejection;
     this.timeoutNanos = timeoutNanos;
     this.nanoTime = nanoTime;
   }
 
   /// Accepts a write, after all earlier ones of its session.
   public void submit(WriteSession session, PendingWrite write) {
-    if (session.closed || blocked(session, write)) {
+    if (session.closed || rejectIfBlocked(session, write)) {
       return;
     }
     // A retry with ack=all goes through the log again, because only a new entry can show when every
     // voter has it.
-    boolean knownToLog = write.ack == AckLevel.ALL && repeats.remembered(write.key).isPresent();
-    if (!knownToLog && repeats.answerRemembered(write.key, write.reply)) {
+    boolean knownToLog = write.ack == AckLevel.ALL && duplicates.findEarlier(write.key).isPresent();
+    if (!knownToLog && duplicates.respondIfDuplicate(write.key, write.reply)) {
       return;
     }
-    Optional<RequestRejectedException> refusal = refusal(session, write);
-    if (refusal.isPresent()) {
-      failEarly(session, write.retryableId(), write.reply, refusal.get());
+    Optional<RequestRejectedException> rejection = rejection(session, write);
+    if (rejection.isPresent()) {
+      failEarly(session, write.retryableId(), write.reply, rejection.get());
       return;
     }
     // Send it only if all earlier writes of the session were sent: writes are held in order.
@@ -154,9 +154,9 @@ public final class PendingWrites {
     waiting
         .computeIfAbsent(RequestName.of(write.key), name -> new ArrayList<>(1))
         .add(new Waiting(session, write));
-    if (versionRefusal.apply(write.body).isPresent()) {
+    if (versionRejection.apply(write.body).isPresent()) {
       beginVersionCheck(session, write);
-    } else if (next && channel.open()) {
+    } else if (next && channel.isOpen()) {
       send(session, write);
     }
   }
@@ -178,12 +178,12 @@ public final class PendingWrites {
       WriteSession session = check.session();
       PendingWrite write = check.write();
       write.awaitsVersion = false;
-      Optional<RequestRejectedException> refusal = versionRefusal.apply(write.body);
-      if (refusal.isPresent() && session.pending.contains(write)) {
+      Optional<RequestRejectedException> rejection = versionRejection.apply(write.body);
+      if (rejection.isPresent() && session.pending.contains(write)) {
         fail(
             session,
             write,
-            check.readIndex().isCompletedExceptionally() ? versionUnconfirmed() : refusal.get());
+            check.readIndex().isCompletedExceptionally() ? versionUnconfirmed() : rejection.get());
       }
       if (!session.pending.isEmpty()) {
         held.add(session);
@@ -203,21 +203,21 @@ public final class PendingWrites {
       WriteSession session,
       Optional<String> requestId,
       WriteReply reply,
-      RequestRejectedException refusal) {
+      RequestRejectedException rejection) {
     if (session.blockedBy.isEmpty() || session.blockedBy.equals(requestId)) {
-      session.blockedBy = refusal.code().retry() ? requestId : Optional.empty();
+      session.blockedBy = rejection.code().retry() ? requestId : Optional.empty();
     }
-    reply.failed(refusal);
+    reply.failed(rejection);
   }
 
-  public RepeatedRequests repeats() {
-    return repeats;
+  public DuplicateRequests duplicates() {
+    return duplicates;
   }
 
-  private Optional<RequestRejectedException> refusal(WriteSession session, PendingWrite write) {
-    Optional<RequestRejectedException> refusal = channel.refusal();
-    if (refusal.isPresent()) {
-      return refusal;
+  private Optional<RequestRejectedException> rejection(WriteSession session, PendingWrite write) {
+    Optional<RequestRejectedException> rejection = channel.rejection();
+    if (rejection.isPresent()) {
+      return rejection;
     }
     if (session.pendingBytes + write.body.length > PENDING_BYTES_MAX - pendingBytes) {
       return Optional.of(
@@ -228,7 +228,7 @@ public final class PendingWrites {
     return Optional.empty();
   }
 
-  private boolean blocked(WriteSession session, PendingWrite write) {
+  private boolean rejectIfBlocked(WriteSession session, PendingWrite write) {
     if (!write.retryable || session.blockedBy.isEmpty()) {
       return false;
     }
@@ -255,8 +255,8 @@ public final class PendingWrites {
     if (write.number == 0) {
       write.number = session.nextNumber++;
     }
-    boolean isForward = !channel.local();
-    if (isForward && !forwards.hasRoom()) {
+    boolean isForward = !channel.isLocal();
+    if (isForward && !forwards.hasCapacity()) {
       held.add(session);
       return false;
     }
@@ -293,7 +293,7 @@ public final class PendingWrites {
   /// so that a session with many writes cannot starve the others. Called at the end of each pass.
   public void sendHeld() {
     endVersionChecks();
-    while (!held.isEmpty() && forwards.hasRoom()) {
+    while (!held.isEmpty() && forwards.hasCapacity()) {
       WriteSession session = held.iterator().next();
       held.remove(session);
       if (sendNextUnsent(session)) {
@@ -306,7 +306,7 @@ public final class PendingWrites {
   private boolean sendNextUnsent(WriteSession session) {
     for (PendingWrite write : session.pending) {
       if (!write.inFlight && write.applied.isEmpty()) {
-        return channel.open() && send(session, write);
+        return channel.isOpen() && send(session, write);
       }
     }
     return false;
@@ -316,12 +316,12 @@ public final class PendingWrites {
   /// their numbers. If this server is primary, writes that are in its log must not be proposed
   /// twice.
   private void resend(WriteSession session) {
-    if (!channel.open()) {
+    if (!channel.isOpen()) {
       return;
     }
     for (PendingWrite write : List.copyOf(session.pending)) {
       boolean wanted = write.applied.isEmpty() || write.acked == 0;
-      if (wanted && !(write.inFlight && channel.local()) && !send(session, write)) {
+      if (wanted && !(write.inFlight && channel.isLocal()) && !send(session, write)) {
         return;
       }
     }
@@ -339,7 +339,7 @@ public final class PendingWrites {
     for (PendingWrite write : session.pending) {
       known |= write.number == expected;
       if (write.number == number) {
-        onAnswered(write);
+        onResponse(write);
         write.onRejected();
       }
     }
@@ -358,15 +358,15 @@ public final class PendingWrites {
   }
 
   /// Handles a rejection by a remote primary.
-  void onRefused(long sessionId, long number, ErrorCode code) {
-    find(sessionId, number).ifPresent(w -> onRefused(w.session(), w.write(), code));
+  void onRejected(long sessionId, long number, ErrorCode code) {
+    find(sessionId, number).ifPresent(w -> onRejected(w.session(), w.write(), code));
   }
 
   /// Handles a write that the primary rejected without logging it. After NO_PRIMARY the write is
   /// resent later. Otherwise the client gets the error, unless an earlier attempt may still be
   /// committed.
-  void onRefused(WriteSession session, PendingWrite write, ErrorCode code) {
-    onAnswered(write);
+  void onRejected(WriteSession session, PendingWrite write, ErrorCode code) {
+    onResponse(write);
     write.onRejected();
     if (code != ErrorCode.NO_PRIMARY && !write.mayBeLogged() && session.pending.contains(write)) {
       fail(
@@ -393,7 +393,7 @@ public final class PendingWrites {
   }
 
   void acked(WriteSession session, PendingWrite write, int acked) {
-    onAnswered(write);
+    onResponse(write);
     if (write.ack == AckLevel.PRIMARY) {
       accepted(session, write);
       return;
@@ -407,9 +407,9 @@ public final class PendingWrites {
   }
 
   /// Records that the primary has handled the latest send of the write.
-  private void onAnswered(PendingWrite write) {
+  private void onResponse(PendingWrite write) {
     if (write.forwardId > 0) {
-      forwards.onAnswered(write.forwardId, nanoTime.getAsLong());
+      forwards.onResponse(write.forwardId, nanoTime.getAsLong());
       write.forwardId = 0;
     }
   }
@@ -427,7 +427,7 @@ public final class PendingWrites {
   }
 
   /// Responds to the writes that wait for the applied command.
-  public void onApplied(RequestKey key, Outcome outcome, boolean repeat) {
+  public void onApplied(RequestKey key, Outcome outcome, boolean duplicate) {
     List<Waiting> waiters = waiting.get(RequestName.of(key));
     if (waiters == null) {
       return;
@@ -437,27 +437,27 @@ public final class PendingWrites {
       if (write.forwardId > 0 && !write.wasResent()) {
         forwards.onRoundTrip(nanoTime.getAsLong() - write.sentNanos);
       }
-      onAnswered(write);
+      onResponse(write);
       if (write.applied.isEmpty()) {
         boolean sameContent = write.key.payload().equals(key.payload());
-        write.applied = Optional.of(new PendingWrite.Applied(outcome, repeat));
+        write.applied = Optional.of(new PendingWrite.Applied(outcome, duplicate));
         if (!sameContent) {
           // A different request with the same id was executed first, so report the conflict.
           finish(waiter.session(), write);
-          repeats.answerRemembered(write.key, write.reply);
+          duplicates.respondIfDuplicate(write.key, write.reply);
           continue;
         }
       }
-      onApplied(waiter, outcome, repeat);
+      onApplied(waiter, outcome, duplicate);
     }
   }
 
-  private void onApplied(Waiting waiter, Outcome outcome, boolean repeat) {
+  private void onApplied(Waiting waiter, Outcome outcome, boolean duplicate) {
     PendingWrite write = waiter.write();
     switch (write.ack) {
       case MAJORITY -> {
         finish(waiter.session(), write);
-        write.reply.applied(outcome, repeat, OptionalInt.empty());
+        write.reply.applied(outcome, duplicate, OptionalInt.empty());
       }
       case ALL -> {
         if (write.acked > 0) {
@@ -470,7 +470,7 @@ public final class PendingWrites {
         // The write was applied before the primary's acknowledgement arrived, so respond now.
         finish(waiter.session(), write);
         if (outcome instanceof Outcome.Rejected) {
-          write.reply.applied(outcome, repeat, OptionalInt.empty());
+          write.reply.applied(outcome, duplicate, OptionalInt.empty());
         } else {
           write.reply.accepted();
         }
@@ -503,14 +503,14 @@ public final class PendingWrites {
 
   /// Fails a write. A pending write is older than any write that has already failed, so it becomes
   /// the one that the client must retry first.
-  private void fail(WriteSession session, PendingWrite write, RequestRejectedException refusal) {
+  private void fail(WriteSession session, PendingWrite write, RequestRejectedException rejection) {
     List<PendingWrite> pending = List.copyOf(session.pending);
     finish(session, write);
-    if (refusal.code().retry() && write.retryable) {
+    if (rejection.code().retry() && write.retryable) {
       session.blockedBy = Optional.of(write.key.requestId());
       failLaterWrites(session, pending.subList(pending.indexOf(write) + 1, pending.size()));
     }
-    write.reply.failed(refusal);
+    write.reply.failed(rejection);
   }
 
   /// Fails the writes that follow a failed write, because none may take effect before it. This
@@ -525,17 +525,17 @@ public final class PendingWrites {
       if (later.mayBeLogged()) {
         later.reply.failed(unknownOutcome());
       } else {
-        blocked(session, later);
+        rejectIfBlocked(session, later);
       }
     }
   }
 
   /// Fails all pending writes: with TIMEOUT if they may be in a log, otherwise with `rejection`.
-  void failAll(RequestRejectedException refusal) {
+  void failAll(RequestRejectedException rejection) {
     for (WriteSession session : List.copyOf(active)) {
       while (!session.pending.isEmpty()) {
         PendingWrite oldest = session.pending.peekFirst();
-        fail(session, oldest, oldest.mayBeLogged() ? unknownOutcome() : refusal);
+        fail(session, oldest, oldest.mayBeLogged() ? unknownOutcome() : rejection);
       }
     }
   }
@@ -547,7 +547,7 @@ public final class PendingWrites {
     for (WriteSession session : List.copyOf(active)) {
       failOverdue(session, nowNanos);
       PendingWrite oldest = session.pending.peekFirst();
-      if (oldest != null && channel.open()) {
+      if (oldest != null && channel.isOpen()) {
         boolean isLost = oldest.inFlight && nowNanos - oldest.sentNanos >= forwards.resendNanos();
         if (isLost || (!oldest.inFlight && !held.contains(session))) {
           session.resentFrom = 0;
@@ -556,7 +556,7 @@ public final class PendingWrites {
         isLate |= isLost;
       }
     }
-    if (isLate && !channel.local()) {
+    if (isLate && !channel.isLocal()) {
       forwards.onResent();
     }
   }
@@ -568,7 +568,7 @@ public final class PendingWrites {
       if (waited >= timeoutNanos && oldest.mayBeLogged()) {
         fail(session, oldest, unknownOutcome());
       } else if (waited >= timeoutNanos && held.contains(session)) {
-        fail(session, oldest, lineFull());
+        fail(session, oldest, linkSaturated());
       } else if (waited >= Math.min(HOLD_NANOS, timeoutNanos)
           && !oldest.mayBeLogged()
           && !held.contains(session)) {
@@ -579,7 +579,7 @@ public final class PendingWrites {
     }
   }
 
-  private static RequestRejectedException lineFull() {
+  private static RequestRejectedException linkSaturated() {
     return new RequestRejectedException(
         ErrorCode.BUSY,
         "write rejected: the link between this server and the primary is saturated; retry soon");

@@ -88,19 +88,19 @@ public final class PrimaryRoute {
   }
 
   /// Returns a rejection if some member cannot read the command.
-  Optional<RequestRejectedException> refusalOf(byte[] body) {
-    return versions.refusal(body);
+  Optional<RequestRejectedException> versionRejection(byte[] body) {
+    return versions.rejection(body);
   }
 
   /// Returns why all writes are currently rejected, or empty if they are accepted.
-  Optional<RequestRejectedException> refusal() {
-    if (statusTable.lacksRoom(replica)) {
+  Optional<RequestRejectedException> rejection() {
+    if (statusTable.lacksDiskSpace(replica)) {
       return Optional.of(
           new RequestRejectedException(
               ErrorCode.DISK_FULL,
               "write rejected: too few servers have free disk space for a majority; retry later"));
     }
-    return isDiskFull() ? Optional.of(diskFullRefusal()) : Optional.empty();
+    return isDiskFull() ? Optional.of(diskFullRejection()) : Optional.empty();
   }
 
   /// Returns true if this server cannot apply an entry that another server has applied.
@@ -112,7 +112,7 @@ public final class PrimaryRoute {
   /// Returns a rejection for local clients' writes if applying has stopped, because this server
   /// would never learn their outcome. As primary it still accepts forwarded writes, which the
   /// forwarding servers may be able to apply.
-  Optional<RequestRejectedException> applyRefusal() {
+  Optional<RequestRejectedException> applyRejection() {
     return applier
         .stopped()
         .map(entry ->
@@ -124,7 +124,7 @@ public final class PrimaryRoute {
 
   /// Returns the rejection for a full disk. A backup sends the client elsewhere, because it could
   /// forward the write but never apply it. If there is no primary, another server would not help.
-  RequestRejectedException diskFullRefusal() {
+  RequestRejectedException diskFullRejection() {
     return isLocal() || primary.isEmpty()
         ? new RequestRejectedException(
             ErrorCode.DISK_FULL, "write rejected: the disk of this server is full; retry later")

@@ -108,12 +108,12 @@ final class Proposals {
   /// It is ignored, because its sender must not receive a rejection for it.
   void onForward(ServerId from, PeerFrame.Forward forward) {
     long expected = forwards.expected(from, forward.session());
-    Optional<String> refusal = refusal(forward, expected);
-    if (refusal.isPresent()) {
+    Optional<String> rejection = rejection(forward, expected);
+    if (rejection.isPresent()) {
       send(
           from,
           new PeerFrame.ForwardRejected(
-              forward.term(), forward.session(), forward.number(), refusal.get(), expected));
+              forward.term(), forward.session(), forward.number(), rejection.get(), expected));
     } else if (forward.number() == expected) {
       forwards.accepted(from, forward.session(), forward.number());
       propose(
@@ -122,7 +122,7 @@ final class Proposals {
     }
   }
 
-  private Optional<String> refusal(PeerFrame.Forward forward, long expected) {
+  private Optional<String> rejection(PeerFrame.Forward forward, long expected) {
     if (replica.role() != Role.PRIMARY || forward.term() != term) {
       return Optional.of(ErrorCode.NO_PRIMARY.name());
     }
@@ -163,8 +163,8 @@ final class Proposals {
 
   // ---- responses from the core
 
-  void onAnswer(ReplicaResponse answer) {
-    switch (answer) {
+  void onResponse(ReplicaResponse response) {
+    switch (response) {
       case ReplicaResponse.Appended(long proposalId, LogPosition position) -> {
         ProposalOrigin origin = origins.remove(proposalId);
         if (readOnlyProposals.remove(proposalId)) {
@@ -182,10 +182,10 @@ final class Proposals {
       }
       case ReplicaResponse.Rejected(long proposalId, ReplicaResponse.Reason reason) -> {
         readOnlyProposals.remove(proposalId);
-        onRefused(origins.remove(proposalId), reason);
+        onRejected(origins.remove(proposalId), reason);
       }
-      case ReplicaResponse.ReadReady(long readId, long index) -> onReadAnswer(readId, index);
-      case ReplicaResponse.ReadRejected(long readId) -> onReadAnswer(readId, -1);
+      case ReplicaResponse.ReadReady(long readId, long index) -> onReadResponse(readId, index);
+      case ReplicaResponse.ReadRejected(long readId) -> onReadResponse(readId, -1);
     }
   }
 
@@ -197,7 +197,7 @@ final class Proposals {
     return !diskFull.getAsBoolean() && isWritableAfter.test(readOnlyIndex);
   }
 
-  private void onRefused(ProposalOrigin origin, ReplicaResponse.Reason reason) {
+  private void onRejected(ProposalOrigin origin, ReplicaResponse.Reason reason) {
     ErrorCode code =
         switch (reason) {
           case NOT_PRIMARY, HANDING_OVER -> ErrorCode.NO_PRIMARY;
@@ -205,9 +205,9 @@ final class Proposals {
         };
     switch (origin) {
       case ProposalOrigin.Local(WriteSession session, PendingWrite write) ->
-          pendingWrites.onRefused(session, write, code);
+          pendingWrites.onRejected(session, write, code);
       case ProposalOrigin.Remote remote -> {
-        forwards.refused(remote.from(), remote.session(), remote.number());
+        forwards.rejected(remote.from(), remote.session(), remote.number());
         send(
             remote.from(),
             new PeerFrame.ForwardRejected(term, remote.session(), remote.number(), code.name(), 0));
@@ -216,7 +216,7 @@ final class Proposals {
     }
   }
 
-  private void onReadAnswer(long readId, long index) {
+  private void onReadResponse(long readId, long index) {
     RemoteRead read = remoteReads.remove(readId);
     if (read == null) {
       return;
@@ -226,7 +226,7 @@ final class Proposals {
     } else if (index >= 0) {
       readIndexes.onConfirmed(read.readId(), index);
     } else {
-      readIndexes.onRefused(read.readId());
+      readIndexes.onRejected(read.readId());
     }
   }
 
@@ -259,7 +259,7 @@ final class Proposals {
 
   /// Parses a rejection code. An unknown code from a newer version is treated as NO_PRIMARY, so
   /// that the write is resent.
-  static ErrorCode refusalCode(String name) {
+  static ErrorCode rejectionCode(String name) {
     return switch (name) {
       case "BUSY" -> ErrorCode.BUSY;
       case "DISK_FULL" -> ErrorCode.DISK_FULL;
@@ -323,7 +323,7 @@ final class Proposals {
 
     /// Records that the core rejected the write, which must be resent before any later one is
     /// accepted.
-    void refused(ServerId from, long session, long number) {
+    void rejected(ServerId from, long session, long number) {
       expected.merge(new SessionKey(from, session), number, Math::min);
     }
 

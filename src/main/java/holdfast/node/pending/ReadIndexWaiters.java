@@ -19,9 +19,9 @@ import java.util.function.LongSupplier;
 public final class ReadIndexWaiters {
   /// Initial delay before a confirmation request is retried, because its frame may have been lost
   /// with a link. The delay doubles each time, because the primary may just be far away.
-  static final long REPEAT_NANOS = 200_000_000L;
+  static final long RETRY_NANOS_MIN = 200_000_000L;
 
-  private static final long REPEAT_NANOS_MAX = 1_000_000_000L;
+  private static final long RETRY_NANOS_MAX = 1_000_000_000L;
 
   private final Channel channel;
   private final LongSupplier nanoTime;
@@ -31,7 +31,7 @@ public final class ReadIndexWaiters {
       new PriorityQueue<>(Comparator.comparingLong(AwaitingApply::index));
   private long lastReadId;
   private long requestedNanos;
-  private long repeatNanos = REPEAT_NANOS;
+  private long retryNanos = RETRY_NANOS_MIN;
   private long appliedIndex;
 
   private record Waiting(CompletableFuture<Void> done, long deadlineNanos) {}
@@ -42,7 +42,7 @@ public final class ReadIndexWaiters {
   interface Channel {
     /// Requests a confirmation of `readId` from the primary, which may be this server. Returns
     /// false if no primary is reachable.
-    boolean ask(long readId);
+    boolean request(long readId);
   }
 
   ReadIndexWaiters(Channel channel, LongSupplier nanoTime, long appliedIndex) {
@@ -69,7 +69,7 @@ public final class ReadIndexWaiters {
 
   private void requestIfIdle() {
     if (requested.isEmpty()) {
-      repeatNanos = REPEAT_NANOS;
+      retryNanos = RETRY_NANOS_MIN;
       request();
     }
   }
@@ -77,7 +77,7 @@ public final class ReadIndexWaiters {
   private void request() {
     if (!next.isEmpty()) {
       long readId = ++lastReadId;
-      if (channel.ask(readId)) {
+      if (channel.request(readId)) {
         requested.put(readId, next);
         next = new ArrayList<>();
         requestedNanos = nanoTime.getAsLong();
@@ -96,17 +96,17 @@ public final class ReadIndexWaiters {
   }
 
   /// Handles a failed request. Its reads wait for the next confirmation, until their deadline.
-  void onRefused(long readId) {
-    List<Waiting> refused = requested.remove(readId);
-    if (refused != null) {
-      next.addAll(refused);
+  void onRejected(long readId) {
+    List<Waiting> rejected = requested.remove(readId);
+    if (rejected != null) {
+      next.addAll(rejected);
     }
   }
 
   /// Retries the requests in flight. Called after a change of primary, term or link.
-  void repeatRequests() {
+  void retryRequests() {
     for (long readId : List.copyOf(requested.keySet())) {
-      onRefused(readId);
+      onRejected(readId);
     }
     requestIfIdle();
   }
@@ -135,11 +135,11 @@ public final class ReadIndexWaiters {
       return late;
     });
     requested.values().removeIf(List::isEmpty);
-    if (!requested.isEmpty() && nowNanos - requestedNanos >= repeatNanos) {
+    if (!requested.isEmpty() && nowNanos - requestedNanos >= retryNanos) {
       // Reuse the ids, so that the first response counts no matter how late it arrives.
-      requested.keySet().forEach(channel::ask);
+      requested.keySet().forEach(channel::request);
       requestedNanos = nowNanos;
-      repeatNanos = Math.min(2 * repeatNanos, REPEAT_NANOS_MAX);
+      retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
       request();
     } else {
       requestIfIdle();

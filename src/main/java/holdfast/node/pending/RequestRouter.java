@@ -57,12 +57,12 @@ public final class RequestRouter {
     writes =
         new PendingWrites(
             applier::machine,
-            route::refusalOf,
+            route::versionRejection,
             new WriteChannel(),
             timeout.toNanos(),
             nanoTime,
             host.random().nextLong(1, FIRST_SESSION_ID_MAX));
-    readIndexes = new ReadIndexWaiters(this::askReadIndex, nanoTime, applier.appliedIndex());
+    readIndexes = new ReadIndexWaiters(this::requestReadIndex, nanoTime, applier.appliedIndex());
     proposals =
         new Proposals(
             replica,
@@ -71,7 +71,7 @@ public final class RequestRouter {
             writes,
             readIndexes,
             route::isDiskFull,
-            () -> route.refusal().map(RequestRejectedException::code),
+            () -> route.rejection().map(RequestRejectedException::code),
             index -> applier.appliedIndex() >= index && !applier.machine().isReadOnly());
     slowWrites = new SlowWriteLog(nanoTime);
   }
@@ -99,7 +99,7 @@ public final class RequestRouter {
 
   /// Like `propose`, but does nothing if a member cannot read the command.
   public void proposeIfReadable(byte[] body) {
-    if (route.refusalOf(body).isEmpty()) {
+    if (route.versionRejection(body).isEmpty()) {
       propose(body);
     }
   }
@@ -118,7 +118,7 @@ public final class RequestRouter {
         new PeerFrame.Forward(route.term(), writes.newSessionId(), 1, body, AckLevel.MAJORITY));
   }
 
-  private boolean askReadIndex(long readId) {
+  private boolean requestReadIndex(long readId) {
     if (route.isLocal()) {
       core.accept(proposals.requestReadIndex(Optional.empty(), readId));
       return true;
@@ -143,8 +143,8 @@ public final class RequestRouter {
   }
 
   /// Dispatches the core's response to a proposal or a read index request.
-  public void onAnswer(ReplicaResponse answer) {
-    proposals.onAnswer(answer);
+  public void onResponse(ReplicaResponse response) {
+    proposals.onResponse(response);
   }
 
   /// Acknowledges the writes with `ack: all` that all in-sync voters have. Called only on the
@@ -158,30 +158,30 @@ public final class RequestRouter {
     boolean staysPrimary = route.term() == replica.term() && route.isLocal();
     route.update();
     proposals.onRoleChanged(route.term(), staysPrimary);
-    repeatAll();
+    resendAll();
   }
 
   /// Resends all pending requests if `peer` is the primary, because the previous link may have lost
   /// them.
   public void onLinkUp(ServerId peer) {
     if (route.primary().equals(Optional.of(peer))) {
-      repeatAll();
+      resendAll();
     }
   }
 
-  private void repeatAll() {
+  private void resendAll() {
     writes.resendAll();
-    readIndexes.repeatRequests();
+    readIndexes.retryRequests();
   }
 
   /// Fails all pending writes, because this server's disk is full.
   public void onDiskFull() {
-    writes.failAll(route.diskFullRefusal());
+    writes.failAll(route.diskFullRejection());
   }
 
   /// Fails all pending writes, because this server will never apply them.
   public void onApplyStopped() {
-    route.applyRefusal().ifPresent(writes::failAll);
+    route.applyRejection().ifPresent(writes::failAll);
   }
 
   /// Fails or retries the requests that have timed out.
@@ -202,7 +202,7 @@ public final class RequestRouter {
           writes.onAcked(forwarded.session(), forwarded.number(), forwarded.acked());
         }
       }
-      case PeerFrame.ForwardRejected refused -> onForwardRefused(refused);
+      case PeerFrame.ForwardRejected rejected -> onForwardRejected(rejected);
       case PeerFrame.ReadIndex read -> {
         if (route.isLocal() && route.isOwnTimeline(read.term())) {
           core.accept(proposals.requestReadIndex(Optional.of(from), read.readId()));
@@ -212,7 +212,7 @@ public final class RequestRouter {
       }
       case PeerFrame.ReadIndexReply reply -> {
         if (reply.index() < 0 || !route.isOwnTimeline(reply.term())) {
-          readIndexes.onRefused(reply.readId());
+          readIndexes.onRejected(reply.readId());
         } else {
           readIndexes.onConfirmed(reply.readId(), reply.index());
         }
@@ -220,32 +220,33 @@ public final class RequestRouter {
     }
   }
 
-  private void onForwardRefused(PeerFrame.ForwardRejected refused) {
-    if (refused.term() != route.term()) {
+  private void onForwardRejected(PeerFrame.ForwardRejected rejected) {
+    if (rejected.term() != route.term()) {
       return;
     }
-    if (refused.code().equals(PeerFrame.ForwardRejected.GAP)) {
-      writes.onGap(refused.session(), refused.number(), refused.expected());
+    if (rejected.code().equals(PeerFrame.ForwardRejected.GAP)) {
+      writes.onGap(rejected.session(), rejected.number(), rejected.expected());
     } else {
-      writes.onRefused(refused.session(), refused.number(), Proposals.refusalCode(refused.code()));
+      writes.onRejected(
+          rejected.session(), rejected.number(), Proposals.rejectionCode(rejected.code()));
     }
   }
 
   /// Carries the writes of this server's clients.
   private final class WriteChannel implements PendingWrites.Channel {
     @Override
-    public boolean open() {
+    public boolean isOpen() {
       return route.isOpen();
     }
 
     @Override
-    public boolean local() {
+    public boolean isLocal() {
       return route.isLocal();
     }
 
     @Override
-    public Optional<RequestRejectedException> refusal() {
-      return route.applyRefusal().or(route::refusal);
+    public Optional<RequestRejectedException> rejection() {
+      return route.applyRejection().or(route::rejection);
     }
 
     @Override

@@ -37,7 +37,7 @@ final class DigestComparison {
 
   /// The servers whose index disagrees with their rows, until a round confirms the rows. On a
   /// backup, this contains at most the backup itself.
-  private final Set<ServerId> contradicted = new TreeSet<>();
+  private final Set<ServerId> indexMismatches = new TreeSet<>();
 
   /// The log index at which the last round began, or 0 if no round is known.
   private long scrubIndex;
@@ -80,20 +80,20 @@ final class DigestComparison {
 
   /// Records whether `server` considers its own database corrupt. Its report overrides earlier
   /// results, so that a verdict never outlives the database that it applied to.
-  void onDamageReported(ServerId server, boolean isDamaged) {
-    if (isDamaged && membership.member(server).isPresent()) {
+  void onCorruptionReported(ServerId server, boolean isCorrupt) {
+    if (isCorrupt && membership.member(server).isPresent()) {
       groups.put(server, new ScrubGroup(server, ScrubGroup.CORRUPT, false));
-    } else if (isDamaged(server)) {
+    } else if (isCorrupt(server)) {
       groups.remove(server);
     }
   }
 
   /// Records whether `server` is waiting for the confirmation of rows that disagree with its index.
-  void onContradictionReported(ServerId server, boolean isContradicted) {
-    if (isContradicted && membership.member(server).isPresent()) {
-      contradicted.add(server);
+  void onIndexMismatchReported(ServerId server, boolean hasMismatch) {
+    if (hasMismatch && membership.member(server).isPresent()) {
+      indexMismatches.add(server);
     } else {
-      contradicted.remove(server);
+      indexMismatches.remove(server);
     }
   }
 
@@ -101,21 +101,21 @@ final class DigestComparison {
   void onMembership(Membership present) {
     membership = present;
     otherDigests.removeIf(server -> present.member(server).isEmpty());
-    contradicted.removeIf(server -> present.member(server).isEmpty());
+    indexMismatches.removeIf(server -> present.member(server).isEmpty());
     groups.keySet().removeIf(server -> present.member(server).isEmpty());
   }
 
   /// Discards the results of `server`, which has received a snapshot.
-  void forget(ServerId server) {
+  void discard(ServerId server) {
     otherDigests.remove(server);
-    contradicted.remove(server);
+    indexMismatches.remove(server);
     groups.remove(server);
   }
 
   /// Discards the backups' reports. Called when this server is no longer primary.
   void clearReports() {
     otherDigests.clear();
-    contradicted.retainAll(Set.of(self));
+    indexMismatches.retainAll(Set.of(self));
   }
 
   /// Returns the current results as a frame from the primary of `term`. See `ScrubResult` for
@@ -127,7 +127,7 @@ final class DigestComparison {
   // ---- decisions
 
   /// Returns true if `server` is known to have a corrupt database.
-  boolean isDamaged(ServerId server) {
+  boolean isCorrupt(ServerId server) {
     return groups.containsKey(server) && groups.get(server).group() == ScrubGroup.CORRUPT;
   }
 
@@ -135,13 +135,13 @@ final class DigestComparison {
   /// because all voters have the same rows.
   boolean isSelfConfirmed() {
     List<ServerId> equal = equalTo(self);
-    return witnessesFor(self) >= membership.quorum()
+    return votesFor(self) >= membership.quorum()
         || (equal.size() == compared().size() && equal.containsAll(membership.voters()));
   }
 
   /// Returns the servers whose rows differ from those of a majority.
   List<ServerId> outvoted() {
-    return mostWitnesses() >= membership.quorum() ? outnumbered() : List.of();
+    return mostVotes() >= membership.quorum() ? outnumbered() : List.of();
   }
 
   /// Returns the servers that should not be primary or make backups if another server can: those
@@ -149,7 +149,9 @@ final class DigestComparison {
   /// disagrees with their rows.
   List<ServerId> suspects() {
     return Stream.of(
-            groups.keySet().stream().filter(this::isDamaged).toList(), outnumbered(), contradicted)
+            groups.keySet().stream().filter(this::isCorrupt).toList(),
+            outnumbered(),
+            indexMismatches)
         .flatMap(Collection::stream)
         .distinct()
         .toList();
@@ -181,7 +183,7 @@ final class DigestComparison {
   /// Returns the number of servers whose databases are corrupt or differ from this one's.
   int differingCount() {
     return (int)
-        Stream.concat(groups.keySet().stream().filter(this::isDamaged), differing().stream())
+        Stream.concat(groups.keySet().stream().filter(this::isCorrupt), differing().stream())
             .count();
   }
 
@@ -198,7 +200,7 @@ final class DigestComparison {
 
   /// Returns the servers whose rows were compared and are not known to be corrupt.
   private List<ServerId> compared() {
-    return groups.keySet().stream().filter(server -> !isDamaged(server)).toList();
+    return groups.keySet().stream().filter(server -> !isCorrupt(server)).toList();
   }
 
   /// Returns the servers that have the same rows as `server`, including itself, or an empty list if
@@ -211,37 +213,37 @@ final class DigestComparison {
         : List.of();
   }
 
-  private long witnessesFor(ServerId server) {
+  private long votesFor(ServerId server) {
     return equalTo(server).stream()
         .filter(other -> membership.isVoter(other) && !groups.get(other).unverified())
         .count();
   }
 
-  private long mostWitnesses() {
-    return compared().stream().mapToLong(this::witnessesFor).max().orElse(0);
+  private long mostVotes() {
+    return compared().stream().mapToLong(this::votesFor).max().orElse(0);
   }
 
   private List<ServerId> outnumbered() {
-    long most = mostWitnesses();
-    return compared().stream().filter(server -> witnessesFor(server) < most).toList();
+    long most = mostVotes();
+    return compared().stream().filter(server -> votesFor(server) < most).toList();
   }
 
   /// Ranks a snapshot source by its votes. An index that agrees with the rows breaks a tie.
   private long rank(ServerId server) {
-    return isDamaged(server)
+    return isCorrupt(server)
         ? -1
-        : 2 * witnessesFor(server) + (contradicted.contains(server) ? 0 : 1);
+        : 2 * votesFor(server) + (indexMismatches.contains(server) ? 0 : 1);
   }
 
   /// Returns the servers that are involved in a mismatch and not known to have this server's rows.
   /// Excludes corrupt servers.
   private List<ServerId> differing() {
-    Set<ServerId> servers = new TreeSet<>(isDamaged(self) ? Set.of() : otherDigests);
+    Set<ServerId> servers = new TreeSet<>(isCorrupt(self) ? Set.of() : otherDigests);
     List<ServerId> compared = compared();
     if (!compared.isEmpty() && equalTo(compared.getFirst()).size() < compared.size()) {
       List<ServerId> equal = equalTo(self);
       compared.stream().filter(server -> !equal.contains(server)).forEach(servers::add);
     }
-    return servers.stream().filter(server -> !isDamaged(server)).toList();
+    return servers.stream().filter(server -> !isCorrupt(server)).toList();
   }
 }

@@ -32,10 +32,10 @@ public final class IndexRepair implements Workers.Work {
 
   private final ServerId self;
   private final SqliteStore store;
-  private final IndexCorruption damage;
+  private final IndexCorruption corruption;
   private final DatabaseTrust trust;
   private final Duration delay;
-  private final Runnable restartIfSpare;
+  private final Runnable restartIfTolerated;
 
   /// The first comparison requested after the corruption was detected.
   private OptionalLong request = OptionalLong.empty();
@@ -51,18 +51,19 @@ public final class IndexRepair implements Workers.Work {
   /// @param delay the delay before the restart, so that the `check` that found the corruption can
   ///   finish
   /// @param restartIfTolerated restarts this server if the cluster can accept writes without it
-  public IndexRepair(ServerId self, SqliteStore store, Duration delay, Runnable restartIfSpare) {
+  public IndexRepair(
+      ServerId self, SqliteStore store, Duration delay, Runnable restartIfTolerated) {
     this.self = self;
     this.store = store;
-    this.damage = store.indexCorruption();
+    this.corruption = store.indexCorruption();
     this.trust = store.trust();
     this.delay = delay;
-    this.restartIfSpare = restartIfSpare;
+    this.restartIfTolerated = restartIfTolerated;
   }
 
   @Override
   public long step() {
-    if (damage.fault().isPresent() && !isConfirmed) {
+    if (corruption.fault().isPresent() && !isConfirmed) {
       awaitConfirmation();
     }
     // A database that is known to be corrupt is replaced by a snapshot, which also rebuilds its
@@ -72,7 +73,7 @@ public final class IndexRepair implements Workers.Work {
         hasWaited = true;
         return delay.toNanos();
       }
-      restartIfSpare.run();
+      restartIfTolerated.run();
     }
     return POLL.toNanos();
   }
@@ -84,7 +85,7 @@ public final class IndexRepair implements Workers.Work {
       requestDueNanos = System.nanoTime() + retryNanos;
       retryNanos = Math.min(2 * retryNanos, RETRY_MAX.toNanos());
     }
-    if (trust.isConfirmed(request.getAsLong()) && damage.reindexAtNextStart()) {
+    if (trust.isConfirmed(request.getAsLong()) && corruption.reindexAtNextStart()) {
       isConfirmed = true;
       log.info("other servers confirm the rows: the next start rebuilds the indexes");
     }
@@ -99,7 +100,7 @@ public final class IndexRepair implements Workers.Work {
       warnings.add(new Condition.IndexCorrupt(self));
     }
     Optional<Path> restoreFrom = isAlone ? Optional.of(store.main.file()) : Optional.empty();
-    damage
+    corruption
         .fault()
         .filter(_ -> !isConfirmed && trust.corruption().isEmpty())
         .map(fault -> new Condition.IndexMismatch(self, fault, restoreFrom))

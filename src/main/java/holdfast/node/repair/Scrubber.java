@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
 /// next, and its snapshot would then spread the corruption to a majority.
 public final class Scrubber {
   /// How long the primary waits for the responses to one request.
-  private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+  private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// A member that misses this many requests for one slice is excluded from the round.
   private static final int ATTEMPTS_MAX = 3;
@@ -74,10 +74,10 @@ public final class Scrubber {
   private final Map<ServerId, String> bootIds = new HashMap<>();
 
   /// The request that waits for the applier to reach its index.
-  private Optional<Question> waiting = Optional.empty();
+  private Optional<SliceRequest> waiting = Optional.empty();
 
   /// The last request that this process has started to handle.
-  private Optional<ScrubAsk> answered = Optional.empty();
+  private Optional<ScrubAsk> lastHandled = Optional.empty();
 
   /// This server's `DatabaseTrust.pendingRequest` when the last round began.
   private long coveredRequest;
@@ -102,7 +102,7 @@ public final class Scrubber {
   private final Map<ServerId, Long> requests = new HashMap<>();
 
   /// The result that was last sent to all connected members.
-  private Optional<ScrubResult> told = Optional.empty();
+  private Optional<ScrubResult> sentResult = Optional.empty();
 
   private volatile Counts counts = new Counts(0, 0);
 
@@ -111,8 +111,8 @@ public final class Scrubber {
   /// @param delay the time from an election, or a member's restart, to the next round
   /// @param interval the time from the start of one round to the start of the next
   /// @param sleepFactor the delay after a slice, as a multiple of the time taken to hash it
-  public record Settings(Duration delay, Duration interval, int restFactor) {
-    public static final Settings USUAL =
+  public record Settings(Duration delay, Duration interval, int sleepFactor) {
+    public static final Settings DEFAULT =
         new Settings(Duration.ofSeconds(30), Duration.ofDays(1), 30);
   }
 
@@ -126,7 +126,7 @@ public final class Scrubber {
   /// The rounds that this server has completed as primary, by result.
   public record Counts(long equal, long differing) {}
 
-  private record Question(ServerId from, ScrubAsk ask) {}
+  private record SliceRequest(ServerId from, ScrubAsk ask) {}
 
   Scrubber(
       Settings settings,
@@ -149,36 +149,36 @@ public final class Scrubber {
   /// Performs the work that is due. Must be called after every pass, outside a step of the store.
   public void afterPass() {
     if (replica.role() == Role.PRIMARY) {
-      lead(System.nanoTime());
+      runPrimary(System.nanoTime());
     } else {
       round = Optional.empty();
     }
     if (waiting.isPresent() && applier.appliedIndex() >= waiting.get().ask().index()) {
-      Question question = waiting.get();
+      SliceRequest sliceRequest = waiting.get();
       waiting = Optional.empty();
       applier.stopAt(Long.MAX_VALUE);
       // In another term the index may belong to another timeline.
-      if (question.ask().term() == replica.term()) {
-        answer(question);
+      if (sliceRequest.ask().term() == replica.term()) {
+        respond(sliceRequest);
       }
     }
   }
 
-  private void answer(Question question) {
-    ScrubAsk ask = question.ask();
-    answered = Optional.of(ask);
+  private void respond(SliceRequest sliceRequest) {
+    ScrubAsk ask = sliceRequest.ask();
+    lastHandled = Optional.of(ask);
     if (ask.table().equals(SnapshotTables.ALL.getFirst())
         && Long.parseLong(ask.from()) == Long.MIN_VALUE) {
       coveredRequest = trust().pendingRequest();
     }
     if (trust().corruption().isPresent()) {
-      send(question.from(), damagedReply(ask));
+      send(sliceRequest.from(), corruptReply(ask));
     } else {
-      reader.begin(question);
+      reader.begin(sliceRequest);
     }
   }
 
-  private static ScrubReply damagedReply(ScrubAsk ask) {
+  private static ScrubReply corruptReply(ScrubAsk ask) {
     return new ScrubReply(ask.term(), ask.number(), Optional.empty(), Optional.empty(), 0, false);
   }
 
@@ -188,7 +188,7 @@ public final class Scrubber {
         if (ask.term() == replica.term()
             && ask.version().equals(statusTable.version())
             && SnapshotTables.ALL.contains(ask.table())) {
-          waiting = Optional.of(new Question(from, ask));
+          waiting = Optional.of(new SliceRequest(from, ask));
           applier.stopAt(ask.index());
         }
       }
@@ -210,13 +210,13 @@ public final class Scrubber {
   /// handled the round's last request, because any other result may refer to an earlier database.
   private void onResult(ScrubResult result) {
     boolean tookPart =
-        answered
+        lastHandled
             .filter(ask -> ask.term() == result.term() && ask.number() == result.number())
             .isPresent();
     if (!digests.onScrubbed(result.index(), result.groups()) || !tookPart) {
       return;
     }
-    answered = Optional.empty();
+    lastHandled = Optional.empty();
     if (digests.outvoted().contains(self)) {
       trust().markCorrupt("its rows differ from the majority's");
     } else if (digests.isSelfConfirmed() && trust().corruption().isEmpty()) {
@@ -242,14 +242,14 @@ public final class Scrubber {
   void onRequest(ServerId server, long request) {
     Long before = requests.put(server, request);
     if (request != 0 && (before == null || before != request)) {
-      hurry();
+      scrubNow();
     }
   }
 
   /// Handles a new link. If the member has restarted, discards its responses in this round, because
   /// it may now have a different database.
   public void onLinkUp(ServerId peer, String bootId) {
-    told = Optional.empty();
+    sentResult = Optional.empty();
     if (!bootId.equals(bootIds.put(peer, bootId))) {
       round.ifPresent(current -> current.groups.remove(peer));
       requests.remove(peer);
@@ -262,10 +262,10 @@ public final class Scrubber {
 
   /// Starts a round immediately, or right after the current one, with short delays between slices.
   /// Does nothing unless this server is primary.
-  public void hurry() {
+  public void scrubNow() {
     if (replica.role() == Role.PRIMARY) {
       isWanted = true;
-      round.ifPresent(current -> current.isHurried = true);
+      round.ifPresent(current -> current.isUrgent = true);
     }
   }
 
@@ -281,8 +281,8 @@ public final class Scrubber {
 
   /// Stops the thread that reads the database, and waits for it. The replica thread must have
   /// exited.
-  public void close(Duration atMost) {
-    reader.worker.ifPresent(worker -> worker.close(atMost));
+  public void close(Duration timeout) {
+    reader.worker.ifPresent(worker -> worker.close(timeout));
   }
 
   // ---- the primary
@@ -292,11 +292,11 @@ public final class Scrubber {
     dueNanos = latest - dueNanos < 0 ? latest : dueNanos;
   }
 
-  private void lead(long nowNanos) {
+  private void runPrimary(long nowNanos) {
     if (primaryTerm != replica.term()) {
       primaryTerm = replica.term();
       round = Optional.empty();
-      told = Optional.empty();
+      sentResult = Optional.empty();
       resultNumber = 0;
       requests.clear();
       dueNanos = nowNanos + settings.delay().toNanos();
@@ -313,15 +313,15 @@ public final class Scrubber {
       }
       round = Optional.empty();
     }
-    tellResult();
+    broadcastResult();
   }
 
   /// Sends the result to all members, so that the next primary knows it at once.
-  private void tellResult() {
+  private void broadcastResult() {
     ScrubResult result = digests.scrubResult(primaryTerm, resultNumber);
     boolean isKnown = result.index() > 0 || !result.groups().isEmpty();
-    if (isKnown && !told.equals(Optional.of(result))) {
-      told = Optional.of(result);
+    if (isKnown && !sentResult.equals(Optional.of(result))) {
+      sentResult = Optional.of(result);
       for (Member member : replica.membership().members()) {
         if (!member.id().equals(self)) {
           send(member.id(), result);
@@ -349,8 +349,8 @@ public final class Scrubber {
     private final Map<ServerId, ScrubReply> replies = new HashMap<>();
 
     private final long firstIndex = replica.last().index();
-    private final long begunNanos;
-    private boolean isHurried = isWanted;
+    private final long startNanos;
+    private boolean isUrgent = isWanted;
 
     /// The number of distinct databases seen so far, excluding corrupt ones.
     private int versions = 1;
@@ -367,7 +367,7 @@ public final class Scrubber {
     private long untilNanos;
 
     Round(long nowNanos) {
-      begunNanos = nowNanos;
+      startNanos = nowNanos;
       untilNanos = nowNanos;
       for (Member member : replica.membership().members()) {
         ServerId id = member.id();
@@ -390,18 +390,18 @@ public final class Scrubber {
         return false;
       }
       if (attempts > 0 && replies.keySet().containsAll(groups.keySet())) {
-        List<ScrubReply> answers = groups.keySet().stream().map(replies::get).toList();
+        List<ScrubReply> responses = groups.keySet().stream().map(replies::get).toList();
         split();
-        moveOn(answers);
+        nextSlice(responses);
         if (table == SnapshotTables.ALL.size()) {
           finish(nowNanos);
           return false;
         }
         attempts = 0;
-        untilNanos = nowNanos + restNanos(answers);
+        untilNanos = nowNanos + sleepNanos(responses);
       }
       if (nowNanos - untilNanos >= 0) {
-        ask(nowNanos);
+        requestSlice(nowNanos);
       }
       return true;
     }
@@ -417,10 +417,10 @@ public final class Scrubber {
           && groups.keySet().stream().filter(members::isVoter).count() >= members.quorum();
     }
 
-    private void ask(long nowNanos) {
+    private void requestSlice(long nowNanos) {
       attempts++;
       number++;
-      untilNanos = nowNanos + ANSWER_NANOS_MAX;
+      untilNanos = nowNanos + RESPONSE_TIMEOUT_NANOS;
       replies.clear();
       ScrubAsk ask =
           new ScrubAsk(
@@ -456,12 +456,14 @@ public final class Scrubber {
     }
 
     /// Advances to the slice after the one that most servers returned.
-    private void moveOn(List<ScrubReply> answers) {
-      List<Optional<String>> all = answers.stream().map(ScrubReply::digest).toList();
+    private void nextSlice(List<ScrubReply> responses) {
+      List<Optional<String>> all = responses.stream().map(ScrubReply::digest).toList();
       Optional<Long> next =
-          answers.stream()
-              .filter(answer -> answer.digest().isPresent())
-              .max(Comparator.comparingInt(answer -> Collections.frequency(all, answer.digest())))
+          responses.stream()
+              .filter(response -> response.digest().isPresent())
+              .max(
+                  Comparator.comparingInt(
+                      response -> Collections.frequency(all, response.digest())))
               .flatMap(ScrubReply::next)
               .map(Long::parseLong)
               .filter(key -> key > from);
@@ -469,11 +471,11 @@ public final class Scrubber {
       table += next.isPresent() ? 0 : 1;
     }
 
-    private long restNanos(List<ScrubReply> answers) {
-      long tookUs = answers.stream().mapToLong(ScrubReply::tookUs).max().orElse(0);
+    private long sleepNanos(List<ScrubReply> responses) {
+      long tookUs = responses.stream().mapToLong(ScrubReply::tookUs).max().orElse(0);
       int factor =
-          isHurried || versions > 1 ? Math.min(1, settings.restFactor()) : settings.restFactor();
-      return factor * Math.min(ANSWER_NANOS_MAX, TimeUnit.MICROSECONDS.toNanos(tookUs));
+          isUrgent || versions > 1 ? Math.min(1, settings.sleepFactor()) : settings.sleepFactor();
+      return factor * Math.min(RESPONSE_TIMEOUT_NANOS, TimeUnit.MICROSECONDS.toNanos(tookUs));
     }
 
     private void finish(long nowNanos) {
@@ -490,7 +492,7 @@ public final class Scrubber {
         log.info(
             "scrub: all rows are equal on servers {}, compared in {}",
             groups.keySet(),
-            Durations.format(nowNanos - begunNanos));
+            Durations.format(nowNanos - startNanos));
       } else {
         counts = new Counts(counts.equal(), counts.differing() + 1);
       }
@@ -503,7 +505,7 @@ public final class Scrubber {
   /// to the replica thread.
   private final class Reader implements Workers.Work {
     private final Database database;
-    private final AtomicReference<Question> begun = new AtomicReference<>();
+    private final AtomicReference<SliceRequest> pending = new AtomicReference<>();
 
     /// The argument of a `DatabaseTrust.confirm` that the worker has yet to call.
     private final AtomicReference<Long> confirmed = new AtomicReference<>();
@@ -518,7 +520,7 @@ public final class Scrubber {
 
     /// Begins the read transaction on the replica thread, and hands it to the worker. Does nothing
     /// if the database is not at the requested index; the primary will retry.
-    void begin(Question question) {
+    void begin(SliceRequest sliceRequest) {
       if (isBusy) {
         return;
       }
@@ -528,12 +530,12 @@ public final class Scrubber {
           connection = Optional.of(database.open().get());
           worker = Optional.of(WorkerThread.start("scrub", this));
         }
-        isBusy = connection.get().begin() == question.ask().index();
+        isBusy = connection.get().begin() == sliceRequest.ask().index();
       } catch (DiskFailedException | DiskFullException e) {
-        onFailure(question.ask(), e).ifPresent(reply -> send(question.from(), reply));
+        onFailure(sliceRequest.ask(), e).ifPresent(reply -> send(sliceRequest.from(), reply));
       }
       if (isBusy) {
-        begun.set(question);
+        pending.set(sliceRequest);
         worker.orElseThrow().wake();
       } else {
         endTransaction();
@@ -550,23 +552,23 @@ public final class Scrubber {
     @Override
     public long step() {
       Optional.ofNullable(confirmed.getAndSet(null)).ifPresent(database.trust()::confirm);
-      Question question = begun.getAndSet(null);
-      if (question == null) {
+      SliceRequest sliceRequest = pending.getAndSet(null);
+      if (sliceRequest == null) {
         return IDLE;
       }
-      Optional<ScrubReply> reply = read(question.ask());
+      Optional<ScrubReply> reply = read(sliceRequest.ask());
       endTransaction();
       database
           .replicaThread()
           .execute(() -> {
             isBusy = false;
-            reply.ifPresent(answer -> send(question.from(), answer));
+            reply.ifPresent(response -> send(sliceRequest.from(), response));
           });
       return 0;
     }
 
     private Optional<ScrubReply> read(ScrubAsk ask) {
-      long begunNanos = System.nanoTime();
+      long startNanos = System.nanoTime();
       try {
         TableDigests.Slice slice =
             connection.orElseThrow().read(ask.table(), Long.parseLong(ask.from()));
@@ -576,7 +578,7 @@ public final class Scrubber {
                 ask.number(),
                 Optional.of(slice.digest()),
                 slice.next().stream().mapToObj(Long::toString).findFirst(),
-                TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begunNanos),
+                TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos),
                 database.trust().isUnconfirmed()));
       } catch (DiskFailedException | DiskFullException e) {
         return onFailure(ask, e);
@@ -589,7 +591,7 @@ public final class Scrubber {
       log.warn("scrub: cannot read table {}: {}", ask.table(), cause.getMessage());
       if (cause instanceof DiskFailedException failed && failed.corruptFile().isPresent()) {
         database.trust().markCorrupt("table %s cannot be read".formatted(ask.table()));
-        return Optional.of(damagedReply(ask));
+        return Optional.of(corruptReply(ask));
       }
       return Optional.empty();
     }

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 /// primary.
 final class SnapshotBackoff {
   /// The delay after the first unsuccessful snapshot. It doubles with each further one.
-  static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
+  static final long DELAY_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
-  static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+  static final long DELAY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
   private record Tried(int times, long notBeforeNanos) {}
 
@@ -31,13 +31,13 @@ final class SnapshotBackoff {
   }
 
   /// Records the start of a snapshot for `peer`.
-  void begun(ServerId peer, long nowNanos) {
-    int times = timesTried(peer) + 1;
-    long pause = PAUSE_NANOS_MIN;
-    for (int i = 1; i < times && pause < PAUSE_NANOS_MAX; i++) {
-      pause *= 2;
+  void onStarted(ServerId peer, long nowNanos) {
+    int times = attempts(peer) + 1;
+    long delay = DELAY_NANOS_MIN;
+    for (int i = 1; i < times && delay < DELAY_NANOS_MAX; i++) {
+      delay *= 2;
     }
-    tried.put(peer, new Tried(times, nowNanos + Math.min(pause, PAUSE_NANOS_MAX)));
+    tried.put(peer, new Tried(times, nowNanos + Math.min(delay, DELAY_NANOS_MAX)));
   }
 
   /// Resets the back-off of `peer`, which has caught up.
@@ -52,7 +52,7 @@ final class SnapshotBackoff {
   }
 
   /// Returns the number of snapshots started for `peer` since it last caught up.
-  int timesTried(ServerId peer) {
+  int attempts(ServerId peer) {
     return Optional.ofNullable(tried.get(peer)).map(Tried::times).orElse(0);
   }
 }

@@ -33,19 +33,19 @@ import java.util.function.LongSupplier;
 /// checksum voting. Owned by the replica thread.
 public final class SnapshotManager {
   /// A transfer is aborted after this long without a response.
-  private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+  private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /// A transfer to an unreachable receiver is aborted after this long if another member is waiting
   /// for a snapshot, because a quorum may need that member. This is longer than the restart that
   /// installs a snapshot.
-  private static final long ABSENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  private static final long UNREACHABLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// How long a receiver that is ahead of this server waits while this server applies nothing.
-  private static final long STANDSTILL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+  private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// How long a snapshot waits for the sender's rows to be scrubbed. After that, both run
   /// concurrently.
-  private static final long COMPARISON_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  private static final long SCRUB_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int PERCENT = 100;
 
@@ -60,7 +60,7 @@ public final class SnapshotManager {
 
   /// Whether `survivor.takeover` is on. Snapshots then include the log, so that a server that moves
   /// to a later timeline can find the writes that only it has.
-  private final boolean survives;
+  private final boolean includesLog;
 
   private final LogCompaction compaction;
   private final DigestComparison digests;
@@ -82,7 +82,7 @@ public final class SnapshotManager {
   private Optional<CatchingUp> catchingUp = Optional.empty();
 
   /// Present while the receiver has rows that this server has not applied yet.
-  private Optional<Standstill> standstill = Optional.empty();
+  private Optional<Stall> stall = Optional.empty();
 
   /// The commit index at the last `onTime`. A member that has reached it counts as caught up.
   private long commitIndexBefore;
@@ -93,21 +93,21 @@ public final class SnapshotManager {
   private volatile List<ServerId> suspects = List.of();
 
   /// @param lastResponseNanos when the receiver last responded, or when the transfer began
-  private record Sending(SnapshotTransfer transfer, Workers.Worker worker, long heardNanos) {
+  private record Sending(SnapshotTransfer transfer, Workers.Worker worker, long lastResponseNanos) {
     /// Returns the index after which the receiver will need the log. Nothing has to be retained
     /// until the snapshot's last part is read.
     long pin() {
       return transfer.position().map(LogPosition::index).orElse(Long.MAX_VALUE);
     }
 
-    Sending heard(long nowNanos) {
+    Sending withResponseAt(long nowNanos) {
       return new Sending(transfer, worker, nowNanos);
     }
   }
 
-  private record Standstill(long appliedIndex, long sinceNanos) {}
+  private record Stall(long appliedIndex, long sinceNanos) {}
 
-  private record CatchingUp(ServerId peer, long matchIndex, long movedNanos) {}
+  private record CatchingUp(ServerId peer, long matchIndex, long progressNanos) {}
 
   public SnapshotManager(
       NodeSettings settings,
@@ -125,7 +125,7 @@ public final class SnapshotManager {
     this.workers = host;
     this.nanoTime = host.nanoTime();
     this.statusTable = statusTable;
-    this.survives = settings.survivorTakeover().isPresent();
+    this.includesLog = settings.survivorTakeover().isPresent();
     this.compaction =
         new LogCompaction(
             store,
@@ -152,7 +152,7 @@ public final class SnapshotManager {
   }
 
   /// Returns the state of the local database, for the report to the primary.
-  public PeerFrame.Corruption doubt() {
+  public PeerFrame.Corruption databaseState() {
     return scrubber
         .map(Scrubber::trust)
         .map(trust ->
@@ -174,19 +174,19 @@ public final class SnapshotManager {
 
   /// Records a backup's report about its database.
   public void onReport(ServerId from, PeerFrame.Report report) {
-    PeerFrame.Corruption doubt = report.doubt().orElse(PeerFrame.Corruption.NONE);
-    onDoubt(from, doubt);
-    scrubber.ifPresent(one -> one.onRequest(from, doubt.request()));
+    PeerFrame.Corruption state = report.doubt().orElse(PeerFrame.Corruption.NONE);
+    onDatabaseState(from, state);
+    scrubber.ifPresent(one -> one.onRequest(from, state.request()));
     if (digests.compare(from, report, applier::digestAt)) {
-      scrubber.ifPresent(Scrubber::hurry);
+      scrubber.ifPresent(Scrubber::scrubNow);
     }
   }
 
   /// Records the state of a server's database. A server requests a comparison only if its index
   /// disagrees with its rows (`IndexRepair`).
-  private void onDoubt(ServerId server, PeerFrame.Corruption doubt) {
-    digests.onDamageReported(server, doubt.damaged());
-    digests.onContradictionReported(server, doubt.request() != 0);
+  private void onDatabaseState(ServerId server, PeerFrame.Corruption state) {
+    digests.onCorruptionReported(server, state.damaged());
+    digests.onIndexMismatchReported(server, state.request() != 0);
   }
 
   /// Returns the number of servers whose databases differ from this one's, or 0 if this server is
@@ -205,24 +205,24 @@ public final class SnapshotManager {
     compaction.onTime(nowNanos, replica);
     // Discard the results of servers that have been removed or replaced.
     digests.onMembership(replica.membership());
-    onDoubt(self, doubt());
+    onDatabaseState(self, databaseState());
     suspects = digests.suspects();
     differing = replica.role() == Role.PRIMARY ? digests.differingCount() : 0;
     if (replica.role() != Role.PRIMARY) {
       endSending();
       backoff.clear();
       catchingUp = Optional.empty();
-      standstill = Optional.empty();
+      stall = Optional.empty();
       comparingNanos = Optional.empty();
       failure = Optional.empty();
       digests.clearReports();
       compaction.pin(Long.MAX_VALUE);
       return Optional.empty();
     }
-    sending.filter(s -> isOver(s, nowNanos)).ifPresent(_ -> endSending());
+    sending.filter(s -> isFinished(s, nowNanos)).ifPresent(_ -> endSending());
     failure = failure.filter(failed -> replica.membership().member(failed.server()).isPresent());
     updateProgress(nowNanos);
-    if (sending.isEmpty() && last.map(Workers.Worker::hasEnded).orElse(true)) {
+    if (sending.isEmpty() && last.map(Workers.Worker::hasStopped).orElse(true)) {
       Optional<ServerId> next = backoff.next(candidates(), nowNanos);
       comparingNanos = comparingNanos.filter(_ -> next.isPresent());
       next.filter(peer -> isCompared(peer, nowNanos)).ifPresent(peer -> begin(peer, nowNanos));
@@ -246,7 +246,7 @@ public final class SnapshotManager {
   /// Returns true if this server may send snapshots. A mere suspicion of corruption does not stop
   /// them, because a quorum may need the receiver.
   private boolean maySend() {
-    return store.hasState() && !doubt().damaged() && betterSource().isEmpty();
+    return store.hasState() && !databaseState().damaged() && betterSource().isEmpty();
   }
 
   /// Returns the members that should get a snapshot. A corrupt database still serves its clients,
@@ -256,7 +256,7 @@ public final class SnapshotManager {
     List<ServerId> wanting = new ArrayList<>(replica.membersNeedingSnapshot());
     members.stream().filter(replica::lacksState).forEach(wanting::add);
     if (catchingUp.isEmpty()) {
-      members.stream().filter(digests::isDamaged).forEach(wanting::add);
+      members.stream().filter(digests::isCorrupt).forEach(wanting::add);
     }
     return wanting.stream().distinct().filter(peer -> maySend() && isReachable(peer)).toList();
   }
@@ -270,19 +270,19 @@ public final class SnapshotManager {
   /// Triggers a scrub round before a snapshot, so that corruption is detected before it is copied.
   /// Returns false while the snapshot has to wait for that round.
   private boolean isCompared(ServerId peer, long nowNanos) {
-    if (scrubber.isEmpty() || digests.isDamaged(peer)) {
+    if (scrubber.isEmpty() || digests.isCorrupt(peer)) {
       return true;
     }
     if (comparingNanos.isEmpty()) {
       comparingNanos = Optional.of(nowNanos);
-      scrubber.get().hurry();
+      scrubber.get().scrubNow();
     }
-    return !scrubber.get().isBusy() || nowNanos - comparingNanos.get() > COMPARISON_NANOS_MAX;
+    return !scrubber.get().isBusy() || nowNanos - comparingNanos.get() > SCRUB_WAIT_NANOS;
   }
 
   private void begin(ServerId peer, long nowNanos) {
     comparingNanos = Optional.empty();
-    backoff.begun(peer, nowNanos);
+    backoff.onStarted(peer, nowNanos);
     boolean replaces = !replica.membersNeedingSnapshot().contains(peer);
     long logIndex =
         replica.isOnLowerTimeline(peer)
@@ -294,21 +294,21 @@ public final class SnapshotManager {
     PeerFrame.SnapshotOffer offer =
         new PeerFrame.SnapshotOffer(replica.term(), logTerm, logIndex, replaces);
     SnapshotTransfer transfer =
-        new SnapshotTransfer(peer, offer, survives, store.snapshots(), peers, nanoTime);
+        new SnapshotTransfer(peer, offer, includesLog, store.snapshots(), peers, nanoTime);
     sending =
         Optional.of(new Sending(transfer, workers.start("snapshot-send", transfer), nowNanos));
   }
 
   /// Returns true if the transfer has finished or failed. Only the match index proves success,
   /// because a member briefly appears to need no snapshot after its link breaks.
-  private boolean isOver(Sending current, long nowNanos) {
+  private boolean isFinished(Sending current, long nowNanos) {
     SnapshotTransfer transfer = current.transfer();
-    long silenceMax =
+    long timeoutNanos =
         isReachable(transfer.to())
                 || replica.membersNeedingSnapshot().stream().noneMatch(this::isReachable)
-            ? SILENCE_NANOS_MAX
-            : ABSENCE_NANOS_MAX;
-    boolean silent = nowNanos - current.heardNanos() > silenceMax;
+            ? RESPONSE_TIMEOUT_NANOS
+            : UNREACHABLE_TIMEOUT_NANOS;
+    boolean silent = nowNanos - current.lastResponseNanos() > timeoutNanos;
     boolean installed = !transfer.replaces() && replica.matchIndex(transfer.to()) >= current.pin();
     if (installed) {
       follow(transfer.to());
@@ -333,7 +333,7 @@ public final class SnapshotManager {
                 transfer
                     .failure()
                     .map(why -> new Condition.SnapshotFailed(transfer.to(), self, why)));
-    sending.ifPresent(current -> current.worker().end());
+    sending.ifPresent(current -> current.worker().stop());
     last = sending.map(Sending::worker).or(() -> last);
     sending = Optional.empty();
   }
@@ -344,7 +344,7 @@ public final class SnapshotManager {
         .members()
         .forEach(member -> {
           if (replica.isUp(member.id()) && replica.matchIndex(member.id()) >= commitIndexBefore) {
-            if (!digests.isDamaged(member.id()) && !replica.lacksState(member.id())) {
+            if (!digests.isCorrupt(member.id()) && !replica.lacksState(member.id())) {
               backoff.caughtUp(member.id());
             }
             catchingUp = catchingUp.filter(f -> !f.peer().equals(member.id()));
@@ -356,7 +356,7 @@ public final class SnapshotManager {
                 replica.matchIndex(f.peer()) > f.matchIndex()
                     ? new CatchingUp(f.peer(), replica.matchIndex(f.peer()), nowNanos)
                     : f)
-            .filter(f -> nowNanos - f.movedNanos() < SILENCE_NANOS_MAX);
+            .filter(f -> nowNanos - f.progressNanos() < RESPONSE_TIMEOUT_NANOS);
     commitIndexBefore = replica.commitIndex();
   }
 
@@ -367,14 +367,14 @@ public final class SnapshotManager {
       return Optional.empty();
     }
     Sending current = sending.orElseThrow();
-    sending = Optional.of(current.heard(nanoTime.getAsLong()));
+    sending = Optional.of(current.withResponseAt(nanoTime.getAsLong()));
     switch (ack.state()) {
-      case RECEIVING -> answer(current, ack.reached());
+      case RECEIVING -> requestNextPart(current, ack.reached());
       case PREPARING, INSTALLING -> {}
       case REFUSED -> endSending();
       case ENDED -> {
         endSending();
-        digests.forget(from);
+        digests.discard(from);
         follow(from);
         compaction.pin(Math.min(current.pin(), replica.matchIndex(from)));
         return Optional.of(new Event.SnapshotEnded(from, ack.lastIndex()));
@@ -388,35 +388,36 @@ public final class SnapshotManager {
   /// It cannot wait indefinitely, because its next commit may need the very member that is waiting
   /// for the snapshot. So the transfer restarts from the beginning if nothing is applied for a long
   /// time, even though check quorum still passes.
-  private void answer(Sending current, String reached) {
+  private void requestNextPart(Sending current, String reached) {
     SnapshotCursor cursor = SnapshotCursor.parse(reached);
     long applied = applier.appliedIndex();
     if (!cursor.isAheadOf(applied, replica.term())) {
-      standstill = Optional.empty();
-    } else if (standstill.filter(s -> s.appliedIndex() == applied).isEmpty()) {
-      standstill = Optional.of(new Standstill(applied, nanoTime.getAsLong()));
+      stall = Optional.empty();
+    } else if (stall.filter(s -> s.appliedIndex() == applied).isEmpty()) {
+      stall = Optional.of(new Stall(applied, nanoTime.getAsLong()));
     }
-    if (standstill
-        .filter(s -> nanoTime.getAsLong() - s.sinceNanos() < STANDSTILL_NANOS_MAX)
-        .isEmpty()) {
+    if (stall.filter(s -> nanoTime.getAsLong() - s.sinceNanos() < STALL_TIMEOUT_NANOS).isEmpty()) {
       boolean continues =
           cursor.canBeResumedBy(store.memberKey(), replica.term(), applier::digestAt)
-              && !isFromDamagedServer(cursor);
+              && !isFromCorruptServer(cursor);
       current.transfer().onRequest(reached, continues);
       current.worker().wake();
     }
   }
 
-  private boolean isFromDamagedServer(SnapshotCursor cursor) {
+  private boolean isFromCorruptServer(SnapshotCursor cursor) {
     return replica.membership().members().stream()
         .filter(member -> member.key().equals(Optional.of(cursor.sender())))
-        .anyMatch(member -> digests.isDamaged(member.id()));
+        .anyMatch(member -> digests.isCorrupt(member.id()));
   }
 
   /// Returns the warnings for STATUS and the log.
   public List<Condition> warnings() {
     List<Condition> warnings = new ArrayList<>();
-    scrubber.flatMap(one -> one.trust().corruption()).map(this::damaged).ifPresent(warnings::add);
+    scrubber
+        .flatMap(one -> one.trust().corruption())
+        .map(this::corruptionWarning)
+        .ifPresent(warnings::add);
     sending.ifPresent(current -> warnings.add(progress(current.transfer())));
     if (replica.role() == Role.PRIMARY) {
       digests.warning().ifPresent(warnings::add);
@@ -424,27 +425,27 @@ public final class SnapshotManager {
         if (sending.filter(current -> current.transfer().to().equals(peer)).isEmpty()) {
           warnings.add(new Condition.SnapshotNeeded(peer, Cause.TOO_FAR_BEHIND, Optional.empty()));
         }
-        if (backoff.timesTried(peer) > 1) {
-          warnings.add(new Condition.SnapshotRepeated(peer, backoff.timesTried(peer)));
+        if (backoff.attempts(peer) > 1) {
+          warnings.add(new Condition.SnapshotRepeated(peer, backoff.attempts(peer)));
         }
       }
     }
     if (receiver.isBusy() && store.hasState()) {
       warnings.add(new Condition.SnapshotReceiving(self));
     }
-    receiver.refusal().ifPresent(why -> warnings.add(new Condition.SnapshotRefused(self, why)));
+    receiver.rejection().ifPresent(why -> warnings.add(new Condition.SnapshotRejected(self, why)));
     failure.ifPresent(warnings::add);
     return warnings;
   }
 
-  private Condition damaged(String reason) {
+  private Condition corruptionWarning(String reason) {
     boolean isLast =
-        replica.role() == Role.PRIMARY && digests.isDamaged(self) && betterSource().isEmpty();
-    return new Condition.DatabaseDamaged(self, reason, isLast);
+        replica.role() == Role.PRIMARY && digests.isCorrupt(self) && betterSource().isEmpty();
+    return new Condition.DatabaseCorrupt(self, reason, isLast);
   }
 
   private Condition progress(SnapshotTransfer transfer) {
-    Cause replaced = replica.lacksState(transfer.to()) ? Cause.NO_DATABASE : Cause.DAMAGED;
+    Cause replaced = replica.lacksState(transfer.to()) ? Cause.NO_DATABASE : Cause.CORRUPT;
     Cause cause = transfer.replaces() ? replaced : Cause.TOO_FAR_BEHIND;
     return new Condition.SnapshotNeeded(
         transfer.to(),
@@ -456,12 +457,13 @@ public final class SnapshotManager {
 
   /// Returns true if the offer is from a later timeline that diverged before the start of this
   /// server's log. That means that `from` was absent for longer than the log is retained.
-  public boolean isFromLongAgo(ServerId from, PeerFrame.SnapshotOffer offer) {
-    return isMove(from, offer.term()) && offer.logIndex() < replica.compactedPosition().index();
+  public boolean divergedBeforeLogStart(ServerId from, PeerFrame.SnapshotOffer offer) {
+    return isTimelineSwitch(from, offer.term())
+        && offer.logIndex() < replica.compactedPosition().index();
   }
 
   public void onOffer(ServerId from, PeerFrame.SnapshotOffer offer) {
-    boolean moves = isMove(from, offer.term());
+    boolean moves = isTimelineSwitch(from, offer.term());
     if (!moves && !isFollowing(from, offer.term())) {
       return;
     }
@@ -474,7 +476,7 @@ public final class SnapshotManager {
   }
 
   public void onRows(ServerId from, PeerFrame.SnapshotRows rows) {
-    if (isMove(from, rows.term()) || isFollowing(from, rows.term())) {
+    if (isTimelineSwitch(from, rows.term()) || isFollowing(from, rows.term())) {
       receiver.onReceived(from, rows.term(), store.clusterId(), Optional.of(rows.part()));
     }
   }
@@ -485,7 +487,7 @@ public final class SnapshotManager {
 
   /// Returns true if `from` is the primary of a later timeline that this server is joining
   /// (survivor rule 7).
-  private boolean isMove(ServerId from, long term) {
+  private boolean isTimelineSwitch(ServerId from, long term) {
     return replica.higherTimelinePrimary().equals(Optional.of(from))
         && Timeline.of(term).compareTo(Timeline.of(replica.term())) > 0;
   }
@@ -495,14 +497,14 @@ public final class SnapshotManager {
       return true;
     }
     return offer.replaces()
-        ? doubt().damaged() || store.snapshots().installed() < offer.logIndex()
+        ? databaseState().damaged() || store.snapshots().installed() < offer.logIndex()
         : !replica.matches(new LogPosition(offer.logTerm(), offer.logIndex()));
   }
 
   /// Stops the worker threads that use the store, and waits for each.
-  public void close(Duration atMost) {
+  public void close(Duration timeout) {
     endSending();
-    last.ifPresent(worker -> worker.close(atMost));
-    receiver.end(atMost);
+    last.ifPresent(worker -> worker.close(timeout));
+    receiver.stop(timeout);
   }
 }

@@ -27,7 +27,7 @@ final class SnapshotReceiver implements Workers.Work {
   private static final int FRAMES_MAX = 512;
 
   /// Interval between checks of the free disk space.
-  private static final long ROOM_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SPACE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// A transfer counts as inactive after this many checks without a frame (10 s).
   private static final int SILENT_CHECKS_MAX = 10;
@@ -53,7 +53,7 @@ final class SnapshotReceiver implements Workers.Work {
   private volatile boolean preparing;
 
   /// Why the last snapshot was rejected.
-  private volatile Optional<String> refusal = Optional.empty();
+  private volatile Optional<String> rejection = Optional.empty();
 
   /// @param term the sender's term
   /// @param clusterId this server's cluster
@@ -74,7 +74,7 @@ final class SnapshotReceiver implements Workers.Work {
       ServerId from, long term, Optional<String> clusterId, Optional<SnapshotPart> part) {
     Received received = new Received(from, term, clusterId, part);
     if (preparing) {
-      answer(received, State.PREPARING, "");
+      respond(received, State.PREPARING, "");
     } else {
       frames.offer(received);
       worker.wake();
@@ -87,8 +87,8 @@ final class SnapshotReceiver implements Workers.Work {
   }
 
   /// Returns why the last snapshot was rejected, if it was.
-  Optional<String> refusal() {
-    return refusal;
+  Optional<String> rejection() {
+    return rejection;
   }
 
   @Override
@@ -98,10 +98,10 @@ final class SnapshotReceiver implements Workers.Work {
       if (received == null) {
         snapshots.releaseSpace();
         onSilence();
-        return ROOM_CHECK_NANOS;
+        return SPACE_CHECK_NANOS;
       }
       silentChecks = 0;
-      return take(received) ? OVER : 0;
+      return take(received) ? DONE : 0;
     } catch (DiskFullException e) {
       log.warn("snapshot dropped: {}", e.getMessage());
       reject(e, Optional.ofNullable(received));
@@ -129,19 +129,19 @@ final class SnapshotReceiver implements Workers.Work {
         return false;
       }
       boolean complete = snapshots.add(part);
-      refusal = Optional.empty();
+      rejection = Optional.empty();
       if (complete) {
         preparing = true;
-        answer(received, State.PREPARING, "");
+        respond(received, State.PREPARING, "");
         snapshots.prepare(received.clusterId());
         snapshots.installAtNextStart();
         log.info("snapshot complete and verified: restarting to install it");
-        answer(received, State.INSTALLING, "");
+        respond(received, State.INSTALLING, "");
         restart.run();
         return true;
       }
     }
-    answer(received, State.RECEIVING, snapshots.reached());
+    respond(received, State.RECEIVING, snapshots.reached());
     return false;
   }
 
@@ -160,7 +160,7 @@ final class SnapshotReceiver implements Workers.Work {
   private void reject(Throwable cause, Optional<Received> received) {
     preparing = false;
     sender = Optional.empty();
-    refusal = Optional.of(String.valueOf(cause.getMessage()));
+    rejection = Optional.of(String.valueOf(cause.getMessage()));
     // An interrupt closes the files that the thread uses. Keep the received parts for the next
     // start.
     if (Thread.currentThread().isInterrupted()) {
@@ -171,10 +171,10 @@ final class SnapshotReceiver implements Workers.Work {
     } catch (IOException | RuntimeException e) {
       log.warn("cannot delete the rejected snapshot", e);
     }
-    received.ifPresent(frame -> answer(frame, State.REFUSED, ""));
+    received.ifPresent(frame -> respond(frame, State.REFUSED, ""));
   }
 
-  private void answer(Received received, State state, String reached) {
+  private void respond(Received received, State state, String reached) {
     peers.send(received.from(), new PeerFrame.SnapshotAck(received.term(), state, reached, 0));
     peers.flush();
   }
@@ -184,7 +184,7 @@ final class SnapshotReceiver implements Workers.Work {
     snapshots.pause();
   }
 
-  void end(Duration atMost) {
-    worker.close(atMost);
+  void stop(Duration timeout) {
+    worker.close(timeout);
   }
 }

@@ -131,7 +131,7 @@ final class SnapshotTransfer implements Workers.Work {
   public long step() {
     try {
       long now = nanoTime.getAsLong();
-      request.getAndSet(Optional.empty()).ifPresent(asked -> onReached(asked, now));
+      request.getAndSet(Optional.empty()).ifPresent(requested -> onReached(requested, now));
       if (next.isPresent() && window.available() > 0) {
         sendNext(next.get());
         return 0;
@@ -144,21 +144,21 @@ final class SnapshotTransfer implements Workers.Work {
     } catch (DiskFullException | DiskFailedException e) {
       log.warn("snapshot for server {} dropped: {}", to, e.getMessage());
       failure = Optional.of(e.getMessage());
-      return OVER;
+      return DONE;
     } catch (RuntimeException | Error e) {
       log.error("snapshot for server {} failed", to, e);
       failure = Optional.of(String.valueOf(e.getMessage()));
-      return OVER;
+      return DONE;
     }
   }
 
   /// Acknowledges the parts up to `requested`, or restarts sending from there. The receiver repeats
   /// a position only in response to an offer. Links preserve order, so a repeated position means
   /// that the parts sent before that offer were lost.
-  private void onReached(Request asked, long now) {
+  private void onReached(Request requested, long now) {
     Optional<Sent> arrived =
-        sent.stream().filter(part -> part.to().equals(asked.reached())).findFirst();
-    boolean isRepeated = acknowledged.equals(Optional.of(asked.reached()));
+        sent.stream().filter(part -> part.to().equals(requested.reached())).findFirst();
+    boolean isRepeated = acknowledged.equals(Optional.of(requested.reached()));
     if (arrived.isPresent()) {
       long number = arrived.get().number();
       window.onAcknowledged(number, now);
@@ -166,11 +166,11 @@ final class SnapshotTransfer implements Workers.Work {
     } else if (!isRepeated || numberAtOffer == lastNumber) {
       window.clear();
       sent.clear();
-      next = Optional.of(asked);
+      next = Optional.of(requested);
     }
-    acknowledged = Optional.of(asked.reached());
+    acknowledged = Optional.of(requested.reached());
     reachedIndex =
-        asked.continues() ? EntryId.indexOf(SnapshotCursor.parse(asked.reached()).id()) : 0;
+        requested.continues() ? EntryId.indexOf(SnapshotCursor.parse(requested.reached()).id()) : 0;
   }
 
   private void sendNext(Request after) {

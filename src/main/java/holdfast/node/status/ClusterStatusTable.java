@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /// and a backup builds it from the primary's last report. Owned by the replica thread.
 public final class ClusterStatusTable {
   /// A peer that this server has reached for this long should have opened its own link in return.
-  private static final long UNHEARD_NANOS_MIN = TimeUnit.SECONDS.toNanos(3);
+  private static final long INBOUND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final ServerId self;
   private final String version;
@@ -127,7 +127,7 @@ public final class ClusterStatusTable {
   }
 
   /// Returns true if no quorum can store entries because other servers' disks are full.
-  public boolean lacksRoom(Replica replica) {
+  public boolean lacksDiskSpace(Replica replica) {
     if (full.isEmpty()) {
       return false;
     }
@@ -452,30 +452,30 @@ public final class ClusterStatusTable {
     int voters = membership.voters().size();
     int reachable = voters - unlinked.size();
     if (reachable < membership.quorum()) {
-      SortedMap<ServerId, String> refusing = conditions.refusing(unlinked);
-      List<ServerId> silent = unlinked.stream().filter(id -> !refusing.containsKey(id)).toList();
+      SortedMap<ServerId, String> rejecting = conditions.rejecting(unlinked);
+      List<ServerId> silent = unlinked.stream().filter(id -> !rejecting.containsKey(id)).toList();
       return Optional.of(
-          new Condition.NoQuorum(self, reachable, voters, membership.quorum(), silent, refusing));
+          new Condition.NoQuorum(self, reachable, voters, membership.quorum(), silent, rejecting));
     }
     if (replica.mayHaveLostEntries()) {
       return Optional.of(new Condition.Abstaining(self));
     }
-    return unheard(membership, reachable)
+    return oneWayLinks(membership, reachable)
         .or(() -> Optional.of(new Condition.Electing(self, reachable, membership.quorum())));
   }
 
   /// Detects one-way connectivity: this server reaches the other voters, but they cannot reach it,
   /// so no votes arrive.
-  private Optional<Condition> unheard(Membership membership, int reachable) {
+  private Optional<Condition> oneWayLinks(Membership membership, int reachable) {
     long now = nanoTime.getAsLong();
-    List<ServerId> unheard =
+    List<ServerId> oneWay =
         membership.voters().stream()
-            .filter(voter -> now - linkedNanos.getOrDefault(voter, now) >= UNHEARD_NANOS_MIN)
+            .filter(voter -> now - linkedNanos.getOrDefault(voter, now) >= INBOUND_TIMEOUT_NANOS)
             .filter(voter -> !conditions.isReachedBy(voter))
             .toList();
     return membership
         .member(self)
-        .filter(_ -> reachable - unheard.size() < membership.quorum())
-        .map(own -> new Condition.Unheard(self, own, unheard));
+        .filter(_ -> reachable - oneWay.size() < membership.quorum())
+        .map(own -> new Condition.OneWayLinks(self, own, oneWay));
   }
 }

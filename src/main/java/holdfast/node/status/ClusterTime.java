@@ -27,13 +27,13 @@ final class ClusterTime {
 
   void onApplied(long ms) {
     if (ms > now()) {
-      onTold(ms);
+      onReported(ms);
     }
   }
 
   /// Adopts the primary's time. This may step back slightly, because the cluster time runs slower
   /// while it is ahead of the clocks.
-  void onTold(long ms) {
+  void onReported(long ms) {
     last = new Reading(ms, nanoTime.getAsLong());
   }
 }

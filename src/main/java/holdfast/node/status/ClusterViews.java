@@ -106,7 +106,7 @@ public final class ClusterViews {
 
   /// Returns the view for HELLO and STATUS. This is `current`, or a stalled view if the replica
   /// thread is overdue.
-  public ClusterView shown() {
+  public ClusterView forClients() {
     return heartbeat.isOverdue() ? current.stalled(heartbeat.ageNanos()) : current;
   }
 
@@ -143,7 +143,7 @@ public final class ClusterViews {
 
   /// Adopts the cluster time reported by the primary, which may be this server.
   public void onTime(long ms) {
-    time.onTold(ms);
+    time.onReported(ms);
   }
 
   /// Returns how far primaries have got with sending push notifications, or empty if this process
@@ -191,7 +191,7 @@ public final class ClusterViews {
     return lastIndex;
   }
 
-  public void onFounded(String clusterId, byte[] key) {
+  public void onBootstrapped(String clusterId, byte[] key) {
     keySalt = Optional.of(clusterId);
     tokenKey = Optional.of(key);
   }
@@ -294,7 +294,7 @@ public final class ClusterViews {
       Map<ServerId, String> before, Membership members, List<ServerStatus> rows) {
     Map<ServerId, String> known = new HashMap<>(before);
     for (Member member : members.members()) {
-      host.page(member).ifPresent(page -> known.put(member.id(), page));
+      host.webUrl(member).ifPresent(page -> known.put(member.id(), page));
     }
     for (ServerStatus row : rows) {
       row.vitals()
@@ -363,7 +363,7 @@ public final class ClusterViews {
       long wallMs,
       long syncMs,
       PeerFrame.Rescue rescue,
-      PeerFrame.Corruption doubt) {
+      PeerFrame.Corruption databaseState) {
     return new PeerFrame.Report(
         lagMs(replica, applier),
         wallMs,
@@ -374,7 +374,9 @@ public final class ClusterViews {
         Optional.of(host.stats()),
         syncMs,
         rescue.equals(PeerFrame.Rescue.NONE) ? Optional.empty() : Optional.of(rescue),
-        doubt.equals(PeerFrame.Corruption.NONE) ? Optional.empty() : Optional.of(doubt),
+        databaseState.equals(PeerFrame.Corruption.NONE)
+            ? Optional.empty()
+            : Optional.of(databaseState),
         Optional.of(files.heldIndex()));
   }
 

@@ -44,8 +44,8 @@ public sealed interface Condition {
     return switch (this) {
       case NoPrimary _, DiskFull _, LogUnreadable _, DatabaseDiffers _, DatabaseLost _ ->
           Level.ERROR;
-      case DatabaseDamaged _, SnapshotRefused _, SnapshotFailed _, Alone _ -> Level.ERROR;
-      case LogInDoubt _ -> Level.ERROR;
+      case DatabaseCorrupt _, SnapshotRejected _, SnapshotFailed _, Alone _ -> Level.ERROR;
+      case LogTailCorrupt _ -> Level.ERROR;
       case CatchingUp _, FilesAwaited _, SnapshotNeeded _, SnapshotReceiving _, WritesRescued _ ->
           Level.INFO;
       case Condition _ -> Level.WARN;
@@ -57,7 +57,7 @@ public sealed interface Condition {
     return server().equals(earlier.server())
         && switch (earlier) {
           case DiskLow _ -> this instanceof DiskFull;
-          case SnapshotReceiving _ -> this instanceof SnapshotRefused;
+          case SnapshotReceiving _ -> this instanceof SnapshotRejected;
           case SnapshotNeeded _ -> this instanceof SnapshotFailed;
           case Condition _ -> false;
         };
@@ -98,7 +98,7 @@ public sealed interface Condition {
   }
 
   /// The server has quarantined corrupt parts of its log.
-  record LogDamaged(ServerId server, Path evidence) implements Condition {
+  record LogCorrupt(ServerId server, Path evidence) implements Condition {
     @Override
     public String text() {
       return "server %s found corruption in its log, and moved the corrupt part to %s: check its disk, then delete that directory"
@@ -107,7 +107,7 @@ public sealed interface Condition {
   }
 
   /// The last record of the server's log was corrupt, so it may have lost entries.
-  record LogInDoubt(ServerId server) implements Condition {
+  record LogTailCorrupt(ServerId server) implements Condition {
     @Override
     public String text() {
       return "the end of the log of server %s was corrupt and may have held acknowledged writes: the server does not vote until it has caught up with a primary that the other servers elect. Start all servers. If they cannot elect a primary without it, run `check accept-loss %s` to give up those writes"
@@ -132,7 +132,7 @@ public sealed interface Condition {
   /// The server knows that its database is corrupt.
   ///
   /// @param isLast whether it is primary and no in-sync voter has a better database
-  record DatabaseDamaged(ServerId server, String reason, boolean isLast) implements Condition {
+  record DatabaseCorrupt(ServerId server, String reason, boolean isLast) implements Condition {
     @Override
     public String text() {
       return "the database of server %s is corrupt (%s): %s"
@@ -343,7 +343,7 @@ public sealed interface Condition {
   /// The server lags and is not catching up.
   ///
   /// @param saturatedBitsPerSecond the bandwidth of its link if that is saturated, otherwise 0
-  record Behind(ServerId server, long entries, Duration oldest, double fullLineBits)
+  record Behind(ServerId server, long entries, Duration oldest, double saturatedBitsPerSecond)
       implements SeenByPrimary {
     @Override
     public String text() {
@@ -352,19 +352,25 @@ public sealed interface Condition {
               server,
               entries,
               oldest.toSeconds(),
-              fullLineBits > 0 ? fullLine(fullLineBits) : "; check its disk and its network");
+              saturatedBitsPerSecond > 0
+                  ? saturated(saturatedBitsPerSecond)
+                  : "; check its disk and its network");
     }
   }
 
   /// The server lags, but is catching up.
   ///
   /// @param saturatedBitsPerSecond as in `Behind`
-  record CatchingUp(ServerId server, long percent, long entries, double fullLineBits)
+  record CatchingUp(ServerId server, long percent, long entries, double saturatedBitsPerSecond)
       implements SeenByPrimary {
     @Override
     public String text() {
       return "server %s is catching up from the log: %d %% done, %d entries left%s"
-          .formatted(server, percent, entries, fullLineBits > 0 ? fullLine(fullLineBits) : "");
+          .formatted(
+              server,
+              percent,
+              entries,
+              saturatedBitsPerSecond > 0 ? saturated(saturatedBitsPerSecond) : "");
     }
   }
 
@@ -386,7 +392,7 @@ public sealed interface Condition {
       TOO_FAR_BEHIND,
       EARLIER_TIMELINE,
       NO_DATABASE,
-      DAMAGED
+      CORRUPT
     }
 
     @Override
@@ -398,12 +404,12 @@ public sealed interface Condition {
                 case NO_DATABASE -> "without its database";
                 case TOO_FAR_BEHIND -> "too far behind to catch up from the log";
                 case EARLIER_TIMELINE -> "in an earlier timeline";
-                case DAMAGED -> "corrupt";
+                case CORRUPT -> "corrupt";
               },
               percent
                   .map(done -> "is being sent a snapshot (%d %% received)".formatted(done))
                   .orElse("is waiting for a snapshot"),
-              cause == Cause.DAMAGED
+              cause == Cause.CORRUPT
                   ? ""
                   : "; until it has caught up, it is not in sync: it acknowledges no writes and adds no fault tolerance");
     }
@@ -432,7 +438,7 @@ public sealed interface Condition {
     }
   }
 
-  record SnapshotRefused(ServerId server, String reason) implements Condition {
+  record SnapshotRejected(ServerId server, String reason) implements Condition {
     @Override
     public String text() {
       return "server %s cannot use the snapshot it received: %s".formatted(server, reason);
@@ -543,7 +549,7 @@ public sealed interface Condition {
       int voters,
       int quorum,
       List<ServerId> silent,
-      SortedMap<ServerId, String> refusing)
+      SortedMap<ServerId, String> rejecting)
       implements Condition {
     private String remedy() {
       int needed = quorum - reachable;
@@ -568,16 +574,16 @@ public sealed interface Condition {
               voters,
               quorum,
               remedy(),
-              refusing.isEmpty() ? "" : "; " + reasons(refusing));
+              rejecting.isEmpty() ? "" : "; " + reasons(rejecting));
     }
   }
 
-  /// The server reaches the voters `unheard`, but they do not reach it at its `address`.
-  record Unheard(ServerId server, Member address, List<ServerId> unheard) implements Condition {
+  /// The server reaches the voters `peers`, but they do not reach it at its `address`.
+  record OneWayLinks(ServerId server, Member address, List<ServerId> peers) implements Condition {
     @Override
     public String text() {
       return "no primary: server %s receives nothing from server %s, which tries to reach it at %s port %d: correct that address in servers.properties on all machines, or open that port to the other servers"
-          .formatted(server, ids(unheard, ", "), address.host(), address.peerPort());
+          .formatted(server, ids(peers, ", "), address.host(), address.peerPort());
     }
   }
 
@@ -613,22 +619,22 @@ public sealed interface Condition {
   /// @param missing the configured servers that are not connected
   /// @param rejecting the missing servers that are running, with the reasons. Bootstrapping without
   ///   them would not help.
-  record AwaitsFounders(
-      ServerId server, List<ServerId> missing, SortedMap<ServerId, String> refusing)
+  record AwaitingBootstrap(
+      ServerId server, List<ServerId> missing, SortedMap<ServerId, String> rejecting)
       implements Condition {
     @Override
     public String text() {
-      return refusing.isEmpty()
+      return rejecting.isEmpty()
           ? "no cluster yet: server %s waits for %s. A cluster is bootstrapped when all servers in the config file report that they have no data. To proceed without the missing servers, run `bootstrap`"
               .formatted(server, names(missing, ", "))
-          : "no cluster yet: server %s waits: %s".formatted(server, reasons(refusing));
+          : "no cluster yet: server %s waits: %s".formatted(server, reasons(rejecting));
     }
   }
 
   /// The server has no data, but there is older data on its machine.
   ///
   /// @param data describes the data next to its directory (`DirectoryContent`)
-  record DataPutAside(ServerId server, String data) implements Condition {
+  record OldDataPresent(ServerId server, String data) implements Condition {
     @Override
     public String text() {
       return "no cluster yet: server %s has no data, but its machine has %s. To start without that data, run `bootstrap`"
@@ -645,18 +651,18 @@ public sealed interface Condition {
       Optional<Member> address,
       ServerId peer,
       PeerIdentity identity,
-      Optional<PeerLinks.Rejection> refusal)
+      Optional<PeerLinks.Rejection> rejection)
       implements Condition {
     @Override
     public String text() {
       String there = "server %s belongs to %s".formatted(peer, identity.clusterText());
-      if (refusal.isEmpty()) {
+      if (rejection.isEmpty()) {
         return "server %s has no data yet: %s, and its primary will send a copy"
             .formatted(server, there);
       }
-      if (!refusal.get().code().equals(PeerLinks.Rejection.NOT_A_MEMBER)) {
+      if (!rejection.get().code().equals(PeerLinks.Rejection.NOT_A_MEMBER)) {
         return "server %s has no data and will not bootstrap a cluster: %s, and rejects it: %s"
-            .formatted(server, there, refusal.get().sentence());
+            .formatted(server, there, rejection.get().sentence());
       }
       return "server %s has no data and will not bootstrap a cluster: %s. To add server %s to it, run `add %s %s`"
           .formatted(
@@ -679,10 +685,10 @@ public sealed interface Condition {
   }
 
   /// The server rejects this one, although the rest of the cluster accepts it.
-  record Refuses(ServerId server, PeerLinks.Rejection refusal) implements Condition {
+  record RejectedByPeer(ServerId server, PeerLinks.Rejection rejection) implements Condition {
     @Override
     public String text() {
-      return refusal.sentence();
+      return rejection.sentence();
     }
   }
 
@@ -709,18 +715,18 @@ public sealed interface Condition {
     Map<String, List<String>> servers = new LinkedHashMap<>();
     byServer.forEach(
         (id, why) -> servers.computeIfAbsent(why, _ -> new ArrayList<>()).add("server " + id));
-    List<String> sentences = new ArrayList<>();
+    List<String> clauses = new ArrayList<>();
     servers.forEach((why, all) -> {
       String others = String.join(", ", all.subList(1, all.size()));
-      sentences.add(
+      clauses.add(
           "%s %s%s"
               .formatted(
                   all.getFirst(), why, others.isEmpty() ? "" : " (likewise " + others + ")"));
     });
-    return String.join("; ", sentences);
+    return String.join("; ", clauses);
   }
 
-  private static String fullLine(double bitsPerSecond) {
+  private static String saturated(double bitsPerSecond) {
     return String.format(
         Locale.ROOT, "; the link to it is saturated at %.1f Mbit/s", bitsPerSecond / 1_000_000);
   }

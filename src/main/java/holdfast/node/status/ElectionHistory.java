@@ -31,7 +31,7 @@ public final class ElectionHistory {
   ///
   /// @param votes the voters that elected it, which only the primary itself knows
   /// @param gapNanos how long there was no primary before, or empty if this is the first one
-  public void onFound(
+  public void onElected(
       long term, ServerId primary, Collection<ServerId> votes, Optional<Long> gapNanos) {
     if (terms.size() == TERMS_MAX) {
       terms.removeFirst();

@@ -36,13 +36,13 @@ public final class ElectionLog {
   private long term;
 
   /// The time of the last contact with `primary`.
-  private long heardNanos;
+  private long lastContactNanos;
 
   /// When the last primary was lost; empty while there is one, and before the first.
   private Optional<Long> lostNanos = Optional.empty();
 
   /// Whether the process of `primary` is known to have exited.
-  private boolean hasDied;
+  private boolean hasExited;
 
   /// The server to which `primary` is transferring its role. If this server is the primary, its own
   /// id stands for any successor.
@@ -54,10 +54,10 @@ public final class ElectionLog {
   private long votesTerm;
 
   /// When this server stepped down because too few voters responded. Cleared when one responds.
-  private Optional<Long> unansweredNanos = Optional.empty();
+  private Optional<Long> steppedDownNanos = Optional.empty();
 
   /// When each voter last acknowledged a heartbeat from this server.
-  private final Map<ServerId, Long> answeredNanos = new TreeMap<>();
+  private final Map<ServerId, Long> lastAckNanos = new TreeMap<>();
 
   public ElectionLog(ServerId self, LongSupplier nanoTime, ElectionHistory history) {
     this.history = history;
@@ -69,20 +69,20 @@ public final class ElectionLog {
 
   public void onHeartbeat(ServerId from) {
     if (primary.equals(Optional.of(from))) {
-      heardNanos = nanoTime.getAsLong();
+      lastContactNanos = nanoTime.getAsLong();
     }
   }
 
   /// Records a heartbeat ack. This server may have stepped down since it sent the heartbeat.
   public void onHeartbeatAck(ServerId from) {
     long now = nanoTime.getAsLong();
-    answeredNanos.put(from, now);
-    if (unansweredNanos.isPresent()) {
+    lastAckNanos.put(from, now);
+    if (steppedDownNanos.isPresent()) {
       log.info(
           "server {} responded late: {} after this server stepped down",
           from,
-          Durations.format(now - unansweredNanos.get()));
-      unansweredNanos = Optional.empty();
+          Durations.format(now - steppedDownNanos.get()));
+      steppedDownNanos = Optional.empty();
     }
   }
 
@@ -110,7 +110,7 @@ public final class ElectionLog {
   }
 
   public void onPeerDied(ServerId peer) {
-    hasDied |= primary.equals(Optional.of(peer));
+    hasExited |= primary.equals(Optional.of(peer));
   }
 
   // ---- changes
@@ -132,14 +132,14 @@ public final class ElectionLog {
     primary = next;
     term = replica.term();
     if (next.isPresent()) {
-      onFound(replica, next.get());
+      onElected(replica, next.get());
     }
   }
 
   private void onLost(Replica replica, ServerId lost) {
     long now = nanoTime.getAsLong();
     boolean isSelf = lost.equals(self);
-    lostNanos = Optional.of(isSelf ? now : heardNanos);
+    lostNanos = Optional.of(isSelf ? now : lastContactNanos);
     Membership membership = replica.membership();
     String why;
     if (successor.isPresent()) {
@@ -147,7 +147,7 @@ public final class ElectionLog {
           isSelf
               ? "it is transferring the role"
               : "it is transferring the role to server " + successor.get();
-    } else if (hasDied) {
+    } else if (hasExited) {
       why = "its process has exited";
     } else if (replica.higherTimelinePrimary().isPresent()) {
       why =
@@ -158,14 +158,15 @@ public final class ElectionLog {
           "server %s was elected in term %s"
               .formatted(replica.primary().get(), Timeline.termText(replica.term()));
     } else if (!isSelf) {
-      why = "no heartbeat for " + Durations.format(now - heardNanos);
+      why = "no heartbeat for " + Durations.format(now - lastContactNanos);
     } else if (replica.term() > term) {
       why = "another server started an election in term " + Timeline.termText(replica.term());
     } else {
-      unansweredNanos = Optional.of(now);
+      steppedDownNanos = Optional.of(now);
       why =
           "fewer than %d of %d voters acknowledged its heartbeats in time: %s"
-              .formatted(membership.quorum(), membership.voters().size(), answers(replica, now));
+              .formatted(
+                  membership.quorum(), membership.voters().size(), describeAcks(replica, now));
     }
     history.onLost(now - lostNanos.get(), why);
     log.atLevel(successor.isPresent() ? Level.INFO : Level.WARN)
@@ -173,38 +174,38 @@ public final class ElectionLog {
   }
 
   /// Describes when each other voter last responded.
-  private String answers(Replica replica, long now) {
-    List<String> answers = new ArrayList<>();
+  private String describeAcks(Replica replica, long now) {
+    List<String> acks = new ArrayList<>();
     for (ServerId voter : replica.membership().voters()) {
-      Long answered = answeredNanos.get(voter);
+      Long ackNanos = lastAckNanos.get(voter);
       if (!voter.equals(self)) {
-        answers.add(
-            answered == null
+        acks.add(
+            ackNanos == null
                 ? "server %s has not responded".formatted(voter)
                 : "server %s last responded %s ago"
-                    .formatted(voter, Durations.format(now - answered)));
+                    .formatted(voter, Durations.format(now - ackNanos)));
       }
     }
-    return String.join(", ", answers);
+    return String.join(", ", acks);
   }
 
-  private void onFound(Replica replica, ServerId found) {
+  private void onElected(Replica replica, ServerId elected) {
     long now = nanoTime.getAsLong();
-    boolean isSelf = found.equals(self);
+    boolean isSelf = elected.equals(self);
     Optional<Long> gapNanos = lostNanos.map(since -> now - since);
     String gap = gapNanos.map(nanos -> "; no primary for " + Durations.format(nanos)).orElse("");
-    history.onFound(term, found, isSelf ? voters() : Set.of(), gapNanos);
+    history.onElected(term, elected, isSelf ? voters() : Set.of(), gapNanos);
     log.info(
         "{} in term {}: server {} is primary{}{}",
         replica.role(),
         Timeline.termText(term),
-        found,
+        elected,
         isSelf ? ", elected by " + votersText(replica.membership()) : "",
         gap);
-    heardNanos = now;
+    lastContactNanos = now;
     lostNanos = Optional.empty();
-    unansweredNanos = Optional.empty();
-    hasDied = false;
+    steppedDownNanos = Optional.empty();
+    hasExited = false;
     successor = Optional.empty();
   }
 

@@ -88,10 +88,11 @@ public final class HealthMonitor {
     long held = replica.matchIndex(id);
     long lacked = goal.index() - goal.held();
     long lacks = replica.commitIndex() - held;
-    double fullLineBits = replica.saturatedBandwidth(id) * ticksPerSecond * BITS_PER_BYTE;
+    double saturatedBitsPerSecond = replica.saturatedBandwidth(id) * ticksPerSecond * BITS_PER_BYTE;
     return lacks < lacked
-        ? new Condition.CatchingUp(id, PERCENT * (lacked - lacks) / lacked, lacks, fullLineBits)
+        ? new Condition.CatchingUp(
+            id, PERCENT * (lacked - lacks) / lacked, lacks, saturatedBitsPerSecond)
         : new Condition.Behind(
-            id, lacks, Duration.ofNanos(nowNanos - goal.sinceNanos()), fullLineBits);
+            id, lacks, Duration.ofNanos(nowNanos - goal.sinceNanos()), saturatedBitsPerSecond);
   }
 }

@@ -21,31 +21,31 @@ import java.util.concurrent.TimeUnit;
 /// thread.
 public final class PeerConditions {
   /// Interval at which a server resends its warnings.
-  static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long RESEND_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// Warnings expire if they are not resent for this long, because their server is then down or
   /// partitioned.
-  static final long WARNING_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final ServerId self;
   private final Map<ServerId, PeerLinks.NoLink> noLinks = new TreeMap<>();
 
   /// Why this server rejected each peer that has not connected since.
-  private final Map<ServerId, String> refusals = new TreeMap<>();
+  private final Map<ServerId, String> rejections = new TreeMap<>();
 
   /// The source host of each peer that has an inbound link to this server.
   private final Map<ServerId, String> inbound = new TreeMap<>();
 
   /// The peers that have sent something since the outbound link to them was lost. Only this proves
   /// that a peer is running, because a machine that loses power does not close its connections.
-  private final Set<ServerId> heard = new HashSet<>();
+  private final Set<ServerId> running = new HashSet<>();
 
-  private final Map<ServerId, Told> told = new TreeMap<>();
+  private final Map<ServerId, Received> received = new TreeMap<>();
 
   private List<String> sent = List.of();
   private long sentNanos;
 
-  private record Told(List<String> warnings, long nanos) {}
+  private record Received(List<String> warnings, long nanos) {}
 
   public PeerConditions(ServerId self) {
     this.self = self;
@@ -56,23 +56,23 @@ public final class PeerConditions {
   }
 
   /// Records that this server has rejected `peer`, which will stop after a while.
-  public void onRefusal(ServerId peer, String sentence) {
-    refusals.put(peer, sentence);
+  public void onRejection(ServerId peer, String message) {
+    rejections.put(peer, message);
   }
 
   /// Records that an inbound link from `peer` has opened, or has closed if `from` is empty.
   public void onInbound(ServerId peer, Optional<String> from) {
     from.ifPresentOrElse(host -> inbound.put(peer, host), () -> inbound.remove(peer));
-    from.ifPresent(_ -> heard.add(peer));
+    from.ifPresent(_ -> running.add(peer));
   }
 
   /// Records that a frame has arrived from `peer`.
-  public void onHeard(ServerId peer) {
-    heard.add(peer);
+  public void onFrame(ServerId peer) {
+    running.add(peer);
   }
 
   void onLinkDown(ServerId peer) {
-    heard.remove(peer);
+    running.remove(peer);
   }
 
   /// Returns true if `peer` has an inbound link to this server.
@@ -82,29 +82,29 @@ public final class PeerConditions {
 
   void onLinkUp(ServerId peer) {
     noLinks.remove(peer);
-    refusals.remove(peer);
+    rejections.remove(peer);
   }
 
   /// Returns why there is no link to `peer`, or empty if no connection attempt has failed.
   public Optional<PeerLinks.NoLink> noLink(ServerId peer) {
-    return Optional.ofNullable(noLinks.get(peer)).map(why -> more(peer, why));
+    return Optional.ofNullable(noLinks.get(peer)).map(why -> refine(peer, why));
   }
 
-  private PeerLinks.NoLink more(ServerId peer, PeerLinks.NoLink why) {
-    if (!why.answers() && inbound.containsKey(peer) && heard.contains(peer)) {
+  private PeerLinks.NoLink refine(ServerId peer, PeerLinks.NoLink why) {
+    if (!why.answers() && inbound.containsKey(peer) && running.contains(peer)) {
       return new PeerLinks.NoLink(
           true,
           ServerStatus.RUNS
               + " at %s, but does not respond at the address that the other servers use for it: correct its entry in servers.properties on all machines, or open its peer port to them"
                   .formatted(inbound.get(peer)));
     }
-    return why.text().equals(ServerStatus.DOWN) && refusals.containsKey(peer)
-        ? new PeerLinks.NoLink(true, "is down. It was rejected: " + refusals.get(peer))
+    return why.text().equals(ServerStatus.DOWN) && rejections.containsKey(peer)
+        ? new PeerLinks.NoLink(true, "is down. It was rejected: " + rejections.get(peer))
         : why;
   }
 
   /// Returns those of `servers` that are running but not connected, with the reasons.
-  public SortedMap<ServerId, String> refusing(List<ServerId> servers) {
+  public SortedMap<ServerId, String> rejecting(List<ServerId> servers) {
     SortedMap<ServerId, String> reasons = new TreeMap<>();
     for (ServerId server : servers) {
       noLink(server)
@@ -117,20 +117,21 @@ public final class PeerConditions {
   // ---- warnings
 
   public void onWarnings(ServerId from, PeerFrame.Warnings frame, long nowNanos) {
-    told.put(from, new Told(frame.warnings(), nowNanos));
+    received.put(from, new Received(frame.warnings(), nowNanos));
   }
 
   /// Returns the current warnings of the other servers.
   List<String> warnings(long nowNanos) {
-    told.values().removeIf(one -> nowNanos - one.nanos() >= WARNING_NANOS_MAX);
-    return told.values().stream().flatMap(one -> one.warnings().stream()).toList();
+    received.values().removeIf(one -> nowNanos - one.nanos() >= EXPIRY_NANOS);
+    return received.values().stream().flatMap(one -> one.warnings().stream()).toList();
   }
 
   /// Sends this server's warnings to the other members: immediately when the first appears or the
   /// last is resolved, and periodically while there are any.
-  public void tell(List<String> own, long term, List<Member> members, Peers peers, long nowNanos) {
+  public void broadcast(
+      List<String> own, long term, List<Member> members, Peers peers, long nowNanos) {
     boolean isNew = !own.equals(sent) && (own.isEmpty() || sent.isEmpty());
-    boolean isDue = !own.isEmpty() && nowNanos - sentNanos >= REPEAT_NANOS;
+    boolean isDue = !own.isEmpty() && nowNanos - sentNanos >= RESEND_INTERVAL_NANOS;
     if (!isNew && !isDue) {
       return;
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 /// The result of a health check.
 ///
 /// @param healthy whether the server responds, knows a primary, and is not far behind
-public record ServerHealth(boolean serves, String sentence) {
+public record ServerHealth(boolean healthy, String message) {
   /// Maximum lag. A server further behind shows old data.
   static final Duration LAG_MAX = Duration.ofSeconds(10);
 
@@ -20,8 +20,8 @@ public record ServerHealth(boolean serves, String sentence) {
   /// @param livenessOnly whether to check only that the server responds. A restart would fix none
   ///   of the faults that it can report.
   public static ServerHealth of(
-      Member member, Optional<OkPayload.Status> status, boolean answersOnly) {
-    Optional<ServerStatus> own = status.flatMap(answer -> answer.row(member.id()));
+      Member member, Optional<OkPayload.Status> status, boolean livenessOnly) {
+    Optional<ServerStatus> own = status.flatMap(response -> response.row(member.id()));
     if (own.isEmpty()) {
       return new ServerHealth(
           false,
@@ -29,7 +29,7 @@ public record ServerHealth(boolean serves, String sentence) {
               .formatted(member.id(), member.host(), member.clientPort()));
     }
     String role = own.get().role().toLowerCase(Locale.ROOT);
-    if (answersOnly) {
+    if (livenessOnly) {
       return new ServerHealth(true, "server %s responds, as %s".formatted(member.id(), role));
     }
     if (status.get().fault().isPresent()) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// lost. Owned by the replica thread.
 public final class ServerStatsProbe {
   /// Interval between two measurements.
-  private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Logger log = LoggerFactory.getLogger(ServerStatsProbe.class);
 
@@ -33,7 +33,7 @@ public final class ServerStatsProbe {
   private final long upSince = System.currentTimeMillis();
   private ServerStats last;
   private volatile long diskBytes;
-  private long lookedNanos = System.nanoTime();
+  private long measuredNanos = System.nanoTime();
 
   /// @param lastBackup see `ServerStats`
   /// @param web see `ServerStats`
@@ -48,20 +48,20 @@ public final class ServerStatsProbe {
     this.directory = directory;
     this.lastBackup = lastBackup;
     this.lockFile = lockFile();
-    this.last = look();
+    this.last = measure();
   }
 
   public ServerStats now() {
-    if (System.nanoTime() - lookedNanos >= EVERY_NANOS
+    if (System.nanoTime() - measuredNanos >= INTERVAL_NANOS
         || !last.web().equals(web.get())
         || !last.ircPort().equals(ircPort.get())) {
-      lookedNanos = System.nanoTime();
+      measuredNanos = System.nanoTime();
       if (isDirectoryGone()) {
         throw new DiskFailedException(
             directory,
             "removed or replaced while the server was running; further writes would be lost");
       }
-      last = look();
+      last = measure();
     }
     return last;
   }
@@ -98,7 +98,7 @@ public final class ServerStatsProbe {
     return Optional.ofNullable(Files.readAttributes(lock, BasicFileAttributes.class).fileKey());
   }
 
-  private ServerStats look() {
+  private ServerStats measure() {
     try {
       FileStore disk = Files.getFileStore(directory);
       diskBytes = disk.getTotalSpace();

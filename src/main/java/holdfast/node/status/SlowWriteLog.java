@@ -26,7 +26,7 @@ public final class SlowWriteLog {
   static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /// Minimum interval between two log lines.
-  static final Duration PAUSE = Duration.ofSeconds(10);
+  static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
   private static final String OUTAGE =
       "slow writes: clients are waiting because there is no primary";
@@ -37,7 +37,7 @@ public final class SlowWriteLog {
   private static final Logger log = LoggerFactory.getLogger(SlowWriteLog.class);
 
   private final LongSupplier nanoTime;
-  private final LogThrottle throttle = new LogThrottle(PAUSE);
+  private final LogThrottle throttle = new LogThrottle(LOG_INTERVAL);
   private final Histogram commitTimes =
       Latencies.histogram(
           "holdfast_log_commit_seconds",
@@ -63,18 +63,18 @@ public final class SlowWriteLog {
   private static final class Step {
     final long lastIndex;
     final long arrivedNanos;
-    final long begunNanos;
+    final long startNanos;
     long syncedNanos;
     long committedNanos;
 
     /// The voters that had not acknowledged the step when it was found to be slow.
     List<ServerId> missing = List.of();
 
-    Step(long lastIndex, long arrivedNanos, long begunNanos) {
+    Step(long lastIndex, long arrivedNanos, long startNanos) {
       this.lastIndex = lastIndex;
       this.arrivedNanos = arrivedNanos;
-      this.begunNanos = begunNanos;
-      this.syncedNanos = begunNanos;
+      this.startNanos = startNanos;
+      this.syncedNanos = startNanos;
     }
   }
 
@@ -104,7 +104,7 @@ public final class SlowWriteLog {
     while (!uncommitted.isEmpty() && uncommitted.getFirst().lastIndex <= effects.commitIndex()) {
       Step step = uncommitted.removeFirst();
       step.committedNanos = now;
-      commitTimes.observe(Unit.nanosToSeconds(now - step.begunNanos));
+      commitTimes.observe(Unit.nanosToSeconds(now - step.startNanos));
       committed.add(step);
     }
     if (!effects.entries().isEmpty() && uncommitted.size() < STEPS_MAX) {
@@ -143,8 +143,8 @@ public final class SlowWriteLog {
             log.warn(
                 "slow write: {}: queue {}, disk {}, quorum {}{}, apply {}; log index {}{}",
                 Durations.format(now - step.arrivedNanos),
-                Durations.format(step.begunNanos - step.arrivedNanos),
-                Durations.format(step.syncedNanos - step.begunNanos),
+                Durations.format(step.startNanos - step.arrivedNanos),
+                Durations.format(step.syncedNanos - step.startNanos),
                 Durations.format(step.committedNanos - step.syncedNanos),
                 step.missing.isEmpty() ? "" : " (waited for servers " + step.missing + ")",
                 Durations.format(now - step.committedNanos),

@@ -56,7 +56,7 @@ public final class RescuedWriteReplayer {
 
   private long notBeforeNanos;
 
-  private record Finished(long position, Optional<String> refusal) {}
+  private record Finished(long position, Optional<String> rejection) {}
 
   private record Deletion(long upTo, CompletableFuture<Void> done) {}
 
@@ -119,8 +119,8 @@ public final class RescuedWriteReplayer {
             nanoTime.getAsLong()));
   }
 
-  private void finish(RescuedCommand row, Optional<String> refusal) {
-    finished = Optional.of(new Finished(row.position(), refusal));
+  private void finish(RescuedCommand row, Optional<String> rejection) {
+    finished = Optional.of(new Finished(row.position(), rejection));
     current = Optional.empty();
   }
 
@@ -137,12 +137,12 @@ public final class RescuedWriteReplayer {
     }
 
     @Override
-    public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
+    public void applied(Outcome outcome, boolean duplicate, OptionalInt acked) {
       if (isCurrent()) {
         finish(
             row,
-            outcome instanceof Outcome.Rejected refused
-                ? Optional.of(refused.message())
+            outcome instanceof Outcome.Rejected rejected
+                ? Optional.of(rejected.message())
                 : Optional.empty());
       }
     }
@@ -154,17 +154,17 @@ public final class RescuedWriteReplayer {
     public void accepted() {}
 
     @Override
-    public void failed(RequestRejectedException refusal) {
+    public void failed(RequestRejectedException rejection) {
       if (!isCurrent()) {
         return;
       }
       // UNKNOWN_TYPE means that a member cannot read the command yet. The write was acknowledged,
       // so keep retrying until that member is upgraded.
-      if (refusal.code().retry() || refusal.code() == ErrorCode.UNKNOWN_TYPE) {
+      if (rejection.code().retry() || rejection.code() == ErrorCode.UNKNOWN_TYPE) {
         current = Optional.empty();
         notBeforeNanos = nanoTime.getAsLong() + RETRY_NANOS;
       } else {
-        finish(row, Optional.of(refusal.getMessage()));
+        finish(row, Optional.of(rejection.getMessage()));
       }
     }
   }
@@ -178,7 +178,7 @@ public final class RescuedWriteReplayer {
 
   /// Deletes the unreplayable writes up to the position `upTo`, at an operator's request. Completes
   /// `done` when the deletion is on disk.
-  public void forget(long upTo, CompletableFuture<Void> done) {
+  public void deleteUnreplayable(long upTo, CompletableFuture<Void> done) {
     deletions.add(new Deletion(upTo, done));
   }
 
@@ -194,8 +194,8 @@ public final class RescuedWriteReplayer {
   }
 
   private void write(Finished done) {
-    if (done.refusal().isPresent()) {
-      rescue.unreplayable(done.position(), done.refusal().get());
+    if (done.rejection().isPresent()) {
+      rescue.unreplayable(done.position(), done.rejection().get());
     } else {
       rescue.markApplied(done.position());
     }

@@ -24,14 +24,14 @@ import org.slf4j.LoggerFactory;
 /// related warnings. Owned by the replica thread.
 public final class SurvivorTakeover {
   /// How long an operator's request may take before it fails.
-  static final long REQUEST_NANOS_MAX = 3_000_000_000L;
+  static final long REQUEST_TIMEOUT_NANOS = 3_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(SurvivorTakeover.class);
 
   private final ServerId self;
   private final Replica replica;
   private final Optional<Duration> takeover;
-  private final BooleanSupplier refused;
+  private final BooleanSupplier rejected;
   private final LongSupplier stamp;
   private final LongSupplier nanoTime;
   private Optional<OperatorRequest> operatorRequest = Optional.empty();
@@ -47,14 +47,14 @@ public final class SurvivorTakeover {
       ServerId self,
       Replica replica,
       Optional<Duration> takeover,
-      BooleanSupplier refused,
+      BooleanSupplier rejected,
       LongSupplier stamp,
       LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     this.self = self;
     this.replica = replica;
     this.takeover = takeover;
-    this.refused = refused;
+    this.rejected = rejected;
     this.stamp = stamp;
   }
 
@@ -65,62 +65,62 @@ public final class SurvivorTakeover {
       return Optional.empty();
     }
     boolean isForced = operatorRequest.isPresent();
-    if (refused.getAsBoolean() && !isForced) {
+    if (rejected.getAsBoolean() && !isForced) {
       return Optional.empty();
     }
-    Optional<Membership> list =
+    Optional<Membership> membership =
         isForced ? replica.forcedSoloMembership() : replica.soloMembership();
-    if (list.isPresent() && isForced) {
+    if (membership.isPresent() && isForced) {
       log.warn(
           "server {} continues alone at an operator's request; writes that only other servers have are missing",
           self);
-    } else if (list.isPresent()) {
+    } else if (membership.isPresent()) {
       log.warn(
           "server {} has had no contact with the other voter for {}: it continues alone, and has all"
               + " acknowledged writes",
           self,
           takeover.map(Duration::toMillis).map(ConfigParsers::durationText).orElse(""));
     }
-    return list.map(next -> founding(next, isForced));
+    return membership.map(next -> createTimeline(next, isForced));
   }
 
   /// Creates a timeline that outranks that of `primary`, which was absent for longer than the log
   /// is retained (survivor rule 8). Only a voter may do this, because a learner may be far behind.
   public Optional<Event> outrank(ServerId primary) {
-    Optional<Membership> list =
-        takeover.isEmpty() || refused.getAsBoolean() || !replica.membership().counts(self)
+    Optional<Membership> membership =
+        takeover.isEmpty() || rejected.getAsBoolean() || !replica.membership().counts(self)
             ? Optional.empty()
             : replica.forcedSoloMembership();
-    list.ifPresent(_ ->
+    membership.ifPresent(_ ->
         log.warn(
             "server {} was absent for longer than the log is retained: server {} creates a later timeline for it to join",
             primary,
             self));
-    return list.map(next -> founding(next, true));
+    return membership.map(next -> createTimeline(next, true));
   }
 
-  private Event founding(Membership list, boolean isForced) {
+  private Event createTimeline(Membership membership, boolean isForced) {
     return new Event.TimelineProposed(
-        CommandCodec.members(stamp.getAsLong(), list, true), isForced);
+        CommandCodec.members(stamp.getAsLong(), membership, true), isForced);
   }
 
   // ---- requests of operators
 
   /// Handles an operator's request that this server continue alone. `result` is completed on the
   /// replica thread.
-  public void survive(CompletableFuture<ChangeResult> result) {
-    Optional<String> refusal = refusal();
+  public void continueAlone(CompletableFuture<ChangeResult> result) {
+    Optional<String> rejection = rejection();
     if (isAlone()) {
       result.complete(new ChangeResult.Done());
-    } else if (refusal.isPresent()) {
-      result.complete(new ChangeResult.Refused(refusal.get()));
+    } else if (rejection.isPresent()) {
+      result.complete(new ChangeResult.Rejected(rejection.get()));
     } else {
       operatorRequest =
-          Optional.of(new OperatorRequest(result, nanoTime.getAsLong() + REQUEST_NANOS_MAX));
+          Optional.of(new OperatorRequest(result, nanoTime.getAsLong() + REQUEST_TIMEOUT_NANOS));
     }
   }
 
-  private Optional<String> refusal() {
+  private Optional<String> rejection() {
     if (takeover.isEmpty()) {
       return Optional.of(
           "survivor.takeover is off at server %s; use `restore` to create a new cluster from the remaining data"
@@ -158,18 +158,18 @@ public final class SurvivorTakeover {
 
   private void completeRequest(long now) {
     operatorRequest
-        .flatMap(wish -> resultOf(wish, now))
+        .flatMap(request -> resultOf(request, now))
         .ifPresent(result -> {
           operatorRequest.orElseThrow().result().complete(result);
           operatorRequest = Optional.empty();
         });
   }
 
-  private Optional<ChangeResult> resultOf(OperatorRequest wish, long now) {
+  private Optional<ChangeResult> resultOf(OperatorRequest request, long now) {
     if (isAlone()) {
       return Optional.of(new ChangeResult.Done());
     }
-    boolean late = now - wish.deadlineNanos() >= 0;
+    boolean late = now - request.deadlineNanos() >= 0;
     if (replica.isSolo()) {
       return late
           ? Optional.of(
@@ -183,7 +183,7 @@ public final class SurvivorTakeover {
             late
                 ? Optional.of("server %s cannot continue alone; see its log".formatted(self))
                 : Optional.empty())
-        .<ChangeResult>map(ChangeResult.Refused::new);
+        .<ChangeResult>map(ChangeResult.Rejected::new);
   }
 
   // ---- warnings

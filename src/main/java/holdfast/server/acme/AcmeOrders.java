@@ -61,21 +61,21 @@ import org.slf4j.LoggerFactory;
 /// because the CA may connect to any server and tries only once.
 public final class AcmeOrders implements Workers.Work, CertificateOrders {
   /// How long an operator waits for the result of an order.
-  public static final Duration ANSWER_MAX = Duration.ofMinutes(3);
+  public static final Duration ORDER_TIMEOUT = Duration.ofMinutes(3);
 
   private static final Logger log = LoggerFactory.getLogger(AcmeOrders.class);
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
   /// How long the first order waits for a server that is down, and may be restarting.
-  private static final Duration RESTART_MAX = Duration.ofMinutes(1);
+  private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(1);
 
   /// Timeout for each step at the CA.
-  private static final Duration STEP_MAX = Duration.ofMinutes(2);
+  private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
 
   /// How long to wait for servers to apply a state change. If a server is up but takes longer, the
   /// challenge may fail.
-  private static final Duration APPLY_MAX = Duration.ofSeconds(10);
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
 
   /// Maximum number of attempts to propose a state change. A proposal is lost if the primary fails.
   private static final int PROPOSALS_MAX = 6;
@@ -127,7 +127,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
       throw new RequestRejectedException(ErrorCode.BAD_REQUEST, "another order is already waiting");
     }
     try {
-      String fault = request.get(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS);
+      String fault = request.get(ORDER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       if (!fault.isEmpty()) {
         throw new RequestRejectedException(ErrorCode.BAD_REQUEST, "the order failed: " + fault);
       }
@@ -172,7 +172,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
         awaitedNanos = Optional.empty();
       }
       AcmeState state = state();
-      Optional<X509Certificate> used = state.key(secrets()).map(key -> show(key, state));
+      Optional<X509Certificate> used = state.key(secrets()).map(key -> install(key, state));
       warning = restartWarning(used).or(() -> state.warning(used, names(), now()));
     } catch (RuntimeException e) {
       logFailure(e);
@@ -227,10 +227,10 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     }
     long now = System.nanoTime();
     awaitedNanos = Optional.of(awaitedNanos.orElse(now));
-    return now - awaitedNanos.get() < RESTART_MAX.toNanos();
+    return now - awaitedNanos.get() < RESTART_TIMEOUT.toNanos();
   }
 
-  private X509Certificate show(PrivateKey key, AcmeState state) {
+  private X509Certificate install(PrivateKey key, AcmeState state) {
     ClusterAuthority.Identity identity = new ClusterAuthority.Identity(key, state.certificates());
     certificates.usePublic(identity);
     return identity.certificate();
@@ -270,8 +270,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
               .createLogin(session);
       result = order(login, names, state.certificate(secrets()), attempt);
     } catch (AcmeException | AcmeLazyLoadingException | IllegalArgumentException e) {
-      endIfInterrupted(e);
-      result = attempt.failed(sentence(e), notBefore(e));
+      throwIfInterrupted(e);
+      result = attempt.failed(describe(e), notBefore(e));
     }
     if (!result.fault().isEmpty()) {
       log.warn(
@@ -300,15 +300,15 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
         if (name.equals(names.getFirst()) || !AcmeState.isBetter(others, used, now())) {
           throw e;
         }
-        return order(login, others, used, attempt).failed(sentence(e), notBefore(e));
+        return order(login, others, used, attempt).failed(describe(e), notBefore(e));
       }
     }
-    order.waitUntilReady(STEP_MAX);
+    order.waitUntilReady(STEP_TIMEOUT);
     byte[] seed = new byte[KEY_SEED_BYTES];
     new SecureRandom().nextBytes(seed);
     KeyPair key = ClusterAuthority.keyPair(seed);
     order.execute(key);
-    check(order.waitForCompletion(STEP_MAX), order.getError());
+    check(order.waitForCompletion(STEP_TIMEOUT), order.getError());
     return attempt.issued(
         order.getCertificate().getCertificateChain(), key.getPrivate(), secrets());
   }
@@ -324,7 +324,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
             authorization.getIdentifier().getDomain(), challenge.getAcmeValidation()));
     awaitOthers();
     challenge.trigger();
-    check(challenge.waitForCompletion(STEP_MAX), challenge.getError());
+    check(challenge.waitForCompletion(STEP_TIMEOUT), challenge.getError());
   }
 
   private static void check(Status status, Optional<Problem> error) throws AcmeException {
@@ -333,7 +333,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     }
     if (status != Status.VALID) {
       throw new AcmeException(
-          "the authority has not finished within " + STEP_MAX.toMinutes() + " min");
+          "the authority has not finished within " + STEP_TIMEOUT.toMinutes() + " min");
     }
   }
 
@@ -346,7 +346,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   }
 
   /// Rethrows an interruption that acme4j has wrapped in another exception.
-  private static void endIfInterrupted(Exception failure) throws InterruptedException {
+  private static void throwIfInterrupted(Exception failure) throws InterruptedException {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof InterruptedException) {
         throw new InterruptedException("interrupted while ordering a certificate");
@@ -361,12 +361,12 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   }
 
   /// Returns a message with the reason for the failure and its remedy.
-  private String sentence(Exception failure) {
-    if (!(failure instanceof AcmeServerException answer)) {
+  private String describe(Exception failure) {
+    if (!(failure instanceof AcmeServerException response)) {
       return "%s cannot be reached or used (%s): the primary needs outgoing HTTPS, directly or through https_proxy"
           .formatted(AcmeState.AUTHORITY, failure.getMessage());
     }
-    String type = answer.getType().toString();
+    String type = response.getType().toString();
     String remedy =
         switch (type.substring(type.lastIndexOf(':') + 1)) {
           case "rateLimited" -> "its limit is reached, wait";
@@ -376,7 +376,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
               "the name must lead to the servers only, and their port 443 must be open to everybody";
           default -> "otherwise name a certificate of your own in tls.certificate";
         };
-    return answer.getProblem() + "; " + remedy;
+    return response.getProblem() + "; " + remedy;
   }
 
   // ---- the replicated state
@@ -415,7 +415,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   }
 
   private static boolean await(BooleanSupplier condition) throws InterruptedException {
-    for (long left = APPLY_MAX.dividedBy(POLL); left > 0; left--) {
+    for (long left = APPLY_TIMEOUT.dividedBy(POLL); left > 0; left--) {
       if (condition.getAsBoolean()) {
         return true;
       }

@@ -70,18 +70,18 @@ public record AcmeState(
 
   /// The back-off after the first failure. It doubles with each further failure, because Let's
   /// Encrypt allows only five failures per name and hour.
-  static final Duration WAIT_MIN = Duration.ofMinutes(5);
+  static final Duration BACKOFF_MIN = Duration.ofMinutes(5);
 
-  static final Duration WAIT_MAX = Duration.ofDays(1);
+  static final Duration BACKOFF_MAX = Duration.ofDays(1);
 
   /// The longest back-off that a CA requests. A longer one must have been computed with a wrong
   /// clock.
-  static final Duration WAIT_ASKED_MAX = Duration.ofDays(8);
+  static final Duration RETRY_AFTER_MAX = Duration.ofDays(8);
 
   private static final int DOUBLINGS_MAX = 10;
 
   /// The certificate is renewed when only 1/`LIFETIME_DIVISOR` of its lifetime remains.
-  private static final int LIFE_PARTS = 3;
+  private static final int LIFETIME_DIVISOR = 3;
 
   private static final String CIPHER = "AES/GCM/NoPadding";
   private static final int NONCE_BYTES = 12;
@@ -133,7 +133,7 @@ public record AcmeState(
         failures > 0
             && domain.equals(names.getFirst())
             && wait.isPositive()
-            && wait.compareTo(WAIT_ASKED_MAX) <= 0;
+            && wait.compareTo(RETRY_AFTER_MAX) <= 0;
     return !mustWait && isBetter(names, used, now);
   }
 
@@ -147,7 +147,7 @@ public record AcmeState(
   private static boolean isOld(X509Certificate certificate, Instant now) {
     Instant end = certificate.getNotAfter().toInstant();
     Duration life = Duration.between(certificate.getNotBefore().toInstant(), end);
-    return now.isAfter(end.minus(life.dividedBy(LIFE_PARTS)));
+    return now.isAfter(end.minus(life.dividedBy(LIFETIME_DIVISOR)));
   }
 
   static List<String> namesOf(X509Certificate certificate) {
@@ -166,8 +166,8 @@ public record AcmeState(
   /// off if this one crashes in the meantime.
   AcmeState attempt(String name, Instant now) {
     int count = name.equals(domain) ? failures + 1 : 1;
-    Duration doubled = WAIT_MIN.multipliedBy(1L << Math.min(count - 1, DOUBLINGS_MAX));
-    Duration wait = doubled.compareTo(WAIT_MAX) < 0 ? doubled : WAIT_MAX;
+    Duration doubled = BACKOFF_MIN.multipliedBy(1L << Math.min(count - 1, DOUBLINGS_MAX));
+    Duration wait = doubled.compareTo(BACKOFF_MAX) < 0 ? doubled : BACKOFF_MAX;
     return new AcmeState(
         chain, keys, name, count, now.plus(wait).toEpochMilli(), fault, "", NOTHING);
   }
@@ -213,15 +213,15 @@ public record AcmeState(
   Optional<String> warning(Optional<X509Certificate> used, List<String> names, Instant now) {
     List<String> missing = new ArrayList<>(names);
     used.ifPresent(present -> missing.removeAll(namesOf(present)));
-    boolean isNearEnd =
+    boolean expiresSoon =
         used.filter(present -> PublicCertificate.isRenewalOverdue(present, now)).isPresent();
-    if (fault.isEmpty() || (missing.isEmpty() && !isNearEnd)) {
+    if (fault.isEmpty() || (missing.isEmpty() && !expiresSoon)) {
       return Optional.empty();
     }
     String what =
         used.isEmpty()
             ? "no public certificate for " + domain
-            : isNearEnd
+            : expiresSoon
                 ? "the public certificate expires at " + used.get().getNotAfter().toInstant()
                 : "the public certificate lacks " + String.join(", ", missing);
     return Optional.of(

@@ -24,9 +24,9 @@ public final class ServerEncryption implements AutoCloseable {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
   /// Interval between checks until the cluster is bootstrapped, which changes the salt.
-  private static final Duration FOUNDING_INTERVAL = Duration.ofMillis(50);
+  private static final Duration BOOTSTRAP_CHECK_INTERVAL = Duration.ofMillis(50);
 
-  private static final Duration END_MAX = Duration.ofSeconds(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   private final Optional<ServerCertificates> certificates;
   private final Optional<Workers.Worker> worker;
@@ -72,11 +72,11 @@ public final class ServerEncryption implements AutoCloseable {
                       logFingerprint(certificates);
                     }
                     certificates.refresh(clock.instant());
-                    boolean isFounded = certificates.salt().isOfCluster();
-                    if (isFounded && config.web().address().isPresent()) {
+                    boolean isBootstrapped = certificates.salt().isOfCluster();
+                    if (isBootstrapped && config.web().address().isPresent()) {
                       certificates.refreshForBrowsers(browserHosts.get(), clock.instant());
                     }
-                    return (isFounded ? CHECK_INTERVAL : FOUNDING_INTERVAL).toNanos();
+                    return (isBootstrapped ? CHECK_INTERVAL : BOOTSTRAP_CHECK_INTERVAL).toNanos();
                   }
 
                   @Override
@@ -110,6 +110,6 @@ public final class ServerEncryption implements AutoCloseable {
 
   @Override
   public void close() {
-    worker.ifPresent(thread -> thread.close(END_MAX));
+    worker.ifPresent(thread -> thread.close(STOP_TIMEOUT));
   }
 }

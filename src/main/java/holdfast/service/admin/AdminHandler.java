@@ -144,7 +144,7 @@ public final class AdminHandler {
           ErrorCode.FORBIDDEN, "only for operators; authenticate with ADMIN first");
     }
     // This server may not yet have applied a recent grant or revocation of the role.
-    consistency.confirm(ReadConsistency.CATCH_UP);
+    consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     if (!store.reads().isAdministrator(login.get().account())) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.NOT_ADMINISTRATOR);
     }
@@ -181,7 +181,7 @@ public final class AdminHandler {
       case ServerAdmin.ReadSlice slice -> differences.slice(slice);
       case ServerAdmin.AcceptDatabase accept -> differences.accept(accept.serverId());
       case ServerAdmin.FoundCluster _ ->
-          members.bootstrap(() -> replicaExecutor.change(ReplicaDriver::foundCluster));
+          members.bootstrap(() -> replicaExecutor.change(ReplicaDriver::bootstrapCluster));
       case ServerAdmin.AcceptLoss _ -> acceptLoss();
       case ServerAdmin.OrderCertificate _ -> orderCertificate();
       case ServerAdmin.Survive _ -> survivor.survive();
@@ -350,14 +350,14 @@ public final class AdminHandler {
             ? request.logIndex().get()
             : replicaExecutor.call((driver, _) -> driver.appliedIndex());
     consistency.awaitIndex(logIndex, APPLY_TIMEOUT);
-    long digestIndex = logIndex - logIndex % Applier.DIGEST_EVERY;
+    long digestIndex = logIndex - logIndex % Applier.DIGEST_INTERVAL;
     Optional<String> digest =
         replicaExecutor
             .call((driver, _) -> driver.digestAt(digestIndex))
             .map(HexFormat.of()::formatHex);
     DatabaseCheck.Result result = runCheck(logIndex);
     // Start the scrubber early, so that any difference that this check reports is repaired soon.
-    replicaExecutor.post((driver, _) -> driver.hurryScrubber());
+    replicaExecutor.post((driver, _) -> driver.scrubNow());
     return new OkPayload.Checked(
         logIndex,
         digestIndex,

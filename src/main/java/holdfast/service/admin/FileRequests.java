@@ -48,7 +48,7 @@ final class FileRequests {
   }
 
   OkPayload usage() throws RequestRejectedException, InterruptedException {
-    consistency.confirm(ReadConsistency.CATCH_UP);
+    consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     Map<Long, LongSummaryStatistics> byAccount = new HashMap<>();
     visit(
         OptionalLong.empty(),
@@ -78,7 +78,7 @@ final class FileRequests {
   /// @param by the administrator's account, or `UserRequests.OPERATOR`
   OkPayload list(long by, UserAdmin.StoredFiles request)
       throws RequestRejectedException, InterruptedException {
-    consistency.confirm(ReadConsistency.CATCH_UP);
+    consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     boolean isFirst = request.before().isEmpty();
     List<LiveFile> page = new ArrayList<>();
     LongSummaryStatistics all = new LongSummaryStatistics();

@@ -101,7 +101,7 @@ final class ImportRequests {
 
   private OkPayload status(ImportAdmin.ImportStatus request)
       throws RequestRejectedException, InterruptedException {
-    consistency.confirm(ReadConsistency.CATCH_UP);
+    consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     long fileBytes = files.bytesBelowLimit();
     long diskBytes = files.bytesOnDisk();
     // Read everything from the database: `ClusterViews` may lag the operator's last change by a
@@ -163,7 +163,7 @@ final class ImportRequests {
 
   private OkPayload tally(ImportAdmin.ImportTally request)
       throws RequestRejectedException, InterruptedException {
-    consistency.confirm(ReadConsistency.CATCH_UP);
+    consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     ConversationId conversation = conversation(request.item());
     long last = Math.min(request.last(), request.after() + PAGE_MESSAGES);
     return reads.imports(rows -> {
@@ -321,7 +321,7 @@ final class ImportRequests {
   /// accounts.
   private List<Command.Write> commands(ImportAdmin.EndImport request)
       throws RequestRejectedException, InterruptedException {
-    consistency.confirm(ReadConsistency.CATCH_UP);
+    consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     Stream<Command.Write> marks =
         reads.imports(rows -> rows.lockedConversation(request.item())).stream()
             .filter(conversation -> !conversation.isRoom())

@@ -64,7 +64,7 @@ final class MemberRequests {
       throws RequestRejectedException, InterruptedException {
     switch (await(result)) {
       case ChangeResult.Done _ -> {}
-      case ChangeResult.Refused(String reason) ->
+      case ChangeResult.Rejected(String reason) ->
           throw new RequestRejectedException(ErrorCode.BAD_REQUEST, reason);
       case ChangeResult.Unknown(String reason) ->
           throw new RequestRejectedException(ErrorCode.TIMEOUT, reason);

@@ -58,7 +58,7 @@ final class SurvivorRequests {
           self,
           upTo);
       CompletableFuture<Void> done = new CompletableFuture<>();
-      replicaExecutor.run((driver, _) -> driver.rescue().forget(upTo, done));
+      replicaExecutor.run((driver, _) -> driver.rescue().deleteUnreplayable(upTo, done));
       ReplicaExecutor.await(done, Duration.ZERO);
     }
     long position = request.after().orElse(0L);

@@ -171,7 +171,7 @@ final class UserRequests {
   /// Returns the login sessions of an account. The read is linearizable.
   OkPayload sessions(long by, UserAdmin.AccountSessions request)
       throws RequestRejectedException, InterruptedException {
-    consistency.confirm(ReadConsistency.CATCH_UP);
+    consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     long account = account(request.username()).id();
     if (by != OPERATOR && reads.isAdministrator(account)) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.IS_ADMINISTRATOR);
@@ -182,7 +182,7 @@ final class UserRequests {
   /// Returns a page of the recorded administrative actions. The read is linearizable.
   OkPayload actions(long by, UserAdmin.AdminActions request)
       throws RequestRejectedException, InterruptedException {
-    consistency.confirm(ReadConsistency.CATCH_UP);
+    consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     long before = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
     Page<AdminAction> page = reads.admin(admin -> admin.actions(before, request.limit()));
     return new OkPayload.AdminActions(
@@ -195,7 +195,7 @@ final class UserRequests {
   /// Returns a page of all accounts. The read is linearizable.
   OkPayload accounts(UserAdmin.Accounts request)
       throws RequestRejectedException, InterruptedException {
-    consistency.confirm(ReadConsistency.CATCH_UP);
+    consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     String name = request.name().map(NameSyntax::foldForSearch).orElse("");
     Page<AccountRow> page =
         reads.admin(
@@ -223,7 +223,7 @@ final class UserRequests {
   /// The read is linearizable.
   OkPayload inviteCodes(long by, UserAdmin.AllInviteCodes request)
       throws RequestRejectedException, InterruptedException {
-    consistency.confirm(ReadConsistency.CATCH_UP);
+    consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     OptionalLong room = by == OPERATOR ? OptionalLong.empty() : OptionalLong.of(0);
     return Queries.codes(reads.inviteCodes(room, request.after(), request.limit()));
   }
@@ -263,7 +263,7 @@ final class UserRequests {
   /// read, because a lagging server would end the export too early.
   OkPayload export(UserAdmin.ExportAccount request)
       throws RequestRejectedException, InterruptedException {
-    consistency.confirm(ReadConsistency.CATCH_UP);
+    consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     Account account = account(request.username());
     Login login = new Login(account.id(), account.username(), account.generation());
     ExportPage page = reads.exported(account.id(), position(request), PAGE_MESSAGES);

@@ -288,7 +288,7 @@ final class FileKeeper implements Workers.Work {
       return worked ? 0 : Math.max(0, pollDue - System.nanoTime());
     } catch (IOException | RuntimeException e) {
       if (Thread.currentThread().isInterrupted()) {
-        return OVER;
+        return DONE;
       }
       failureLog
           .next(System.nanoTime())
@@ -492,7 +492,7 @@ final class FileKeeper implements Workers.Work {
       return;
     }
     try {
-      consistency.confirm(ReadConsistency.CATCH_UP);
+      consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     } catch (RequestRejectedException e) {
       log.debug("unsent files are kept: {}", e.getMessage());
       return;

@@ -56,7 +56,7 @@ final class FilePeers {
 
   /// Returns the other members.
   List<ServerId> others() {
-    return views.current().views().members().stream()
+    return views.current().jointMembership().members().stream()
         .map(Member::id)
         .filter(id -> !id.equals(self))
         .toList();
@@ -106,7 +106,7 @@ final class FilePeers {
   /// lists, just like a commit.
   private synchronized FileService.Copies copies(StoredFile file) {
     Set<ServerId> holders = offers.containsKey(file) ? offers.get(file).holders : Set.of(self);
-    JointMembership lists = views.current().views();
+    JointMembership lists = views.current().jointMembership();
     FileService.Copies before = count(holders, lists.before());
     return before.isMajority() ? count(holders, lists.latest()) : before;
   }

@@ -428,7 +428,7 @@ public final class FileService {
   private boolean hasFiles() throws InterruptedException {
     if (views.current().primary().isPresent()) {
       try {
-        consistency.confirm(ReadConsistency.CATCH_UP);
+        consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
       } catch (RequestRejectedException e) {
         log.debug("no read index before a removal: {}", e.getMessage());
       }

@@ -213,7 +213,7 @@ public final class AccountWrites {
         replicaExecutor.call((_, sessions) -> sessions.whenLogged(responder.connection(), login));
     if (!logged.isDone()) {
       // Without a primary, the session is never logged. This call makes the error name that cause.
-      consistency.confirm(ReadConsistency.CATCH_UP);
+      consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
       ReplicaExecutor.await(logged, Duration.ZERO);
     }
   }
@@ -252,14 +252,15 @@ public final class AccountWrites {
     // A name that exists here is taken, unless this request is a duplicate.
     if (!isOwnName && reads.accountNamed(register.username()).isPresent()) {
       Optional<ChatMachine.EarlierRequest> remembered =
-          replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().remembered(key));
+          replicaExecutor.call((driver, _) -> driver.pendingWrites().duplicates().findEarlier(key));
       if (remembered.orElse(null)
           instanceof ChatMachine.EarlierRequest.Duplicate(Outcome.Done done)) {
         respondToDuplicateRegister(responder, register, done);
         return;
       }
       Optional<RequestRejectedException> forgotten =
-          replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().forgotten(key));
+          replicaExecutor.call(
+              (driver, _) -> driver.pendingWrites().duplicates().checkForgotten(key));
       throw remembered.isEmpty() && forgotten.isPresent()
           ? forgotten.get()
           : taken(register.username());

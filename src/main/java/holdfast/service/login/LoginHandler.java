@@ -165,7 +165,7 @@ public final class LoginHandler {
       consistency.awaitMinIndex(request.header().minIndex().get());
     }
     if (cursor.isPresent() && !reads.timelines().isLost(cursor.get().id())) {
-      consistency.awaitApplied(cursor.get().id(), ReadConsistency.CATCH_UP);
+      consistency.awaitApplied(cursor.get().id(), ReadConsistency.CATCH_UP_TIMEOUT);
     }
     Account account = authenticate(request, responder.connection().origin());
     boolean isNamed = given.username().map(account.username()::equals).orElse(true);

@@ -65,7 +65,7 @@ public final class MessagePurge implements Workers.Work {
       return views.current().isPrimary() && purge() ? BATCH_INTERVAL_NANOS : checkNanos();
     } catch (RuntimeException e) {
       if (Thread.currentThread().isInterrupted()) {
-        return OVER;
+        return DONE;
       }
       log.warn("cannot purge the messages of closed rooms and deleted accounts; will retry", e);
       return checkNanos();

@@ -190,7 +190,7 @@ public final class ReadHandler {
       throw new RequestRejectedException(ErrorCode.BUSY, "too many reads are waiting; try again");
     }
     try {
-      return query.answer();
+      return query.run();
     } finally {
       slots.release();
     }

@@ -230,7 +230,8 @@ public final class WriteHandler {
     if (write.header().requestId().isEmpty()) {
       return false;
     }
-    return replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().answer(key, reply));
+    return replicaExecutor.call(
+        (driver, _) -> driver.pendingWrites().duplicates().respond(key, reply));
   }
 
   private static boolean revokesTokens(Command.Write command) {

@@ -38,7 +38,7 @@ final class HttpPortTest {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.getPort())) {
       String request = "%s HTTP/1.1\r\nHost: %s\r\n\r\n".formatted(what, host);
       socket.getOutputStream().write(request.getBytes(UTF_8));
-      // The connection is for one request.
+      // The server closes the connection after one request.
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }
   }
@@ -51,16 +51,16 @@ final class HttpPortTest {
     "GET /, 404, 'not found\n'",
     "POST /metrics, 405, 'only GET and HEAD are allowed\n'",
   })
-  void eachPageIsOnlyRead(String what, int status, String body) throws Exception {
+  void endpointsAreReadOnly(String what, int status, String body) throws Exception {
     try (HttpPort port = open()) {
-      String answer = ask(port.address("/"), what, HOST);
-      assertTrue(answer.startsWith("HTTP/1.1 " + status + " "), answer);
-      assertTrue(answer.endsWith("\r\n\r\n" + body), answer);
+      String response = ask(port.address("/"), what, HOST);
+      assertTrue(response.startsWith("HTTP/1.1 " + status + " "), response);
+      assertTrue(response.endsWith("\r\n\r\n" + body), response);
     }
   }
 
   @Test
-  void foreignPageLearnsNothingThroughItsOwnName() throws Exception {
+  void requestWithForeignHostHeaderIsRejected() throws Exception {
     try (HttpPort port = open()) {
       URI address = port.address("/readyz");
       assertTrue(get(address, "evil.example").startsWith("HTTP/1.1 421 "));
@@ -70,7 +70,7 @@ final class HttpPortTest {
 
   @Tag("slow")
   @Test
-  void slowClientsDoNotSilenceTheHealthCheck() throws Exception {
+  void slowClientsDoNotBlockTheHealthCheck() throws Exception {
     List<Socket> slow = new ArrayList<>();
     try (HttpPort port = open()) {
       URI address = port.address("/readyz");
@@ -81,7 +81,7 @@ final class HttpPortTest {
         slow.add(socket);
       }
       assertTrue(get(address, HOST).endsWith("ready\n"));
-      // Those that stay have a deadline for the whole request.
+      // The connections that are not evicted have a deadline for the whole request.
       for (Socket socket : slow) {
         assertEquals(-1, readToEnd(socket));
       }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which command is applied for an entry. The cluster's time tells the commands apart.
+/// Tests which command is applied for an entry. The commands are distinguished by their timestamps.
 final class ApplierTest {
   private static final long LOGGED_TIME = 1_000;
   private static final long CACHED_TIME = 2_000;
@@ -54,14 +54,14 @@ final class ApplierTest {
   @Test
   void anEntryThatWasDecodedOnArrivalIsNotDecodedAgain() {
     applier.onDecoded(new DecodedEntry(entry(LOGGED_TIME), seen(CACHED_TIME)));
-    applier.applyRest();
+    applier.applyRemaining();
     assertEquals(CACHED_TIME, store.chat().time());
   }
 
   @Test
   void aCommandThatWasDecodedFromOtherBytesIsNotApplied() {
     applier.onDecoded(new DecodedEntry(entry(CACHED_TIME), seen(CACHED_TIME)));
-    applier.applyRest();
+    applier.applyRemaining();
     assertEquals(LOGGED_TIME, store.chat().time());
   }
 
@@ -72,7 +72,7 @@ final class ApplierTest {
     for (long index = 2; index < 10; index++) {
       applier.onDecoded(new DecodedEntry(new LogEntry(index, 1, large), seen(0)));
     }
-    applier.applyRest();
+    applier.applyRemaining();
     assertEquals(LOGGED_TIME, store.chat().time());
   }
 }

@@ -25,10 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which log files are deleted, and when.
+/// Tests which log files are deleted, and when.
 final class LogCompactionTest {
   private static final ServerId SELF = new ServerId(1);
-  private static final long BEGUN = 1_000_000;
+  private static final long START = 1_000_000;
 
   @TempDir Path temp;
 
@@ -39,14 +39,14 @@ final class LogCompactionTest {
   private long appliedByAll = Long.MAX_VALUE;
   private long heldByVoters = Long.MAX_VALUE;
 
-  /// Ten entries, each in a file of its own.
+  /// Writes ten entries, each in a separate file.
   @BeforeEach
   void open() throws Exception {
     CommandCodec codec = new CommandCodec();
     store = SqliteStore.open(temp.resolve("data"), new StoreSettings(64, 10, 0), codec, codec);
     StoreFixture.save(store, new HardState(1, Optional.of(SELF)));
     for (int index = 1; index <= 10; index++) {
-      apply(index, BEGUN + index * LogCompaction.AGE_MS_MAX / 10);
+      apply(index, START + index * LogCompaction.AGE_MS_MAX / 10);
       store.commit();
     }
     replica = replica();
@@ -84,11 +84,11 @@ final class LogCompactionTest {
 
   private void makeFiveOld() {
     store.begin();
-    store.chat().setTime(BEGUN + LogCompaction.AGE_MS_MAX * 3 / 2);
+    store.chat().setTime(START + LogCompaction.AGE_MS_MAX * 3 / 2);
     store.commit();
   }
 
-  /// The start of the log after the next check.
+  /// Runs the next check, and returns the start of the log.
   private long check() {
     nanos += LogCompaction.AGE_CHECK_NANOS;
     compaction.onTime(nanos, replica);
@@ -112,7 +112,7 @@ final class LogCompactionTest {
     assertEquals(5, check());
   }
 
-  /// Whole files are deleted, so such a log stays a little longer than its limit.
+  /// Only whole files are deleted, so such a log stays slightly longer than its limit.
   @Test
   void oldEntriesAreDeletedFromALogThatHasReachedItsLimit() {
     long keepBytes = store.logBytes() * 3 / 4;
@@ -124,7 +124,7 @@ final class LogCompactionTest {
   }
 
   @Test
-  void aLogThatIsTooLongKeepsItsLimitAndWhatAFollowingVoterLacks() {
+  void overlongLogRetainsItsLimitAndTheEntriesThatAVoterNeeds() {
     compaction = compaction(store.logBytes() * 9 / 20);
     heldByVoters = 3;
     assertEquals(3, check());
@@ -133,15 +133,15 @@ final class LogCompactionTest {
   }
 
   @Test
-  void aDamagedFileOfAppliedEntriesIsDeleted() throws Exception {
+  void corruptFileOfAppliedEntriesIsDeleted() throws Exception {
     Files.write(temp.resolve("data/log/0000000002"), new byte[9_000]);
     assertEquals(1, check());
   }
 
   @Test
   void entriesThatARollbackWouldNeedAreKept() {
-    apply(11, BEGUN + LogCompaction.AGE_MS_MAX);
-    apply(12, BEGUN + LogCompaction.AGE_MS_MAX);
+    apply(11, START + LogCompaction.AGE_MS_MAX);
+    apply(12, START + LogCompaction.AGE_MS_MAX);
     replica = replica();
     compaction = compaction(1);
     assertEquals(10, check());

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// The cluster time with wrong or disagreeing clocks.
+/// Tests the cluster time with wrong or disagreeing clocks.
 final class ClusterClockTest {
   private static final long NOW = Instant.parse("2026-03-01T12:00:00Z").toEpochMilli();
   private static final long SECOND = 1_000;
@@ -22,7 +22,7 @@ final class ClusterClockTest {
   private static final long YEAR = 365 * DAY;
   private static final ServerId SELF = new ServerId(1);
 
-  /// The offset of this server's wall clock, and the time passed.
+  /// The offset of this server's wall clock, and the elapsed time.
   private long ownAheadMs;
 
   private long passedMs;
@@ -37,10 +37,10 @@ final class ClusterClockTest {
     return IntStream.rangeClosed(1, count).mapToObj(ServerId::new).toList();
   }
 
-  /// Records the clock offset of each other server, from the second on, and updates the time.
+  /// Records the clock offsets of servers 2, 3 and so on, and updates the time.
   private long follow(int voters, long... aheadMs) {
     for (int i = 0; i < aheadMs.length; i++) {
-      clock.onHeard(new ServerId(i + 2), NOW + passedMs + aheadMs[i]);
+      clock.onPeerClock(new ServerId(i + 2), NOW + passedMs + aheadMs[i]);
     }
     clock.follow(voters(voters), false, held);
     return clock.stamp() - NOW - passedMs;
@@ -72,7 +72,7 @@ final class ClusterClockTest {
     }
   }
 
-  /// Tokens end after months, and the time never goes back.
+  /// A wrong jump would expire all tokens, and the time can never go back.
   @Test
   void aLastSurvivorFollowsItsClockForDaysButNotForAYear() {
     clock.onNewestEntry(NOW);
@@ -101,7 +101,7 @@ final class ClusterClockTest {
   }
 
   @Test
-  void largeJumpWaitsUntilRememberedRequestsAreKept() {
+  void largeJumpWaitsUntilDedupExpiryIsFrozen() {
     clock.onNewestEntry(NOW);
     assertEquals(0, follow(3, DAY, DAY));
     assertTrue(clock.waitsToJump());
@@ -140,7 +140,7 @@ final class ClusterClockTest {
   }
 
   @Test
-  void foundingEntryHasTheOwnTimeIfNoOtherIsKnown() {
+  void bootstrapEntryUsesTheLocalClockIfNoOtherIsKnown() {
     passedMs = SECOND;
     assertEquals(0, follow(3));
   }
@@ -156,7 +156,7 @@ final class ClusterClockTest {
   }
 
   @Test
-  void serversWithWrongClocksAreNamed() {
+  void warningsNameServersWithWrongClocks() {
     clock.onNewestEntry(NOW);
     follow(3, 2 * DAY, 0);
     assertMentions(

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// A cluster during a rolling upgrade to a made-up version 2, as server 1 sees it.
+/// Tests server 1 during a rolling upgrade to a fictitious version 2.
 final class CommandVersionsTest {
   private static final RequestKey KEY =
       new RequestKey(1, Optional.empty(), "r", Digest.of(new byte[0]));
@@ -45,42 +45,42 @@ final class CommandVersionsTest {
             .toList());
   }
 
-  private Optional<String> refusal(byte[] command) {
-    return versions.refusal(command).map(RequestRejectedException::getMessage);
+  private Optional<String> rejection(byte[] command) {
+    return versions.rejection(command).map(RequestRejectedException::getMessage);
   }
 
   @Test
   void aNewCommandWaitsForEveryMemberThatEverRan() {
-    versions.onShown(new ServerId(2), 1);
+    versions.onHandshake(new ServerId(2), 1);
     assertEquals(1, versions.common(membership));
-    assertEquals(Optional.empty(), refusal(KICK));
-    assertMentions(refusal(TELEPORT), "server 2", "older version", "server 3", "not been seen");
-    versions.onShown(new ServerId(2), 2);
-    versions.onShown(new ServerId(3), 2);
+    assertEquals(Optional.empty(), rejection(KICK));
+    assertMentions(rejection(TELEPORT), "server 2", "older version", "server 3", "not been seen");
+    versions.onHandshake(new ServerId(2), 2);
+    versions.onHandshake(new ServerId(3), 2);
     assertEquals(2, versions.common(membership));
-    assertEquals(ErrorCode.UNKNOWN_TYPE, versions.refusal(TELEPORT).orElseThrow().code());
+    assertEquals(ErrorCode.UNKNOWN_TYPE, versions.rejection(TELEPORT).orElseThrow().code());
     inUse = 2;
-    assertEquals(Optional.empty(), refusal(TELEPORT));
+    assertEquals(Optional.empty(), rejection(TELEPORT));
   }
 
   @Test
   void aMemberThatIsDownMakesTheRejectionFinal() {
-    versions.onShown(new ServerId(2), 2);
-    assertEquals(ErrorCode.UNKNOWN_TYPE, versions.refusal(TELEPORT).orElseThrow().code());
+    versions.onHandshake(new ServerId(2), 2);
+    assertEquals(ErrorCode.UNKNOWN_TYPE, versions.rejection(TELEPORT).orElseThrow().code());
   }
 
   @Test
   void aMemberThatNeverRanIsNotWaitedFor() {
     membership = members(2);
-    versions.onShown(new ServerId(2), 2);
+    versions.onHandshake(new ServerId(2), 2);
     assertEquals(2, versions.common(membership));
   }
 
   @Test
   void theVersionInUseNeverDecreases() {
     inUse = 2;
-    versions.onShown(new ServerId(2), 1);
+    versions.onHandshake(new ServerId(2), 1);
     assertEquals(2, versions.common(membership));
-    assertEquals(List.of(), refusal(TELEPORT).stream().toList());
+    assertEquals(List.of(), rejection(TELEPORT).stream().toList());
   }
 }

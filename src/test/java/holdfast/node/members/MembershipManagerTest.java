@@ -1,17 +1,10 @@
 package holdfast.node.members;
 
-import static holdfast.server.TestCore.ONE;
-import static holdfast.server.TestCore.THREE;
-import static holdfast.server.TestCore.TWO;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import holdfast.chat.Command;
 import holdfast.node.PeerLinkHandler;
 import holdfast.replication.Event;
-import holdfast.replication.PeerMessage;
 import holdfast.replication.PeerMessage.ElectionTiming;
+import holdfast.replication.PeerMessage;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
@@ -27,16 +20,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import static holdfast.server.TestCore.ONE;
+import static holdfast.server.TestCore.THREE;
+import static holdfast.server.TestCore.TWO;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/// Whether server 1, a backup, ends because others refuse it.
+/// Tests whether server 1, a backup, stops because other servers reject it.
 final class MembershipManagerTest {
   private static final int TICKS = 1_000;
-  private static final long LEAVE = Refusals.LEAVE_NANOS_MAX;
-  private static final long LAPSE = Refusals.LAPSE_NANOS;
+  private static final long LEAVE = PeerRejections.STOP_TIMEOUT_NANOS;
+  private static final long LAPSE = PeerRejections.EXPIRY_NANOS;
 
   private final TestCore core = new TestCore(ReplicaSettings.defaults(), 1, "1 2 3");
-  private final List<String> ended = new ArrayList<>();
-  private Rejection refusal = new Rejection(PeerLinkHandler.LOST_DISK, "another data directory");
+  private final List<String> stopReasons = new ArrayList<>();
+  private Rejection rejection = new Rejection(PeerLinkHandler.LOST_DISK, "another data directory");
   private long now;
   private boolean isFrozen;
   private boolean mayFreeze;
@@ -48,11 +47,11 @@ final class MembershipManagerTest {
         of.replica,
         new NoPeers(),
         new ClusterClock(ONE, InstantSource.system(), () -> now),
-        new RequestFreeze(() -> isFrozen, () -> rescuedWritesWait, () -> mayFreeze),
+        new DedupFreezePolicy(() -> isFrozen, () -> rescuedWritesWait, () -> mayFreeze),
         new CommandVersions(
             ONE, CommandCodec.VERSION, () -> CommandCodec.VERSION, of.replica::membership),
         () -> now,
-        why -> ended.add(why.sentence()));
+        why -> stopReasons.add(why.sentence()));
   }
 
   private static final class NoPeers implements Peers {
@@ -72,53 +71,53 @@ final class MembershipManagerTest {
   }
 
   private void follow(ServerId primary) {
-    core.hear(
+    core.receive(
         primary, new PeerMessage.Heartbeat(core.replica.term(), 1, 1, ElectionTiming.UNKNOWN));
   }
 
-  /// Passes time, in which `refusing` refuse every link, as they do once a second.
-  private void pass(long nanos, ServerId... refusing) {
-    pass(members, nanos, refusing);
+  /// Advances time while the given servers reject every link, once per second.
+  private void pass(long nanos, ServerId... rejecting) {
+    pass(members, nanos, rejecting);
   }
 
-  private void pass(MembershipManager members, long nanos, ServerId... refusing) {
+  private void pass(MembershipManager members, long nanos, ServerId... rejecting) {
     for (long end = now + nanos; now < end; now += LAPSE / 5) {
-      for (ServerId peer : refusing) {
-        members.onRefusedBy(peer, refusal);
+      for (ServerId peer : rejecting) {
+        members.onRejectedBy(peer, rejection);
       }
       members.onTime(now, false);
     }
   }
 
   @Test
-  void aRefusalThatIsNotRepeatedLapses() {
-    members.onRefusedBy(THREE, refusal);
+  void rejectionExpiresUnlessRepeated() {
+    members.onRejectedBy(THREE, rejection);
     pass(2 * LEAVE);
-    assertEquals(List.of(), ended);
+    assertEquals(List.of(), stopReasons);
   }
 
   @Test
-  void aRefusalIsOverOnceThePeerAcceptsALink() {
-    members.onRefusedBy(THREE, refusal);
-    members.onShown(THREE, TestIdentities.of(Optional.of("c"), "key3", "boot"));
-    members.onRefusedBy(TWO, refusal);
+  void rejectionIsClearedOnceThePeerAcceptsALink() {
+    members.onRejectedBy(THREE, rejection);
+    members.onHandshake(THREE, TestIdentities.of(Optional.of("c"), "key3", "boot"));
+    members.onRejectedBy(TWO, rejection);
     members.onTime(now, false);
-    assertEquals(List.of(), ended, "one of two refuses, not both");
+    assertEquals(List.of(), stopReasons, "only one of two peers rejects it");
   }
 
   @Test
-  void aMemberThatHasAPrimaryStaysWhateverAMinoritySays() {
+  void memberWithAPrimaryIgnoresRejectionsByAMinority() {
     follow(TWO);
     pass(2 * LEAVE, THREE);
-    assertEquals(List.of(), ended);
+    assertEquals(List.of(), stopReasons);
   }
 
   @Test
-  void aServerWithoutAPrimaryEndsWhenItIsRefusedForLong() {
+  void serverWithoutAPrimaryStopsAfterProlongedRejection() {
     pass(LEAVE, THREE);
-    assertEquals(List.of(), ended);
+    assertEquals(List.of(), stopReasons);
     pass(LAPSE / 5, THREE);
-    assertEquals(List.of("another data directory"), ended);
+    assertEquals(List.of("another data directory"), stopReasons);
   }
 
   private static boolean freezes(Event event) throws Exception {
@@ -127,7 +126,7 @@ final class MembershipManagerTest {
   }
 
   @Test
-  void requestsAreKeptForAMemberWithoutAVoteUntilTheLimit() throws Exception {
+  void dedupExpiryIsFrozenForANonVoterUntilTheLimit() throws Exception {
     MembershipManager manager = lastSurvivor();
     isFrozen = true;
     mayFreeze = true;
@@ -136,11 +135,12 @@ final class MembershipManagerTest {
     assertFalse(freezes(manager.onTime(now, false).getFirst()));
     isFrozen = false;
     mayFreeze = true;
-    assertEquals(List.of(), manager.onTime(now, false), "not again while the members stay");
+    assertEquals(
+        List.of(), manager.onTime(now, false), "no new freeze without a membership change");
   }
 
   @Test
-  void requestsAreKeptWhileRescuedWritesWaitAlthoughAllMembersVote() throws Exception {
+  void dedupExpiryStaysFrozenWhileRescuedWritesArePending() throws Exception {
     MembershipManager manager = members(TestCore.primary(ReplicaSettings.defaults()));
     isFrozen = true;
     mayFreeze = true;
@@ -160,43 +160,45 @@ final class MembershipManagerTest {
     return members(solo);
   }
 
-  /// Its list has no other voter, so nobody could refuse it for good.
+  /// Its membership has no other voter, so the rejections of non-voters must count.
   @Test
-  void aLastSurvivorEndsWhenMostOthersRefuseIt() {
+  void lastSurvivorStopsWhenMostOthersRejectIt() {
     MembershipManager manager = lastSurvivor();
     pass(manager, 2 * LEAVE, TWO);
-    assertEquals(List.of(), ended, "one of two may be of a lost timeline");
+    assertEquals(List.of(), stopReasons, "one of two may belong to a lost timeline");
     pass(manager, 1, TWO, THREE);
-    assertEquals(1, ended.size());
-    assertTrue(ended.getFirst().startsWith("another data directory. What this server accepted"));
+    assertEquals(1, stopReasons.size());
+    assertTrue(
+        stopReasons.getFirst().contains("Keep this server's data directory"),
+        stopReasons::toString);
   }
 
-  /// The third server is dead, and will never say anything.
+  /// The third server is down, and will never respond.
   @Test
-  void aLastSurvivorThatWasRemovedEndsWhenNobodyWhoAnswersAcceptsIt() {
-    refusal = new Rejection(Rejection.REMOVED, "removed");
+  void removedLastSurvivorStopsWhenNoReachableMemberAcceptsIt() {
+    rejection = new Rejection(Rejection.REMOVED, "removed");
     MembershipManager manager = lastSurvivor();
-    manager.onShown(THREE, TestIdentities.of(Optional.of("c"), "key3", "boot"));
+    manager.onHandshake(THREE, TestIdentities.of(Optional.of("c"), "key3", "boot"));
     pass(manager, 2 * LEAVE, TWO);
-    assertEquals(List.of(), ended, "server 3 accepts it");
+    assertEquals(List.of(), stopReasons, "server 3 accepts it");
     manager.onLinkDown(THREE);
     pass(manager, 1, TWO);
-    assertEquals(1, ended.size());
+    assertEquals(1, stopReasons.size());
   }
 
-  /// It may be the server itself, which has just restarted.
+  /// The apparent copy may be the server itself, just after a restart.
   @Test
-  void aCopyOfAServersDataEndsWhenItIsRefusedForLong() {
-    refusal = new Rejection(Rejection.COPY, "a copy");
+  void copyOfAServerStopsOnlyAfterProlongedRejection() {
+    rejection = new Rejection(Rejection.COPY, "a copy");
     pass(LEAVE, TWO, THREE);
-    assertEquals(List.of(), ended);
+    assertEquals(List.of(), stopReasons);
     pass(LAPSE / 5, TWO, THREE);
-    assertEquals(List.of("a copy"), ended);
+    assertEquals(List.of("a copy"), stopReasons);
   }
 
   @Test
-  void aServerThatAMajorityRefusesEndsAtOnce() {
+  void serverRejectedByAMajorityStopsImmediately() {
     pass(1, TWO, THREE);
-    assertEquals(List.of("another data directory"), ended);
+    assertEquals(List.of("another data directory"), stopReasons);
   }
 }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// When a primary transfers its role to a preferred server.
+/// Tests when a primary transfers its role to a preferred server.
 final class PreferredPrimaryTest {
-  private static final long KEPT_UP = PreferredPrimary.KEPT_UP_NANOS;
+  private static final long KEPT_UP = PreferredPrimary.IN_SYNC_NANOS_MIN;
 
   private final Replica replica = TestCore.primary(ReplicaSettings.defaults()).replica;
   private final PreferredPrimary preferred =
@@ -26,24 +26,24 @@ final class PreferredPrimaryTest {
   }
 
   @Test
-  void preferredServerBecomesPrimaryAfterKeepingUpForTenSeconds() {
+  void preferredServerBecomesPrimaryAfterTenSecondsInSync() {
     assertEquals(Optional.empty(), check(0));
     assertEquals(Optional.empty(), check(KEPT_UP - 1));
     assertEquals(Optional.of(new Event.TakeOverRequested(Optional.of(TWO))), check(KEPT_UP));
   }
 
   @Test
-  void failedAttemptIsRepeatedAfterAPause() {
+  void failedAttemptIsRetriedAfterADelay() {
     check(0);
     check(KEPT_UP);
-    assertEquals(Optional.empty(), check(KEPT_UP + PreferredPrimary.ATTEMPT_EVERY_NANOS - 1));
+    assertEquals(Optional.empty(), check(KEPT_UP + PreferredPrimary.ATTEMPT_INTERVAL_NANOS - 1));
     assertEquals(
         Optional.of(new Event.TakeOverRequested(Optional.of(TWO))),
-        check(KEPT_UP + PreferredPrimary.ATTEMPT_EVERY_NANOS));
+        check(KEPT_UP + PreferredPrimary.ATTEMPT_INTERVAL_NANOS));
   }
 
   @Test
-  void unfitServerMustKeepUpForTheFullTimeAgain() {
+  void ineligibleServerMustBeInSyncForTheFullTimeAgain() {
     check(0);
     assertEquals(Optional.empty(), preferred.check(replica, voter -> false, KEPT_UP));
     assertEquals(Optional.empty(), check(KEPT_UP + 1));

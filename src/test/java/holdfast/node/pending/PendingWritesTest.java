@@ -2,6 +2,7 @@ package holdfast.node.pending;
 
 import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
@@ -32,7 +33,7 @@ class PendingWritesTest {
   private final ChatMachine machine = new ChatMachine(new MemoryChatState(), ChatLimits.defaults());
   private final List<String> submitted = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
-  private final List<String> sentences = new ArrayList<>();
+  private final List<String> messages = new ArrayList<>();
   private final WriteSession session = new WriteSession();
   private final List<String> accepted = new ArrayList<>();
   private final List<String> applied = new ArrayList<>();
@@ -56,17 +57,17 @@ class PendingWritesTest {
             }
 
             @Override
-            public Optional<RequestRejectedException> refusal() {
+            public Optional<RequestRejectedException> rejection() {
               return Optional.empty();
             }
 
             @Override
-            public boolean open() {
+            public boolean isOpen() {
               return open;
             }
 
             @Override
-            public boolean local() {
+            public boolean isLocal() {
               return false;
             }
 
@@ -86,7 +87,7 @@ class PendingWritesTest {
 
   private final class FailedReply implements WriteReply {
     @Override
-    public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
+    public void applied(Outcome outcome, boolean duplicate, OptionalInt acked) {
       throw new IllegalStateException("it was not sent");
     }
 
@@ -96,12 +97,12 @@ class PendingWritesTest {
     }
 
     @Override
-    public void failed(RequestRejectedException refusal) {
-      sentences.add(refusal.getMessage());
+    public void failed(RequestRejectedException rejection) {
+      messages.add(rejection.getMessage());
     }
   }
 
-  /// Submits a client's write that arrives at a second.
+  /// Submits a client's write that arrives at the given second.
   private void submit(String requestId, long second) {
     byte[] body = requestId.getBytes(StandardCharsets.UTF_8);
     pendingWrites.submit(
@@ -113,7 +114,7 @@ class PendingWritesTest {
   private WriteReply replyTo(String requestId) {
     return new WriteReply() {
       @Override
-      public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
+      public void applied(Outcome outcome, boolean duplicate, OptionalInt acked) {
         applied.add(requestId);
       }
 
@@ -123,9 +124,9 @@ class PendingWritesTest {
       }
 
       @Override
-      public void failed(RequestRejectedException refusal) {
-        failures.add(requestId + " " + refusal.code());
-        sentences.add(refusal.getMessage());
+      public void failed(RequestRejectedException rejection) {
+        failures.add(requestId + " " + rejection.code());
+        messages.add(rejection.getMessage());
       }
     };
   }
@@ -138,9 +139,10 @@ class PendingWritesTest {
         new RequestRejectedException(code, "no"));
   }
 
-  /// First no primary confirms that the room is absent, then one does.
+  /// The first attempt fails because no primary confirms that the room is missing. The retry fails
+  /// permanently.
   @Test
-  void aRepeatThatIsRefusedForGoodLetsLaterWritesPass() {
+  void retryThatFailsPermanentlyUnblocksLaterWrites() {
     failEarly("a", ErrorCode.BEHIND);
     submit("b", 0);
     failEarly("a", ErrorCode.NO_SUCH_ROOM);
@@ -150,7 +152,7 @@ class PendingWritesTest {
   }
 
   @Test
-  void aCommandThatIsConfirmedToBeTooNewFailsForGoodAndLaterWritesPass() {
+  void commandConfirmedToBeTooNewFailsPermanentlyAndUnblocksLaterWrites() {
     submit("new", 0);
     submit("b", 0);
     pendingWrites.sendHeld();
@@ -189,7 +191,7 @@ class PendingWritesTest {
   }
 
   @Test
-  void sessionsThatHoldMostAreRefusedFirst() {
+  void sessionsThatHoldTheMostAreRejectedFirst() {
     byte[] body = new byte[1 << 20];
     for (int hog = 0; hog < 3; hog++) {
       WriteSession large = new WriteSession();
@@ -218,7 +220,7 @@ class PendingWritesTest {
   }
 
   @Test
-  void withAckPrimaryAWriteOnThePrimarysDiskIsAnsweredAndNotSentAgain() {
+  void withAckPrimaryAWriteOnThePrimarysDiskIsAcknowledgedAndNotResent() {
     ack = AckLevel.PRIMARY;
     submit("a", 0);
     submit("b", 0);
@@ -243,19 +245,19 @@ class PendingWritesTest {
 
   // ---- writes that are in no log
 
-  /// A second in the future, so that a test controls the time.
+  /// Returns a second in the future, so that the test controls the time.
   private static long secondToCome() {
     return System.nanoTime() / SECOND + 100;
   }
 
   private void forwardAgain() {
-    pendingWrites.onTime(System.nanoTime() + 2 * ForwardFlow.RESEND_NANOS_MIN);
+    pendingWrites.onTime(System.nanoTime() + 2 * ForwardFlowControl.RESEND_NANOS_MIN);
   }
 
-  /// The primary may have logged the first sending, and then lost its role or run out of disk
+  /// The primary may have logged the first attempt, and then lost its role or run out of disk
   /// space.
   @Test
-  void refusalOfTheSecondSendingDoesNotProveThatAWriteIsInNoLog() {
+  void rejectionOfTheSecondAttemptDoesNotProveThatAWriteIsInNoLog() {
     for (ErrorCode code : List.of(ErrorCode.NO_PRIMARY, ErrorCode.DISK_FULL)) {
       failures.clear();
       submitted.clear();
@@ -264,7 +266,7 @@ class PendingWritesTest {
       submit(code.name(), arrived);
       forwardAgain();
       assertEquals(List.of(code.name(), code.name()), submitted);
-      pendingWrites.onRefused(session.id, session.nextNumber - 1, code);
+      pendingWrites.onRejected(session.id, session.nextNumber - 1, code);
       open = false;
       pendingWrites.onTime(arrived * SECOND + PendingWrites.HOLD_NANOS);
       assertEquals(List.of(), failures);
@@ -275,19 +277,19 @@ class PendingWritesTest {
   }
 
   @Test
-  void writeThatIsRefusedEachTimeIsInNoLog() {
+  void writeThatIsRejectedEachTimeIsInNoLog() {
     long arrived = secondToCome();
     submit("a", arrived);
     forwardAgain();
-    pendingWrites.onRefused(session.id, 1, ErrorCode.NO_PRIMARY);
-    pendingWrites.onRefused(session.id, 1, ErrorCode.NO_PRIMARY);
+    pendingWrites.onRejected(session.id, 1, ErrorCode.NO_PRIMARY);
+    pendingWrites.onRejected(session.id, 1, ErrorCode.NO_PRIMARY);
     pendingWrites.onTime(arrived * SECOND + PendingWrites.HOLD_NANOS);
     assertEquals(List.of("a NO_PRIMARY"), failures);
   }
 
-  /// An earlier attempt with an unknown outcome may have been at another server.
+  /// An earlier attempt with an unknown outcome may have gone to another server.
   @Test
-  void errorForAPossibleRepeatSaysThatOnlyThisAttemptFailed() {
+  void errorForAPossibleRetrySaysThatOnlyThisAttemptFailed() {
     open = false;
     submit("a", 0);
     pendingWrites.onTime(PendingWrites.HOLD_NANOS);
@@ -295,23 +297,23 @@ class PendingWritesTest {
     submit("b", 0);
     pendingWrites.onTime(PendingWrites.HOLD_NANOS);
     assertEquals(List.of("a NO_PRIMARY", "b NO_PRIMARY"), failures);
-    assertTrue(sentences.getFirst().startsWith("not done this time: "), sentences::toString);
-    assertTrue(sentences.getFirst().contains("may still be committed"), sentences::toString);
-    assertEquals("not done: no primary reachable; repeat the request", sentences.getLast());
+    assertMentions(messages.getFirst(), "this attempt", "may still be committed");
+    assertMentions(messages.getLast(), "write rejected", "no primary");
+    assertFalse(messages.getLast().contains("may still"), messages::toString);
   }
 
   @Test
-  void refusalByALaterPrimarySaysNothingAboutAnEarlierOne() {
+  void rejectionByALaterPrimarySaysNothingAboutAnEarlierOne() {
     long arrived = secondToCome();
     submit("a", arrived);
     pendingWrites.resendAll();
-    pendingWrites.onRefused(session.id, 1, ErrorCode.DISK_FULL);
-    pendingWrites.onRefused(session.id, 1, ErrorCode.DISK_FULL);
+    pendingWrites.onRejected(session.id, 1, ErrorCode.DISK_FULL);
+    pendingWrites.onRejected(session.id, 1, ErrorCode.DISK_FULL);
     assertEquals(List.of(), failures);
   }
 
   @Test
-  void writesAfterAGapAreSentAgainAndOnlyRefusedOnesAreInNoLog() {
+  void writesAfterAGapAreResentAndOnlyRejectedOnesAreInNoLog() {
     submit("a", 0);
     submit("b", 0);
     submit("c", 0);
@@ -321,9 +323,9 @@ class PendingWritesTest {
     assertEquals(List.of("a TIMEOUT", "b TIMEOUT", "c BUSY"), failures.stream().sorted().toList());
   }
 
-  /// With many writes in flight, each refusal would otherwise send all of them again.
+  /// With many writes in flight, each rejection would otherwise resend all of them.
   @Test
-  void aGapIsFilledOnceAfterSeveralRefusals() {
+  void gapIsFilledOnceAfterSeveralRejections() {
     for (String id : List.of("a", "b", "c")) {
       submit(id, 0);
     }
@@ -333,15 +335,15 @@ class PendingWritesTest {
     assertEquals(List.of("a", "b", "c"), submitted);
   }
 
-  /// A client repeats failed writes in order. If the error named the last one first, it would
-  /// reverse them.
+  /// A client retries failed writes in order. If the error named the last one first, the client
+  /// would reverse them.
   @Test
-  void refusedWriteDoesNotAffectEarlierOnes() {
+  void rejectedWriteDoesNotAffectEarlierOnes() {
     submit("a", 0);
     pendingWrites.resendAll();
     submit("b", 0);
     submit("c", 0);
-    pendingWrites.onRefused(session.id, 2, ErrorCode.BUSY);
+    pendingWrites.onRejected(session.id, 2, ErrorCode.BUSY);
     assertEquals(List.of("b BUSY", "c TIMEOUT"), failures.stream().sorted().toList());
     pendingWrites.onApplied(keyOf("a"), new Outcome.Done(1), false);
     assertEquals(List.of("a"), applied);
@@ -396,10 +398,10 @@ class PendingWritesTest {
     assertEquals(List.of("a", "b", "c"), submitted);
   }
 
-  // ---- the line to the primary
+  // ---- flow control
 
   @Test
-  void writesBeyondWhatTheLineCarriesWaitTheirTurn() {
+  void writesBeyondTheSendWindowAreHeld() {
     List<String> texts = List.of("a".repeat(20_000), "b".repeat(20_000), "c".repeat(20_000), "d");
     texts.forEach(text -> submit(text, secondToCome()));
     assertEquals(texts.subList(0, 2), submitted);
@@ -414,7 +416,7 @@ class PendingWritesTest {
   }
 
   @Test
-  void aWriteThatNeverGetsItsTurnWasNotDone() {
+  void writeThatIsHeldUntilItsTimeoutIsRejected() {
     long arrived = secondToCome();
     submit("a".repeat(40_000), arrived);
     WriteSession other = new WriteSession();
@@ -425,15 +427,15 @@ class PendingWritesTest {
     assertEquals(List.of(), failures);
     pendingWrites.onTime((arrived + 5) * SECOND);
     assertMentions(
-        sentences.stream().filter(text -> text.startsWith("not done")).toList(),
-        "not done",
+        messages.stream().filter(text -> text.startsWith("write rejected")).toList(),
+        "write rejected",
         "primary",
         "full");
   }
 
   @Test
-  void aWriteIsSentAgainAfterAMeasuredTime() {
-    ForwardFlow flow = new ForwardFlow();
+  void writeIsResentAfterAnAdaptiveTimeout() {
+    ForwardFlowControl flow = new ForwardFlowControl();
     assertEquals(500, TimeUnit.NANOSECONDS.toMillis(flow.resendNanos()));
     for (int i = 0; i < 20; i++) {
       flow.onRoundTrip(TimeUnit.MILLISECONDS.toNanos(i % 2 == 0 ? 900 : 1_100));

@@ -46,16 +46,16 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The primary's answers to writes and reads of its own clients and of other servers.
+/// Tests the primary's responses to local and forwarded writes and reads.
 final class ProposalsTest {
-  /// The limit for uncommitted bytes is so low that a second command is refused while the first one
-  /// is uncommitted.
+  /// The limit for uncommitted bytes. It is so low that a second command is rejected while the
+  /// first is uncommitted.
   private static final int UNCOMMITTED_BYTES = 200;
 
   private static final long TERM = 2;
 
   /// The session of a client of another server.
-  private static final long LANE = 7;
+  private static final long SESSION = 7;
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
@@ -77,17 +77,17 @@ final class ProposalsTest {
             }
 
             @Override
-            public Optional<RequestRejectedException> refusal() {
+            public Optional<RequestRejectedException> rejection() {
               return Optional.empty();
             }
 
             @Override
-            public boolean open() {
+            public boolean isOpen() {
               return core.replica.role() == Role.PRIMARY;
             }
 
             @Override
-            public boolean local() {
+            public boolean isLocal() {
               return true;
             }
 
@@ -121,7 +121,7 @@ final class ProposalsTest {
 
   @BeforeEach
   void listenToTheCore() {
-    core.answerTo(proposals::onAnswer);
+    core.respondTo(proposals::onResponse);
   }
 
   private static ReplicaSettings settings() {
@@ -175,15 +175,15 @@ final class ProposalsTest {
     proposals.take().ifPresent(core::step);
   }
 
-  /// The frames sent since the last call.
+  /// Returns the frames sent since the last call.
   private List<Sent> takeSent() {
     List<Sent> taken = List.copyOf(sent);
     sent.clear();
     return taken;
   }
 
-  private static Sent refused(ServerId to, long number, String code, long expected) {
-    return new Sent(to, new PeerFrame.ForwardRejected(TERM, LANE, number, code, expected));
+  private static Sent rejected(ServerId to, long number, String code, long expected) {
+    return new Sent(to, new PeerFrame.ForwardRejected(TERM, SESSION, number, code, expected));
   }
 
   private static List<String> requestsOf(Optional<Event> taken) throws Exception {
@@ -194,29 +194,29 @@ final class ProposalsTest {
     return requests;
   }
 
-  /// Proposes a write of this server's own client. Returns the replies it gets.
+  /// Proposes a write from a local client, and returns the list that collects its responses.
   private List<String> submit(String requestId, AckLevel ack) {
-    List<String> told = new ArrayList<>();
+    List<String> responses = new ArrayList<>();
     WriteReply reply =
         new WriteReply() {
           @Override
-          public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
-            told.add("applied " + acked.orElse(0));
+          public void applied(Outcome outcome, boolean duplicate, OptionalInt acked) {
+            responses.add("applied " + acked.orElse(0));
           }
 
           @Override
           public void accepted() {
-            told.add("accepted");
+            responses.add("accepted");
           }
 
           @Override
-          public void failed(RequestRejectedException refusal) {
-            told.add(refusal.code().name());
+          public void failed(RequestRejectedException rejection) {
+            responses.add(rejection.code().name());
           }
         };
     pendingWrites.submit(
         new WriteSession(), new PendingWrite(key(requestId), body(requestId), ack, true, reply, 0));
-    return told;
+    return responses;
   }
 
   // ---- proposals to the core
@@ -225,9 +225,9 @@ final class ProposalsTest {
   void proposalsOfAPassReachTheCoreAsOneEventInOrder() throws Exception {
     assertTrue(proposals.isEmpty());
     assertEquals(Optional.empty(), proposals.take());
-    forward(TWO, LANE, 1);
+    forward(TWO, SESSION, 1);
     submit("own", AckLevel.MAJORITY);
-    forward(TWO, LANE, 2);
+    forward(TWO, SESSION, 2);
     assertFalse(proposals.isEmpty());
     assertEquals(List.of("q1", "own", "q2"), requestsOf(proposals.take()));
     assertTrue(proposals.isEmpty());
@@ -238,7 +238,7 @@ final class ProposalsTest {
   void commandsCarryTheClusterTime() {
     long later = System.currentTimeMillis() + 1_000_000_000;
     clock.onNewestEntry(later);
-    forward(TWO, LANE, 1);
+    forward(TWO, SESSION, 1);
     Event.Proposed taken = (Event.Proposed) proposals.take().orElseThrow();
     assertEquals(
         OptionalLong.of(later), CommandCodec.timeOf(taken.proposals().getFirst().command()));
@@ -247,78 +247,79 @@ final class ProposalsTest {
   // ---- forwarded writes
 
   @Test
-  void forwardAfterAGapIsRefusedWithTheMissingNumber() throws Exception {
-    forward(TWO, LANE, 1);
-    forward(TWO, LANE, 3);
-    assertEquals(List.of(refused(TWO, 3, PeerFrame.ForwardRejected.GAP, 2)), takeSent());
-    forward(TWO, LANE, 2);
-    forward(TWO, LANE, 3);
+  void forwardAfterAGapIsRejectedWithTheMissingNumber() throws Exception {
+    forward(TWO, SESSION, 1);
+    forward(TWO, SESSION, 3);
+    assertEquals(List.of(rejected(TWO, 3, PeerFrame.ForwardRejected.GAP, 2)), takeSent());
+    forward(TWO, SESSION, 2);
+    forward(TWO, SESSION, 3);
     assertEquals(List.of(), takeSent());
     assertEquals(List.of("q1", "q2", "q3"), requestsOf(proposals.take()));
   }
 
   @Test
-  void repeatedForwardIsNeitherLoggedAgainNorAnswered() {
-    forward(TWO, LANE, 1);
+  void duplicateForwardIsIgnored() {
+    forward(TWO, SESSION, 1);
     pass();
-    forward(TWO, LANE, 1);
+    forward(TWO, SESSION, 1);
     assertEquals(Optional.empty(), proposals.take());
     assertEquals(List.of(), takeSent());
   }
 
   @Test
   void eachSessionHasItsOwnNumbering() throws Exception {
-    forward(TWO, LANE, 1);
-    forward(TWO, LANE + 1, 1);
-    forward(THREE, LANE, 1);
+    forward(TWO, SESSION, 1);
+    forward(TWO, SESSION + 1, 1);
+    forward(THREE, SESSION, 1);
     assertEquals(List.of("q1", "q1", "q1"), requestsOf(proposals.take()));
     assertEquals(List.of(), takeSent());
   }
 
   @Test
-  void forwardsOfAnotherTermOrToABackupAreRefused() {
+  void forwardsFromAnotherTermOrToABackupAreRejected() {
     proposals.onForward(
-        TWO, new PeerFrame.Forward(TERM - 1, LANE, 1, body("old"), AckLevel.MAJORITY));
+        TWO, new PeerFrame.Forward(TERM - 1, SESSION, 1, body("old"), AckLevel.MAJORITY));
     assertEquals(
-        List.of(new Sent(TWO, new PeerFrame.ForwardRejected(TERM - 1, LANE, 1, "NO_PRIMARY", 1))),
+        List.of(
+            new Sent(TWO, new PeerFrame.ForwardRejected(TERM - 1, SESSION, 1, "NO_PRIMARY", 1))),
         takeSent());
     core.losePrimaryRole();
-    forward(TWO, LANE, 1);
-    assertEquals(List.of(refused(TWO, 1, "NO_PRIMARY", 1)), takeSent());
+    forward(TWO, SESSION, 1);
+    assertEquals(List.of(rejected(TWO, 1, "NO_PRIMARY", 1)), takeSent());
     assertTrue(proposals.isEmpty());
   }
 
   @Test
-  void refusedForwardNamesTheReason() {
+  void rejectedForwardNamesTheReason() {
     closed = Optional.of(ErrorCode.DISK_FULL);
-    forward(TWO, LANE, 1);
-    assertEquals(List.of(refused(TWO, 1, "DISK_FULL", 1)), takeSent());
+    forward(TWO, SESSION, 1);
+    assertEquals(List.of(rejected(TWO, 1, "DISK_FULL", 1)), takeSent());
     assertTrue(proposals.isEmpty());
     closed = Optional.empty();
-    forward(TWO, LANE, 1);
+    forward(TWO, SESSION, 1);
     assertFalse(proposals.isEmpty(), "the expected number must not change");
   }
 
   @Test
-  void repeatedForwardIsNotRefusedAfterTheDiskBecameFull() {
-    forward(TWO, LANE, 1);
+  void duplicateForwardIsNotRejectedAfterTheDiskBecameFull() {
+    forward(TWO, SESSION, 1);
     pass();
     closed = Optional.of(ErrorCode.DISK_FULL);
-    forward(TWO, LANE, 1);
+    forward(TWO, SESSION, 1);
     assertEquals(List.of(), takeSent());
   }
 
   @Test
-  void writeRefusedByTheCoreMustComeAgainBeforeLaterOnes() {
-    forward(TWO, LANE, 1);
-    forward(TWO, LANE, 2);
-    forward(TWO, LANE, 3);
+  void writeRejectedByTheCoreMustBeResentBeforeLaterOnes() {
+    forward(TWO, SESSION, 1);
+    forward(TWO, SESSION, 2);
+    forward(TWO, SESSION, 3);
     pass();
-    assertEquals(List.of(refused(TWO, 2, "BUSY", 0), refused(TWO, 3, "BUSY", 0)), takeSent());
-    forward(TWO, LANE, 3);
-    assertEquals(List.of(refused(TWO, 3, PeerFrame.ForwardRejected.GAP, 2)), takeSent());
+    assertEquals(List.of(rejected(TWO, 2, "BUSY", 0), rejected(TWO, 3, "BUSY", 0)), takeSent());
+    forward(TWO, SESSION, 3);
+    assertEquals(List.of(rejected(TWO, 3, PeerFrame.ForwardRejected.GAP, 2)), takeSent());
     core.hold(TWO, THREE);
-    forward(TWO, LANE, 2);
+    forward(TWO, SESSION, 2);
     pass();
     assertEquals(List.of(), takeSent());
   }
@@ -326,16 +327,16 @@ final class ProposalsTest {
   @Test
   void duringATransferOfThePrimaryRoleWritesWaitForTheNextPrimary() {
     core.step(new Event.TakeOverRequested(Optional.of(TWO)));
-    forward(TWO, LANE, 1);
-    List<String> told = submit("own", AckLevel.MAJORITY);
+    forward(TWO, SESSION, 1);
+    List<String> responses = submit("own", AckLevel.MAJORITY);
     pass();
-    assertEquals(List.of(refused(TWO, 1, "NO_PRIMARY", 0)), takeSent());
-    assertEquals(List.of(), told, "it waits for the next primary");
+    assertEquals(List.of(rejected(TWO, 1, "NO_PRIMARY", 0)), takeSent());
+    assertEquals(List.of(), responses, "it waits for the next primary");
     assertFalse(pendingWrites.isEmpty());
   }
 
   @Test
-  void ownClientGetsBusyWhenTheCoreIsBusy() {
+  void localClientGetsBusyWhenTheCoreIsBusy() {
     List<String> first = submit("a", AckLevel.MAJORITY);
     List<String> second = submit("b", AckLevel.MAJORITY);
     pass();
@@ -344,7 +345,7 @@ final class ProposalsTest {
   }
 
   @Test
-  void proposalsOfTheServerItselfGetNoAnswer() {
+  void serversOwnProposalsGetNoResponse() {
     proposals.propose(body("seen"), new ProposalOrigin.Own());
     proposals.propose(body("refused"), new ProposalOrigin.Own());
     pass();
@@ -357,77 +358,77 @@ final class ProposalsTest {
   // ---- ack levels
 
   @Test
-  void ackMajorityIsAnsweredWhenApplied() {
-    forward(TWO, LANE, 1);
+  void ackMajorityIsAcknowledgedWhenApplied() {
+    forward(TWO, SESSION, 1);
     pass();
     core.hold(TWO, THREE);
-    List<String> told = submit("own", AckLevel.MAJORITY);
+    List<String> responses = submit("own", AckLevel.MAJORITY);
     pass();
     core.hold(TWO, THREE);
     proposals.completeAckAlls(core.applied());
     assertEquals(List.of(), takeSent());
-    assertEquals(List.of(), told);
+    assertEquals(List.of(), responses);
     pendingWrites.onApplied(key("own"), new Outcome.Done(4), false);
-    assertEquals(List.of("applied 0"), told);
+    assertEquals(List.of("applied 0"), responses);
   }
 
   @Test
-  void ackPrimaryIsAnsweredWhenOnThePrimarysDisk() {
-    List<String> told = submit("own", AckLevel.PRIMARY);
+  void ackPrimaryIsAcknowledgedWhenOnThePrimarysDisk() {
+    List<String> responses = submit("own", AckLevel.PRIMARY);
     pass();
-    assertEquals(List.of("accepted"), told);
+    assertEquals(List.of("accepted"), responses);
     core.hold(TWO, THREE);
-    proposals.onForward(TWO, forward(LANE, 1, AckLevel.PRIMARY));
+    proposals.onForward(TWO, forward(SESSION, 1, AckLevel.PRIMARY));
     assertEquals(List.of(), takeSent());
     pass();
     assertEquals(
-        List.of(new Sent(TWO, new PeerFrame.Forwarded(TERM, LANE, 1, 4, TERM, 1))), takeSent());
+        List.of(new Sent(TWO, new PeerFrame.Forwarded(TERM, SESSION, 1, 4, TERM, 1))), takeSent());
   }
 
   @Test
-  void ackPrimaryIsNotAnsweredBehindAnUnappliedOrderToStopWrites() {
+  void ackPrimaryIsNotAcknowledgedBehindAnUnappliedSetReadOnly() {
     proposals.propose(
         CommandCodec.body(new Command.SetReadOnly(0, key("stop"), true)), new ProposalOrigin.Own());
     pass();
     proposals.onForward(
-        TWO, new PeerFrame.Forward(TERM, LANE, 1, CommandCodec.noop(), AckLevel.PRIMARY));
+        TWO, new PeerFrame.Forward(TERM, SESSION, 1, CommandCodec.noop(), AckLevel.PRIMARY));
     pass();
     assertEquals(4, core.replica.last().index());
     assertEquals(List.of(), takeSent());
   }
 
   @Test
-  void newPrimaryAnswersAckPrimaryOnlyAfterApplyingTheEntriesOfEarlierOnes() {
+  void newPrimaryAcknowledgesAckPrimaryOnlyAfterApplyingEarlierTerms() {
     proposals.propose(body("earlier"), new ProposalOrigin.Own());
     pass();
     proposals.onRoleChanged(TERM, false);
     proposals.onForward(
-        TWO, new PeerFrame.Forward(TERM, LANE, 1, CommandCodec.noop(), AckLevel.PRIMARY));
+        TWO, new PeerFrame.Forward(TERM, SESSION, 1, CommandCodec.noop(), AckLevel.PRIMARY));
     pass();
     assertEquals(4, core.replica.last().index());
     assertEquals(List.of(), takeSent());
     core.hold(TWO, THREE);
-    proposals.onForward(TWO, forward(LANE, 2, AckLevel.PRIMARY));
+    proposals.onForward(TWO, forward(SESSION, 2, AckLevel.PRIMARY));
     pass();
     assertEquals(
-        List.of(new Sent(TWO, new PeerFrame.Forwarded(TERM, LANE, 2, 5, TERM, 1))), takeSent());
+        List.of(new Sent(TWO, new PeerFrame.Forwarded(TERM, SESSION, 2, 5, TERM, 1))), takeSent());
   }
 
   @Test
-  void ackPrimaryIsNotAnsweredWhileTheDiskIsFull() {
+  void ackPrimaryIsNotAcknowledgedWhileTheDiskIsFull() {
     diskFull = true;
-    List<String> told = submit("own", AckLevel.PRIMARY);
+    List<String> responses = submit("own", AckLevel.PRIMARY);
     pass();
     core.hold(TWO, THREE);
-    proposals.onForward(TWO, forward(LANE, 1, AckLevel.PRIMARY));
+    proposals.onForward(TWO, forward(SESSION, 1, AckLevel.PRIMARY));
     pass();
-    assertEquals(List.of(), told);
+    assertEquals(List.of(), responses);
     assertEquals(List.of(), takeSent());
   }
 
   @Test
-  void ackAllIsAnsweredWhenEveryVoterHasIt() {
-    proposals.onForward(TWO, forward(LANE, 1, AckLevel.ALL));
+  void ackAllIsAcknowledgedWhenEveryVoterHasIt() {
+    proposals.onForward(TWO, forward(SESSION, 1, AckLevel.ALL));
     pass();
     proposals.completeAckAlls(core.applied());
     core.hold(TWO);
@@ -439,26 +440,26 @@ final class ProposalsTest {
     proposals.completeAckAlls(core.applied());
     proposals.completeAckAlls(core.applied());
     assertEquals(
-        List.of(new Sent(TWO, new PeerFrame.Forwarded(TERM, LANE, 1, 3, TERM, 3))), takeSent());
+        List.of(new Sent(TWO, new PeerFrame.Forwarded(TERM, SESSION, 1, 3, TERM, 3))), takeSent());
   }
 
   @Test
   void ackAllIgnoresVotersThatAreDown() {
-    List<String> told = submit("own", AckLevel.ALL);
+    List<String> responses = submit("own", AckLevel.ALL);
     pass();
     core.hold(TWO);
     pendingWrites.onApplied(key("own"), new Outcome.Done(3), false);
     proposals.completeAckAlls(core.applied());
-    assertEquals(List.of(), told);
+    assertEquals(List.of(), responses);
     Steps.until(() -> !core.replica.isUp(THREE), () -> core.beat(TWO));
     proposals.completeAckAlls(core.applied());
-    assertEquals(List.of("applied 2"), told);
+    assertEquals(List.of("applied 2"), responses);
   }
 
   // ---- reads
 
   @Test
-  void readOfABackupIsAnsweredWithTheReadIndex() {
+  void readFromABackupGetsTheReadIndex() {
     core.step(proposals.requestReadIndex(Optional.of(TWO), 9));
     assertEquals(List.of(), takeSent());
     core.acknowledgeBeat(THREE);
@@ -477,7 +478,7 @@ final class ProposalsTest {
   }
 
   @Test
-  void afterLosingThePrimaryRoleReadsAreRefusedAndRequestedAgain() {
+  void afterLosingThePrimaryRoleReadsAreRejectedAndRequestedAgain() {
     reads.confirm(new CompletableFuture<>(), System.nanoTime() + SECOND);
     core.step(proposals.requestReadIndex(Optional.empty(), ownReads.getFirst()));
     core.step(proposals.requestReadIndex(Optional.of(TWO), 9));
@@ -491,7 +492,7 @@ final class ProposalsTest {
 
   @Test
   void losingThePrimaryRoleDropsRequestsOfOtherServers() {
-    proposals.onForward(TWO, forward(LANE, 1, AckLevel.ALL));
+    proposals.onForward(TWO, forward(SESSION, 1, AckLevel.ALL));
     pass();
     long other = readId(proposals.requestReadIndex(Optional.of(TWO), 9));
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -501,9 +502,9 @@ final class ProposalsTest {
 
     proposals.onRoleChanged(TERM, false);
     proposals.completeAckAlls(core.applied());
-    proposals.onAnswer(new ReplicaResponse.ReadReady(other, 2));
+    proposals.onResponse(new ReplicaResponse.ReadReady(other, 2));
     assertEquals(List.of(), takeSent());
-    proposals.onAnswer(new ReplicaResponse.ReadReady(own, 2));
+    proposals.onResponse(new ReplicaResponse.ReadReady(own, 2));
     assertTrue(done.isDone(), "the core itself answers this server's own reads");
   }
 
@@ -513,42 +514,43 @@ final class ProposalsTest {
 
   @Test
   void pendingRequestsAreKeptWhilePrimaryInTheSameTerm() {
-    proposals.onForward(TWO, forward(LANE, 1, AckLevel.ALL));
+    proposals.onForward(TWO, forward(SESSION, 1, AckLevel.ALL));
     pass();
     long other = readId(proposals.requestReadIndex(Optional.of(TWO), 9));
     core.hold(TWO, THREE);
     proposals.onRoleChanged(TERM, true);
     proposals.completeAckAlls(core.applied());
-    proposals.onAnswer(new ReplicaResponse.ReadReady(other, 2));
+    proposals.onResponse(new ReplicaResponse.ReadReady(other, 2));
     assertEquals(2, takeSent().size());
-    forward(TWO, LANE, 1);
+    forward(TWO, SESSION, 1);
     assertTrue(proposals.isEmpty(), "the numbering must continue");
   }
 
   @Test
-  void newTermRestartsNumberingAndUsesTheNewTermInAnswers() {
-    forward(TWO, LANE, 1);
+  void newTermRestartsNumberingAndUsesTheNewTermInResponses() {
+    forward(TWO, SESSION, 1);
     pass();
     core.hold(TWO, THREE);
     proposals.onRoleChanged(TERM + 1, false);
-    forward(TWO, LANE, 2);
-    assertEquals(List.of(refused(TWO, 2, "NO_PRIMARY", 1)), takeSent(), "of the old term");
+    forward(TWO, SESSION, 2);
+    assertEquals(List.of(rejected(TWO, 2, "NO_PRIMARY", 1)), takeSent(), "of the old term");
     proposals.onForward(
-        TWO, new PeerFrame.Forward(TERM + 1, LANE, 1, body("again"), AckLevel.PRIMARY));
+        TWO, new PeerFrame.Forward(TERM + 1, SESSION, 1, body("again"), AckLevel.PRIMARY));
     pass();
     assertEquals(
-        List.of(new Sent(TWO, new PeerFrame.Forwarded(TERM + 1, LANE, 1, 4, TERM, 1))), takeSent());
+        List.of(new Sent(TWO, new PeerFrame.Forwarded(TERM + 1, SESSION, 1, 4, TERM, 1))),
+        takeSent());
   }
 
   @Test
-  void proposalsNotYetTakenAreRefusedAfterLosingThePrimaryRole() {
-    forward(TWO, LANE, 1);
-    List<String> told = submit("own", AckLevel.MAJORITY);
+  void proposalsNotYetTakenAreRejectedAfterLosingThePrimaryRole() {
+    forward(TWO, SESSION, 1);
+    List<String> responses = submit("own", AckLevel.MAJORITY);
     core.losePrimaryRole();
     pass();
-    assertEquals(List.of(refused(TWO, 1, "NO_PRIMARY", 0)), takeSent());
-    assertEquals(List.of(), told, "it waits for the next primary");
+    assertEquals(List.of(rejected(TWO, 1, "NO_PRIMARY", 0)), takeSent());
+    assertEquals(List.of(), responses, "it waits for the next primary");
     pendingWrites.onTime(PendingWrites.HOLD_NANOS);
-    assertEquals(List.of("NO_PRIMARY"), told, "in no log");
+    assertEquals(List.of("NO_PRIMARY"), responses, "in no log");
   }
 }

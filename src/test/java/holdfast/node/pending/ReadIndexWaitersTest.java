@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/// Reads that wait for a primary far away.
+/// Tests reads that wait for a distant primary.
 final class ReadIndexWaitersTest {
-  private static final long DEADLINE = 10 * ReadIndexWaiters.REPEAT_NANOS;
+  private static final long DEADLINE = 10 * ReadIndexWaiters.RETRY_NANOS_MIN;
 
   private final List<Long> asked = new ArrayList<>();
   private long now;
@@ -29,10 +29,10 @@ final class ReadIndexWaitersTest {
   }
 
   @Test
-  void answerThatTakesLongerThanARepeatConfirmsTheRead() {
+  void responseThatArrivesAfterARetryConfirmsTheRead() {
     CompletableFuture<Void> done = read();
-    passTime(ReadIndexWaiters.REPEAT_NANOS);
-    passTime(ReadIndexWaiters.REPEAT_NANOS);
+    passTime(ReadIndexWaiters.RETRY_NANOS_MIN);
+    passTime(ReadIndexWaiters.RETRY_NANOS_MIN);
     assertEquals(List.of(1L, 1L), asked);
     waiters.onConfirmed(1, 5);
     assertTrue(done.isDone());
@@ -55,7 +55,7 @@ final class ReadIndexWaitersTest {
     CompletableFuture<Void> first = read();
     CompletableFuture<Void> second = read();
     assertEquals(List.of(1L), asked);
-    passTime(ReadIndexWaiters.REPEAT_NANOS);
+    passTime(ReadIndexWaiters.RETRY_NANOS_MIN);
     assertEquals(List.of(1L, 1L, 2L), asked);
     waiters.onConfirmed(2, 5);
     assertTrue(second.isDone());
@@ -63,7 +63,7 @@ final class ReadIndexWaitersTest {
   }
 
   @Test
-  void readThatNobodyConfirmsFailsAtItsDeadline() {
+  void unconfirmedReadFailsAtItsDeadline() {
     CompletableFuture<Void> done = read();
     passTime(DEADLINE);
     assertTrue(done.isCompletedExceptionally());

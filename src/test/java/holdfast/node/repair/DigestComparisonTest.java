@@ -18,11 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// This is server 1, and its running digest at every index is "01".
+/// Tests server 1, whose running digest at every index is "01".
 ///
-/// A round has one character for each member. Servers with the same letter have equal rows. A
-/// capital is a confirmed database, a small letter an unconfirmed copy. `!` knows that it is
-/// damaged, and `-` is away or has no database. A `'` after a character makes it a learner.
+/// A round is written with one character per member. Servers with the same letter have equal rows.
+/// An uppercase letter is a confirmed database, and a lowercase letter is an unconfirmed snapshot.
+/// `!` is a server that knows that it is corrupt, and `-` is one that is down or has no database. A
+/// `'` after a character marks a learner.
 final class DigestComparisonTest {
   private final DigestComparison digests = new DigestComparison(id(1));
 
@@ -121,7 +122,7 @@ final class DigestComparisonTest {
           ABB--   | ""       | true      | false     | 2
           AaaBB   | ""       | true      | false     | 4
           """)
-  void onlyWitnessesDecide(
+  void onlyVotersWithConfirmedDatabasesDecide(
       String round, String outvoted, boolean isUndecided, boolean isConfirmed, String successor) {
     scrubbed(round);
     assertEquals(ids(outvoted), digests.outvoted());
@@ -138,13 +139,13 @@ final class DigestComparisonTest {
   }
 
   @Test
-  void aServerThatReportsDamageEndsTheDoubtAboutTheOthers() {
+  void serverThatReportsCorruptionResolvesTheMismatch() {
     scrubbed("AB-");
-    digests.onDamageReported(id(2), true);
+    digests.onCorruptionReported(id(2), true);
     assertEquals(Optional.empty(), digests.warning());
     assertEquals(List.of(id(2)), digests.suspects());
     assertEquals(1, digests.differingCount());
-    digests.onDamageReported(id(2), false);
+    digests.onCorruptionReported(id(2), false);
     assertEquals(List.of(), digests.suspects());
   }
 
@@ -160,7 +161,7 @@ final class DigestComparisonTest {
   }
 
   @Test
-  void anotherRunningDigestIsAWarningAndAsksForOneRound() {
+  void differentRunningDigestRaisesAWarningAndTriggersOneRound() {
     digests.onMembership(members("---"));
     assertFalse(report(2, 1_000, "01"));
     assertEquals(Optional.empty(), digests.warning());
@@ -169,20 +170,21 @@ final class DigestComparisonTest {
     assertEquals(List.of(), digests.outvoted(), "server 2 may be a copy of this one");
     assertEquals(
         Optional.of(new Condition.DatabaseDiffers(id(1), ids("3"), false)), digests.warning());
-    digests.forget(id(3));
+    digests.discard(id(3));
     assertEquals(Optional.empty(), digests.warning());
   }
 
   @Test
-  void anIndexThatContradictsTheRowsBreaksATieButOutweighsNoWitness() {
+  void indexMismatchBreaksATieButOutweighsNoVote() {
     scrubbed("AB-");
-    digests.onContradictionReported(id(1), true);
+    digests.onIndexMismatchReported(id(1), true);
     assertEquals(Optional.of(id(2)), digests.betterSource(ids("12")));
-    digests.onContradictionReported(id(2), true);
+    digests.onIndexMismatchReported(id(2), true);
     assertEquals(Optional.empty(), digests.betterSource(ids("12")));
-    digests.onContradictionReported(id(2), false);
+    digests.onIndexMismatchReported(id(2), false);
     scrubbed("Ab-");
-    assertEquals(Optional.empty(), digests.betterSource(ids("12")), "it would hand back");
+    assertEquals(
+        Optional.empty(), digests.betterSource(ids("12")), "it would transfer the role back");
   }
 
   @Test
@@ -192,12 +194,12 @@ final class DigestComparisonTest {
     digests.onMembership(members("--"));
     assertEquals(Optional.empty(), digests.warning());
     report(3, 2_000, "02");
-    digests.onDamageReported(id(3), true);
-    assertEquals(0, digests.differingCount(), "its last report was still on the way");
+    digests.onCorruptionReported(id(3), true);
+    assertEquals(0, digests.differingCount(), "its last report was still in flight");
   }
 
   @Test
-  void digestAtAForgottenIndexIsIgnored() {
+  void digestAtAnEvictedIndexIsIgnored() {
     digests.onMembership(members("---"));
     assertFalse(report(2, 0, ""));
     assertEquals(Optional.empty(), digests.warning());

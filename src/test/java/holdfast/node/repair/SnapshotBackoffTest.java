@@ -10,44 +10,44 @@ import org.junit.jupiter.api.Test;
 final class SnapshotBackoffTest {
   private static final ServerId TWO = new ServerId(2);
   private static final ServerId THREE = new ServerId(3);
-  private static final long PAUSE = SnapshotBackoff.PAUSE_NANOS_MIN;
+  private static final long DELAY = SnapshotBackoff.DELAY_NANOS_MIN;
 
   private final SnapshotBackoff backoff = new SnapshotBackoff();
 
   @Test
-  void theFirstSnapshotIsSentAtOnce() {
+  void firstSnapshotIsSentImmediately() {
     assertEquals(Optional.of(TWO), backoff.next(List.of(TWO, THREE), 0));
     assertEquals(Optional.empty(), backoff.next(List.of(), 0));
   }
 
   @Test
-  void pausesGrowWhileAMemberDoesNotCatchUp() {
+  void backoffGrowsWhileAMemberDoesNotCatchUp() {
     long now = -5;
-    long pause = PAUSE;
+    long delay = DELAY;
     for (int times = 1; times <= 12; times++) {
-      backoff.begun(TWO, now);
-      assertEquals(times, backoff.timesTried(TWO));
-      assertEquals(Optional.empty(), backoff.next(List.of(TWO), now + pause - 1));
-      now += pause;
+      backoff.onStarted(TWO, now);
+      assertEquals(times, backoff.attempts(TWO));
+      assertEquals(Optional.empty(), backoff.next(List.of(TWO), now + delay - 1));
+      now += delay;
       assertEquals(Optional.of(TWO), backoff.next(List.of(TWO), now));
-      pause = Math.min(2 * pause, SnapshotBackoff.PAUSE_NANOS_MAX);
+      delay = Math.min(2 * delay, SnapshotBackoff.DELAY_NANOS_MAX);
     }
-    assertEquals(SnapshotBackoff.PAUSE_NANOS_MAX, pause);
+    assertEquals(SnapshotBackoff.DELAY_NANOS_MAX, delay);
   }
 
   @Test
-  void aPauseOfOneMemberDoesNotDelayAnother() {
-    backoff.begun(TWO, 0);
+  void backoffOfOneMemberDoesNotDelayAnother() {
+    backoff.onStarted(TWO, 0);
     assertEquals(Optional.of(THREE), backoff.next(List.of(TWO, THREE), 1));
   }
 
   @Test
-  void catchingUpResetsThePause() {
-    backoff.begun(TWO, 0);
-    backoff.begun(TWO, PAUSE);
+  void catchingUpResetsTheBackoff() {
+    backoff.onStarted(TWO, 0);
+    backoff.onStarted(TWO, DELAY);
     backoff.caughtUp(TWO);
-    assertEquals(Optional.of(TWO), backoff.next(List.of(TWO), PAUSE));
-    backoff.begun(TWO, PAUSE);
-    assertEquals(Optional.of(TWO), backoff.next(List.of(TWO), 2 * PAUSE));
+    assertEquals(Optional.of(TWO), backoff.next(List.of(TWO), DELAY));
+    backoff.onStarted(TWO, DELAY);
+    assertEquals(Optional.of(TWO), backoff.next(List.of(TWO), 2 * DELAY));
   }
 }

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// What server 1, a backup, shows of the cluster.
+/// Tests the status table of server 1, a backup.
 final class ClusterStatusTableTest {
   private final TestCore core = new TestCore(ReplicaSettings.defaults(), 1, "1 2 3");
   private long nanos;
@@ -32,7 +32,7 @@ final class ClusterStatusTableTest {
 
   @Test
   void aBackupShowsWhatThePrimaryKnowsWhileItHasOne() {
-    core.hear(TWO, new PeerMessage.Heartbeat(core.replica.term(), 1, 1, ElectionTiming.UNKNOWN));
+    core.receive(TWO, new PeerMessage.Heartbeat(core.replica.term(), 1, 1, ElectionTiming.UNKNOWN));
     assertEquals(0, table.failuresTolerated(core.replica), "nothing is reported yet");
     table.onPrimaryReport(new PeerFrame.ClusterReport(List.of(), 1, 0));
     assertEquals(1, table.failuresTolerated(core.replica));
@@ -41,7 +41,7 @@ final class ClusterStatusTableTest {
   }
 
   @Test
-  void aPrimaryKeepsEntriesForVotersThatAnswerAndANewOneForAll() {
+  void primaryKeepsEntriesForRespondingVotersAndANewPrimaryForAll() {
     ReplicaSettings settings = ReplicaSettings.defaults();
     core.winElection();
     core.hold(TWO);
@@ -52,7 +52,7 @@ final class ClusterStatusTableTest {
     }
     assertEquals(2, table.heldByVoters(core.replica), "server 3 is away");
     core.beat(TWO, THREE);
-    core.hear(THREE, new PeerMessage.ReplicateAck(core.replica.term(), 1));
+    core.receive(THREE, new PeerMessage.ReplicateAck(core.replica.term(), 1));
     assertEquals(1, table.heldByVoters(core.replica));
     core.step(new Event.PeerDied(THREE));
     assertEquals(2, table.heldByVoters(core.replica));
@@ -60,13 +60,13 @@ final class ClusterStatusTableTest {
 
   @Test
   void aBackupKeepsEntriesForVotersThatThePrimaryReportsAsUp() {
-    core.hear(TWO, new PeerMessage.Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
+    core.receive(TWO, new PeerMessage.Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
     assertEquals(0, table.heldByVoters(core.replica), "nothing is reported yet");
     report(row(TWO, true, 9), row(THREE, false, 5));
     assertEquals(Long.MAX_VALUE, table.heldByVoters(core.replica));
     report(row(TWO, true, 9), row(THREE, true, 5));
     assertEquals(5, table.heldByVoters(core.replica));
-    core.hear(TWO, new PeerMessage.Heartbeat(2, 1, 1, ElectionTiming.UNKNOWN));
+    core.receive(TWO, new PeerMessage.Heartbeat(2, 1, 1, ElectionTiming.UNKNOWN));
     assertEquals(0, table.heldByVoters(core.replica), "the report is of an earlier term");
   }
 
@@ -74,7 +74,7 @@ final class ClusterStatusTableTest {
     table.onPrimaryReport(new PeerFrame.ClusterReport(List.of(rows), 1, 0));
   }
 
-  /// A voter in term 1 that has applied its whole log.
+  /// Returns the row of a voter in term 1 that has applied its whole log.
   private static ServerStatus row(ServerId id, boolean up, long index) {
     return new ServerStatus(
         id.toString(),
@@ -97,20 +97,20 @@ final class ClusterStatusTableTest {
   }
 
   @Test
-  void theReasonForHavingNoPrimaryTellsServersThatAreDownFromThoseWithAnotherSecret() {
+  void reasonForHavingNoPrimaryDistinguishesDownServersFromADifferentSecret() {
     core.step(new Event.PeerDied(TWO));
     PeerConditions conditions = table.conditions();
     conditions.onNoLink(TWO, new PeerLinks.NoLink(false, "is down: start it"));
     conditions.onNoLink(
         new ServerId(3), new PeerLinks.NoLink(true, "runs, but is not linked: its secret differs"));
     assertMentions(why(), "1 of 3", "needs 2", "start server 2", "server 3", "secret");
-    conditions.onRefusal(TWO, "its disk is not mounted");
+    conditions.onRejection(TWO, "its disk is not mounted");
     assertMentions(
         why(), "1 of 3", "needs 2; server 2", "its disk is not mounted", "server 3", "secret");
   }
 
   @Test
-  void aServerWhoseAddressIsAnotherIsNamedWithBothAddresses() {
+  void serverWithAWrongAddressIsNamedWithBothAddresses() {
     core.step(new Event.PeerDied(TWO));
     PeerConditions conditions = table.conditions();
     conditions.onNoLink(TWO, new PeerLinks.NoLink(false, "is down: start it"));
@@ -119,13 +119,13 @@ final class ClusterStatusTableTest {
     table.linkUp(TWO);
     table.linkUp(new ServerId(3));
     conditions.onInbound(TWO, Optional.empty());
-    assertTrue(why().orElseThrow().contains("an election is under way"));
+    assertTrue(why().orElseThrow().contains("an election is in progress"));
     nanos = TimeUnit.SECONDS.toNanos(6);
-    assertMentions(why(), "server 1", "not hear", "2, 3");
+    assertMentions(why(), "server 1", "receives nothing", "2, 3");
   }
 
   @Test
-  void aMachineWithoutPowerIsNotSaidToRun() {
+  void machineThatLostPowerIsNotReportedAsRunning() {
     core.step(new Event.PeerDied(TWO));
     PeerConditions conditions = table.conditions();
     conditions.onInbound(TWO, Optional.of("10.0.0.2"));
@@ -133,7 +133,7 @@ final class ClusterStatusTableTest {
     conditions.onNoLink(TWO, new PeerLinks.NoLink(false, "is down: start it"));
     assertEquals(
         Optional.of("is down: start it"), conditions.noLink(TWO).map(PeerLinks.NoLink::text));
-    conditions.onHeard(TWO);
+    conditions.onFrame(TWO);
     assertTrue(conditions.noLink(TWO).orElseThrow().text().contains("runs at 10.0.0.2, but"));
   }
 
@@ -167,13 +167,12 @@ final class ClusterStatusTableTest {
   }
 
   @Test
-  void warningsOfOtherServersAreShownWhileTheyAreRepeated() {
+  void warningsOfOtherServersAreShownWhileTheyAreResent() {
     PeerConditions conditions = table.conditions();
     conditions.onWarnings(TWO, new PeerFrame.Warnings(1, List.of("disk full at server 2")), 0);
     assertEquals(
-        List.of("disk full at server 2"),
-        conditions.warnings(PeerConditions.WARNING_NANOS_MAX - 1));
-    assertEquals(List.of(), conditions.warnings(PeerConditions.WARNING_NANOS_MAX));
+        List.of("disk full at server 2"), conditions.warnings(PeerConditions.EXPIRY_NANOS - 1));
+    assertEquals(List.of(), conditions.warnings(PeerConditions.EXPIRY_NANOS));
   }
 
   private Optional<String> why() {

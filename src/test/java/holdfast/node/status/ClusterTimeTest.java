@@ -14,13 +14,13 @@ final class ClusterTimeTest {
   }
 
   @Test
-  void timeGoesOnWithoutCommands() {
+  void timeAdvancesWithoutCommands() {
     pass(60_000);
     assertEquals(61_000, time.now());
   }
 
   @Test
-  void commandOfTheLogNeverSetsItBack() {
+  void appliedCommandNeverSetsTheTimeBack() {
     pass(500);
     time.onApplied(1_200);
     assertEquals(1_500, time.now());
@@ -29,9 +29,9 @@ final class ClusterTimeTest {
   }
 
   @Test
-  void primaryKnowsBetter() {
+  void primarysReportOverridesTheEstimate() {
     pass(60_000);
-    time.onTold(7_000);
+    time.onReported(7_000);
     pass(1);
     assertEquals(7_001, time.now());
   }

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// This is server 1 of three, in term 1. A tick takes 10 ms.
+/// Tests server 1 of three, in term 1. A tick takes 10 ms.
 final class ElectionLogTest {
   /// The wall clock when `nowMs` was 0.
   private static final long WALL_MS = 1_800_000_000_000L;
@@ -49,18 +49,18 @@ final class ElectionLogTest {
 
   private void heartbeat(long term) {
     log.onHeartbeat(TWO);
-    core.hear(TWO, new PeerMessage.Heartbeat(term, 0, 1, ElectionTiming.UNKNOWN));
+    core.receive(TWO, new PeerMessage.Heartbeat(term, 0, 1, ElectionTiming.UNKNOWN));
     log.afterStep(core.replica);
   }
 
   private void vote(boolean preVote) {
     PeerMessage.VoteResponse vote = new PeerMessage.VoteResponse(2, preVote, Optional.empty());
     log.onVote(THREE, vote);
-    core.hear(THREE, vote);
+    core.receive(THREE, vote);
     log.afterStep(core.replica);
   }
 
-  /// The only line since the last call.
+  /// Returns the only line logged since the last call.
   private String line() {
     List<String> taken = lines.take();
     assertEquals(1, taken.size(), taken.toString());
@@ -77,9 +77,9 @@ final class ElectionLogTest {
   void silentPrimaryIsLoggedWithTheTimeAndTheElectionWithItsVotes() {
     heartbeat(1);
     assertStates(line(), "INFO", "BACKUP in term 1", "server 2 is primary");
-    long heardMs = nowMs;
+    long lastContactMs = nowMs;
     Steps.until(() -> core.replica.role() != Role.BACKUP, () -> tick());
-    long silentMs = nowMs - heardMs;
+    long silentMs = nowMs - lastContactMs;
     assertStates(line(), "WARN server 2 is no longer primary in term 1", silentMs + " ms");
     nowMs += 7;
     vote(true);
@@ -91,18 +91,18 @@ final class ElectionLogTest {
   @Test
   void historyHasTheEndOfOneTermAndTheVotesOfTheNext() {
     heartbeat(1);
-    long heardMs = nowMs;
+    long lastContactMs = nowMs;
     OkPayload.Election first =
         new OkPayload.Election(
-            1, "2", WALL_MS + heardMs, List.of(), Optional.empty(), Optional.empty());
+            1, "2", WALL_MS + lastContactMs, List.of(), Optional.empty(), Optional.empty());
     assertEquals(List.of(first), history.payload().elections());
     Steps.until(() -> core.replica.role() != Role.BACKUP, () -> tick());
-    long silentMs = nowMs - heardMs;
+    long silentMs = nowMs - lastContactMs;
     nowMs += 7;
     vote(true);
     vote(false);
     OkPayload.PrimaryLoss loss =
-        new OkPayload.PrimaryLoss(WALL_MS + heardMs, "no heartbeat for " + silentMs + " ms");
+        new OkPayload.PrimaryLoss(WALL_MS + lastContactMs, "no heartbeat for " + silentMs + " ms");
     OkPayload.Election second =
         new OkPayload.Election(
             2,
@@ -119,7 +119,7 @@ final class ElectionLogTest {
   @Test
   void historyIsBounded() {
     for (int term = 1; term <= 3 * ElectionHistory.TERMS_MAX; term++) {
-      history.onFound(term, TWO, List.of(), Optional.of(0L));
+      history.onElected(term, TWO, List.of(), Optional.of(0L));
       history.onLost(0, "x".repeat(5_000));
     }
     List<OkPayload.Election> kept = history.payload().elections();
@@ -148,25 +148,25 @@ final class ElectionLogTest {
   }
 
   @Test
-  void deadProcessIsTheCause() {
+  void exitedProcessIsLoggedAsTheCause() {
     heartbeat(1);
     lines.take();
     log.onPeerDied(TWO);
     core.step(new Event.PeerDied(TWO));
     log.afterStep(core.replica);
-    assertStates(line(), "WARN", "server 2 is no longer primary", "its process has ended");
+    assertStates(line(), "WARN", "server 2 is no longer primary", "its process has exited");
   }
 
   @Test
-  void transferIsNoFault() {
+  void transferIsNotLoggedAsAWarning() {
     heartbeat(1);
     lines.take();
     PeerMessage.RequestVote request =
         new PeerMessage.RequestVote(2, false, true, core.replica.last());
     log.onMessage(THREE, request);
-    core.hear(THREE, request);
+    core.receive(THREE, request);
     log.afterStep(core.replica);
-    assertStates(line(), "INFO", "transfers the role to server 3");
+    assertStates(line(), "INFO", "transferring the role to server 3");
   }
 
   @Test
@@ -179,10 +179,10 @@ final class ElectionLogTest {
         line(),
         "WARN server 1 is no longer primary",
         "fewer than 2 of 3 voters",
-        "server 3 has not answered");
+        "server 3 has not responded");
     nowMs += 310;
     log.onHeartbeatAck(THREE);
-    assertStates(line(), "INFO", "server 3 answers late", "310 ms");
+    assertStates(line(), "INFO", "server 3 responded late", "310 ms");
     log.onHeartbeatAck(THREE);
     assertEquals(List.of(), lines.take());
   }

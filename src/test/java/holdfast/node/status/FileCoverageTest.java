@@ -15,7 +15,7 @@ final class FileCoverageTest {
   }
 
   @Test
-  void filesFromBeforeAChangeOfTheMembersAreDueAtOnce() {
+  void filesFromBeforeAMembershipChangeAreDueImmediately() {
     files.onFileSeen();
     assertEquals(2, files.withheld(2, List.of(150L, 149L, 120L, 0L, 0L), 150));
     assertEquals(1, files.withheld(2, List.of(150L, 150L, 120L, 0L, 0L), 150));

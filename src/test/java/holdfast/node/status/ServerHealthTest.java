@@ -1,7 +1,6 @@
 package holdfast.node.status;
 
 import static holdfast.util.Facts.assertMentions;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -47,29 +46,29 @@ final class ServerHealthTest {
   @Test
   void serverThatKnowsPrimaryIsHealthy() {
     ServerHealth health = ServerHealth.of(MEMBER, status(Optional.of("1"), 3), false);
-    assertTrue(health.serves());
-    assertEquals("server 2 serves, as backup; server 1 is primary", health.sentence());
+    assertTrue(health.healthy());
+    assertMentions(health.message(), "server 2", "backup", "server 1 is primary");
   }
 
   @Test
-  void serverWithoutAnswerIsNotHealthy() {
+  void unresponsiveServerIsNotHealthy() {
     ServerHealth health = ServerHealth.of(MEMBER, Optional.empty(), true);
-    assertFalse(health.serves());
-    assertMentions(health.sentence(), "server 2", "no answer", "10.0.0.2", "8091");
+    assertFalse(health.healthy());
+    assertMentions(health.message(), "server 2", "no response", "10.0.0.2", "8091");
   }
 
   @Test
   void serverWithoutPrimaryIsLiveButNotHealthy() {
     ServerHealth health = ServerHealth.of(MEMBER, status(Optional.empty(), 3), false);
-    assertFalse(health.serves());
-    assertTrue(health.sentence().endsWith("start server 1"), health::sentence);
-    assertTrue(ServerHealth.of(MEMBER, status(Optional.empty(), 3), true).serves());
+    assertFalse(health.healthy());
+    assertTrue(health.message().endsWith("start server 1"), health::message);
+    assertTrue(ServerHealth.of(MEMBER, status(Optional.empty(), 3), true).healthy());
   }
 
   @Test
   void laggingServerIsNotHealthy() {
     long max = ServerHealth.LAG_MAX.toMillis();
-    assertTrue(ServerHealth.of(MEMBER, status(Optional.of("1"), max), false).serves());
-    assertFalse(ServerHealth.of(MEMBER, status(Optional.of("1"), max + 1), false).serves());
+    assertTrue(ServerHealth.of(MEMBER, status(Optional.of("1"), max), false).healthy());
+    assertFalse(ServerHealth.of(MEMBER, status(Optional.of("1"), max + 1), false).healthy());
   }
 }

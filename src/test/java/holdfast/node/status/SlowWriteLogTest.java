@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// This server is the primary of three.
+/// Tests the primary of a three-server cluster.
 final class SlowWriteLogTest {
   private final Replica replica = TestCore.primary(ReplicaSettings.defaults()).replica;
   private final LogLines lines = new LogLines(SlowWriteLog.class);
@@ -58,7 +58,7 @@ final class SlowWriteLogTest {
   }
 
   @Test
-  void slowWriteIsLoggedWithWhereTheTimeWent() {
+  void slowWriteIsLoggedWithABreakdown() {
     write(20, 30, 40);
     assertEquals(List.of(), lines.take());
     write(3, 20, 900);
@@ -97,7 +97,7 @@ final class SlowWriteLogTest {
     log.onTime(replica, OptionalLong.empty(), now());
     List<String> logged = lines.take();
     assertEquals(2, logged.size(), logged::toString);
-    assertMentions(logged.get(0), "WARN slow writes", "a primary");
-    assertMentions(logged.get(1), "INFO", "108 s", "slow writes", "a primary");
+    assertMentions(logged.get(0), "WARN slow writes", "no primary");
+    assertMentions(logged.get(1), "INFO", "108 s", "slow writes", "no primary");
   }
 }

@@ -36,13 +36,13 @@ final class WarningLogTest {
     assertEquals(List.of(), update(101, clock(TWO, 12)));
     assertEquals(List.of(), update(190, clock(TWO, 13)));
     assertEquals(List.of(), update(191));
-    assertEquals(List.of("INFO over after 90 s: " + clock(TWO, 11).text()), update(195));
+    assertEquals(List.of("INFO resolved after 90 s: " + clock(TWO, 11).text()), update(195));
     assertEquals(List.of(), update(300));
     assertEquals(List.of("WARN " + clock(TWO, 14).text()), update(301, clock(TWO, 14)));
   }
 
   @Test
-  void conditionThatComesAndGoesIsLoggedOnce() {
+  void flappingConditionIsLoggedOnce() {
     assertEquals(1, update(0, clock(TWO, 11)).size());
     for (int second = 1; second < 100; second += 4) {
       assertEquals(List.of(), update(second));
@@ -51,28 +51,28 @@ final class WarningLogTest {
   }
 
   @Test
-  void aWarningThatTurnsIntoAnErrorIsNotOver() {
+  void warningThatBecomesAnErrorIsNotResolved() {
     Condition low = new Condition.DiskLow(TWO, 900L << 20);
     Condition full = new Condition.DiskFull(TWO);
     assertEquals(List.of("WARN " + low.text()), update(0, low));
     assertEquals(List.of("ERROR " + full.text()), update(1, full));
     assertEquals(List.of(), update(20, full));
-    assertEquals(List.of("INFO over after 19 s: " + full.text()), update(25, low));
+    assertEquals(List.of("INFO resolved after 19 s: " + full.text()), update(25, low));
     assertEquals(List.of(), update(26, low));
-    assertEquals(List.of("INFO over after 26 s: " + low.text()), update(31));
+    assertEquals(List.of("INFO resolved after 26 s: " + low.text()), update(31));
   }
 
   @Test
-  void serversHaveConditionsOfTheirOwn() {
+  void conditionsAreTrackedPerServer() {
     assertEquals(2, update(0, clock(TWO, 11), clock(THREE, 12)).size());
-    assertEquals(List.of("INFO over: " + clock(THREE, 12).text()), update(5, clock(TWO, 11)));
+    assertEquals(List.of("INFO resolved: " + clock(THREE, 12).text()), update(5, clock(TWO, 11)));
   }
 
   @Test
-  void formerPrimaryDoesNotSayThatTheClustersConditionsAreOver() {
+  void formerPrimaryDoesNotReportClusterConditionsAsResolved() {
     Condition full = new Condition.DiskFull(TWO);
     assertEquals(2, update(0, clock(THREE, 11), full).size());
     log.update(List.of(), false, TimeUnit.SECONDS.toNanos(10));
-    assertEquals(List.of("INFO over: " + full.text()), lines.take());
+    assertEquals(List.of("INFO resolved: " + full.text()), lines.take());
   }
 }

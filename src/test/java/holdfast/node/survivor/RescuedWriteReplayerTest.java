@@ -40,8 +40,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Writes of a lost timeline are logged again (survivor rule 9): a server that has moved to another
-/// timeline, with its real database, and a scripted primary.
+/// Tests the replay of a lost timeline's writes (survivor rule 9). Uses a server that has moved to
+/// another timeline, its real database, and a scripted primary.
 final class RescuedWriteReplayerTest {
   private static final long TERM = 3;
   private static final long FIRST = new Timeline(1, 1).firstTerm();
@@ -61,7 +61,7 @@ final class RescuedWriteReplayerTest {
   private final List<PendingWrite> submitted = new ArrayList<>();
 
   private boolean open = true;
-  private Optional<RequestRejectedException> refusal = Optional.empty();
+  private Optional<RequestRejectedException> rejection = Optional.empty();
 
   private final PendingWrites.Channel channel =
       new PendingWrites.Channel() {
@@ -71,17 +71,17 @@ final class RescuedWriteReplayerTest {
         }
 
         @Override
-        public Optional<RequestRejectedException> refusal() {
-          return refusal;
+        public Optional<RequestRejectedException> rejection() {
+          return rejection;
         }
 
         @Override
-        public boolean open() {
+        public boolean isOpen() {
           return open;
         }
 
         @Override
-        public boolean local() {
+        public boolean isLocal() {
           return false;
         }
 
@@ -130,14 +130,14 @@ final class RescuedWriteReplayerTest {
             loser.store.rescuedWrites(), pendingWrites, () -> machine.get(), System::nanoTime);
   }
 
-  /// The work of the replica thread at the end of each pass.
+  /// Does what the replica thread does at the end of each pass.
   private void pass(long nowNanos) {
     if (replayer.isIdle()) {
       replayer.submitNext(nowNanos);
     }
   }
 
-  /// A pass after the pause that follows a failure.
+  /// Runs a pass after the retry delay.
   private void passLater() {
     pass(System.nanoTime() + RescuedWriteReplayer.RETRY_NANOS);
   }
@@ -153,7 +153,8 @@ final class RescuedWriteReplayerTest {
     return write;
   }
 
-  /// The replica thread's step: its own rows first, then the winner's entries.
+  /// Runs a step of the replica thread: stores the replayer's results, then applies the winner's
+  /// entries.
   private void write(PendingWrite... logged) {
     loser.store.begin();
     replayer.write();
@@ -195,7 +196,7 @@ final class RescuedWriteReplayerTest {
   // ---- order
 
   @Test
-  void writesAreLoggedAgainOneAtATimeInOrder() throws Exception {
+  void writesAreReplayedOneAtATimeInOrder() throws Exception {
     lose(note("one"), note("two"), note("three"));
     waits(3, 0);
     List<String> expected = new ArrayList<>();
@@ -245,36 +246,36 @@ final class RescuedWriteReplayerTest {
   // ---- temporary failures
 
   @Test
-  void failedWriteIsTriedAgainAfterAPause() throws Exception {
+  void failedWriteIsRetriedAfterADelay() throws Exception {
     lose(note("one"), note("two"));
-    refusal = Optional.of(new RequestRejectedException(ErrorCode.DISK_FULL, "not done"));
+    rejection = Optional.of(new RequestRejectedException(ErrorCode.DISK_FULL, "disk full"));
     long before = System.nanoTime();
     pass(before);
     long after = System.nanoTime();
     assertFalse(replayer.hasRows());
     waits(2, 0);
-    refusal = Optional.empty();
+    rejection = Optional.empty();
     pass(before + RescuedWriteReplayer.RETRY_NANOS - 1);
     assertEquals(List.of(), submittedRequests());
     pass(after + RescuedWriteReplayer.RETRY_NANOS);
     assertEquals(List.of("one"), submittedRequests());
   }
 
-  /// A BAN, for example, that was acknowledged where all servers were upgraded.
+  /// An example is a BAN that was acknowledged in a timeline in which all servers were upgraded.
   @Test
   void writeThatNotAllMembersCanReadWaitsForTheirUpgrade() throws Exception {
     lose(note("one"), note("two"));
-    refusal =
+    rejection =
         Optional.of(new RequestRejectedException(ErrorCode.UNKNOWN_TYPE, "server 3 is older"));
     pass(System.nanoTime());
     waits(2, 0);
-    refusal = Optional.empty();
+    rejection = Optional.empty();
     passLater();
     assertEquals(List.of("one"), submittedRequests());
   }
 
   @Test
-  void writeIsTriedAgainWhileThereIsNoPrimary() throws Exception {
+  void writeIsRetriedWhileThereIsNoPrimary() throws Exception {
     lose(note("one"), note("two"));
     open = false;
     pass(System.nanoTime());
@@ -321,7 +322,7 @@ final class RescuedWriteReplayerTest {
     pass(System.nanoTime());
     assertEquals(List.of("hall", "in hall"), submittedRequests());
     pendingWrites.onTime(System.nanoTime() + TIMEOUT);
-    // The request that created the room is no longer remembered.
+    // The request that created the room has been evicted from the deduplication table.
     ChatMachine forgetful = new ChatMachine(new MemoryChatState(), ChatLimits.defaults());
     machine = () -> forgetful;
     passLater();
@@ -334,7 +335,7 @@ final class RescuedWriteReplayerTest {
   // ---- unreplayable writes
 
   @Test
-  void writeRefusedWhenAppliedIsUnreplayableWithItsReason() throws Exception {
+  void writeRejectedWhenAppliedIsUnreplayableWithItsReason() throws Exception {
     winner.write(TERM + 1, TimelineServer.register("bob", "theirs"));
     lose(TimelineServer.register("bob", "mine"), note("two"));
     pass(System.nanoTime());
@@ -421,7 +422,7 @@ final class RescuedWriteReplayerTest {
   void deletionIsReportedWhenCommitted() throws Exception {
     List<Long> positions = twoUnreplayable();
     CompletableFuture<Void> done = new CompletableFuture<>();
-    replayer.forget(positions.getFirst(), done);
+    replayer.deleteUnreplayable(positions.getFirst(), done);
     assertTrue(replayer.hasRows());
     assertFalse(done.isDone());
     commit();
@@ -439,8 +440,8 @@ final class RescuedWriteReplayerTest {
     List<Long> positions = twoUnreplayable();
     CompletableFuture<Void> all = new CompletableFuture<>();
     CompletableFuture<Void> first = new CompletableFuture<>();
-    replayer.forget(positions.getLast(), all);
-    replayer.forget(positions.getFirst(), first);
+    replayer.deleteUnreplayable(positions.getLast(), all);
+    replayer.deleteUnreplayable(positions.getFirst(), first);
     commit();
     assertTrue(all.isDone() && first.isDone());
     waits(0, 0);

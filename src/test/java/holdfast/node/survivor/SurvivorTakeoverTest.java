@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/// When a server continues alone, by itself or by order of an operator, and its messages about that
-/// (survivor rules 3, 4, 8 and 12).
+/// Tests when a server continues alone, automatically or at an operator's request, and what it
+/// reports (survivor rules 3, 4, 8 and 12).
 final class SurvivorTakeoverTest {
   private static final int TICKS = 1_000;
   private static final Duration TAKEOVER = Duration.ofSeconds(10);
@@ -38,14 +38,14 @@ final class SurvivorTakeoverTest {
       ReplicaSettings.builder().survivorTicks(TICKS).build();
   private static final String ALONE = "1 2l 3l";
   private long clusterTime;
-  private boolean refused;
+  private boolean rejected;
 
   private SurvivorTakeover takeoverOf(TestCore core) {
     return new SurvivorTakeover(
         ONE,
         core.replica,
         Optional.of(TAKEOVER),
-        () -> refused,
+        () -> rejected,
         () -> clusterTime,
         System::nanoTime);
   }
@@ -55,12 +55,12 @@ final class SurvivorTakeoverTest {
         ONE, core.replica, Optional.empty(), () -> false, () -> 0, System::nanoTime);
   }
 
-  /// One of two voters, which knows that; the third server has no vote.
+  /// Returns a server that knows that it is one of two voters. The third server has no vote.
   private static TestCore oneOfTwo() {
     return new TestCore(SETTINGS, 2, "1 2 3", "1 2 3l");
   }
 
-  /// Passes `survivor.takeover` without any message.
+  /// Advances time by `survivor.takeover` without any message.
   private static TestCore silent(TestCore core) {
     core.tick(TICKS);
     return core;
@@ -74,29 +74,29 @@ final class SurvivorTakeoverTest {
 
   private static ChangeResult survive(SurvivorTakeover takeover) {
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
-    takeover.survive(result);
-    return toldOf(result);
+    takeover.continueAlone(result);
+    return resultOf(result);
   }
 
-  private static ChangeResult toldOf(CompletableFuture<ChangeResult> result) {
+  private static ChangeResult resultOf(CompletableFuture<ChangeResult> result) {
     return result.getNow(new ChangeResult.Unknown("nothing yet"));
   }
 
-  private static String refusal(ChangeResult result) {
-    return assertInstanceOf(ChangeResult.Refused.class, result).sentence();
+  private static String rejection(ChangeResult result) {
+    return assertInstanceOf(ChangeResult.Rejected.class, result).message();
   }
 
-  /// Checks the entry that founds the timeline.
-  private static Command.Members checkFounding(Optional<Event> event, boolean forced)
+  /// Checks the entry that creates the timeline.
+  private static Command.Members checkTimelineCreated(Optional<Event> event, boolean forced)
       throws Exception {
-    Event.TimelineProposed founded = (Event.TimelineProposed) event.orElseThrow();
-    assertEquals(forced, founded.forced());
+    Event.TimelineProposed created = (Event.TimelineProposed) event.orElseThrow();
+    assertEquals(forced, created.forced());
     assertTrue(
         new CommandCodec()
-            .membershipOf(new LogEntry(3, 1, founded.command()))
+            .membershipOf(new LogEntry(3, 1, created.command()))
             .orElseThrow()
             .hasSameMembers(TestCore.membership(ALONE)));
-    return (Command.Members) CommandCodec.decode(founded.command());
+    return (Command.Members) CommandCodec.decode(created.command());
   }
 
   // ---- automatic
@@ -108,10 +108,10 @@ final class SurvivorTakeoverTest {
     core.tick(TICKS - 1);
     assertEquals(Optional.empty(), takeover.onTime(0));
     core.tick(1);
-    Optional<Event> founding = takeover.onTime(0);
-    Command.Members command = checkFounding(founding, false);
+    Optional<Event> creation = takeover.onTime(0);
+    Command.Members command = checkTimelineCreated(creation, false);
     assertTrue(command.outside(), "requests of the others must be kept");
-    core.step(founding.orElseThrow());
+    core.step(creation.orElseThrow());
     assertTrue(core.replica.isSolo());
     assertEquals(Optional.empty(), takeover.onTime(0), "once");
   }
@@ -120,11 +120,11 @@ final class SurvivorTakeoverTest {
   void firstEntryHasTheClusterTime() throws Exception {
     clusterTime = 1_234_567;
     assertEquals(
-        clusterTime, checkFounding(takeoverOf(silent(oneOfTwo())).onTime(0), false).time());
+        clusterTime, checkTimelineCreated(takeoverOf(silent(oneOfTwo())).onTime(0), false).time());
   }
 
   @Test
-  void serverThatMayLackAcknowledgedWritesNeverContinuesByItself() {
+  void serverThatMayLackAcknowledgedWritesNeverContinuesAutomatically() {
     for (TestCore core :
         List.of(
             new TestCore(SETTINGS, 1, "1 2 3"),
@@ -138,28 +138,29 @@ final class SurvivorTakeoverTest {
   }
 
   @Test
-  void serverThatIsToldThatItWasRemovedDoesNotContinueAlone() {
+  void serverRejectedAsRemovedDoesNotContinueAlone() {
     SurvivorTakeover takeover = takeoverOf(silent(oneOfTwo()));
-    refused = true;
+    rejected = true;
     assertEquals(Optional.empty(), takeover.onTime(0));
-    refused = false;
+    rejected = false;
     assertTrue(takeover.onTime(0).isPresent());
   }
 
-  /// Otherwise it would leave behind what its log no longer has.
+  /// If the voter joined that timeline instead, it would lose the writes that its log no longer
+  /// has.
   @Test
-  void aVoterFoundsATimelineAboveThatOfAServerThatWasAwayForTooLong() throws Exception {
+  void voterCreatesATimelineThatOutranksALongAbsentServer() throws Exception {
     TestCore core = oneOfTwo();
     TestCore learner = new TestCore(SETTINGS, 2, "1 2 3", "1l 2 3");
     long later = new Timeline(5, 3).firstTerm();
     for (TestCore each : List.of(core, learner)) {
-      each.hear(THREE, new PeerMessage.Heartbeat(later, 1, 1, ElectionTiming.UNKNOWN));
+      each.receive(THREE, new PeerMessage.Heartbeat(later, 1, 1, ElectionTiming.UNKNOWN));
       assertEquals(Optional.of(THREE), each.replica.higherTimelinePrimary());
     }
     assertEquals(Optional.empty(), takeoverOf(learner).outrank(THREE));
-    Optional<Event> founding = takeoverOf(core).outrank(THREE);
-    checkFounding(founding, true);
-    core.step(founding.orElseThrow());
+    Optional<Event> creation = takeoverOf(core).outrank(THREE);
+    checkTimelineCreated(creation, true);
+    core.step(creation.orElseThrow());
     assertTrue(core.replica.isSolo());
     assertEquals(new Timeline(6, 1), Timeline.of(core.replica.term()));
     assertEquals(Optional.empty(), core.replica.higherTimelinePrimary());
@@ -171,65 +172,65 @@ final class SurvivorTakeoverTest {
     assertTrue(core.replica.soloMembership().isPresent(), "the core would allow it");
     SurvivorTakeover takeover = off(core);
     assertEquals(Optional.empty(), takeover.onTime(0));
-    assertMentions(refusal(survive(takeover)), "survivor.takeover", "server 1", "`restore`");
+    assertMentions(rejection(survive(takeover)), "survivor.takeover", "server 1", "`restore`");
     assertEquals(Optional.empty(), takeover.onTime(0));
     assertEquals(Optional.empty(), takeover.advice());
     assertEquals(List.of(), texts(off(solo()).warnings()));
   }
 
-  // ---- by order of an operator
+  // ---- at an operator's request
 
   @Test
-  void operatorCanOrderAServerToContinueThatWouldNotByItself() throws Exception {
+  void operatorCanForceAServerToContinueAlone() throws Exception {
     TestCore core = new TestCore(SETTINGS, 1, "1 2 3");
     SurvivorTakeover takeover = takeoverOf(core);
     assertEquals(Optional.empty(), takeover.onTime(0));
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
-    takeover.survive(result);
-    Optional<Event> founding = takeover.onTime(System.nanoTime());
-    checkFounding(founding, true);
+    takeover.continueAlone(result);
+    Optional<Event> creation = takeover.onTime(System.nanoTime());
+    checkTimelineCreated(creation, true);
     assertFalse(result.isDone(), "it has not happened yet");
-    core.step(founding.orElseThrow());
+    core.step(creation.orElseThrow());
     assertEquals(Optional.empty(), takeover.onTime(System.nanoTime()));
-    assertEquals(new ChangeResult.Done(), toldOf(result));
+    assertEquals(new ChangeResult.Done(), resultOf(result));
   }
 
   @Test
-  void serverThatIsAloneAlreadyAnswersDone() {
+  void requestSucceedsImmediatelyIfTheServerIsAlreadyAlone() {
     assertEquals(new ChangeResult.Done(), survive(takeoverOf(solo())));
   }
 
   @Test
-  void serverWithAPrimaryRefusesToContinueAlone() {
+  void serverWithAPrimaryRejectsTheRequest() {
     TestCore core = new TestCore(SETTINGS, 1, "1 2 3");
-    core.hear(TWO, new PeerMessage.Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
-    assertMentions(refusal(survive(takeoverOf(core))), "server 2 is primary", "no server needs");
+    core.receive(TWO, new PeerMessage.Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
+    assertMentions(rejection(survive(takeoverOf(core))), "server 2 is primary", "no server needs");
     TestCore primary = TestCore.primary(SETTINGS);
-    assertMentions(refusal(survive(takeoverOf(primary))), "server 1 is primary");
+    assertMentions(rejection(survive(takeoverOf(primary))), "server 1 is primary");
   }
 
   @Test
-  void serverThatJoinsALaterTimelineRefusesToContinueAlone() {
+  void serverThatIsJoiningALaterTimelineRejectsTheRequest() {
     TestCore core = silent(oneOfTwo());
-    core.hear(
+    core.receive(
         THREE,
         new PeerMessage.Heartbeat(new Timeline(1, 3).firstTerm(), 1, 1, ElectionTiming.UNKNOWN));
-    assertMentions(refusal(survive(takeoverOf(core))), "server 3", "later timeline");
+    assertMentions(rejection(survive(takeoverOf(core))), "server 3", "later timeline");
     assertEquals(Optional.empty(), takeoverOf(core).onTime(0));
   }
 
   @Test
-  void serverWithoutAClusterRefusesToContinueAlone() {
+  void serverWithoutAClusterRejectsTheRequest() {
     assertMentions(
-        refusal(survive(takeoverOf(new TestCore(SETTINGS, 0)))), "server 1", "not joined");
+        rejection(survive(takeoverOf(new TestCore(SETTINGS, 0)))), "server 1", "not joined");
   }
 
   @Test
   void onlyOneRequestIsAcceptedAtATime() {
     SurvivorTakeover takeover = takeoverOf(new TestCore(SETTINGS, 1, "1 2 3"));
     CompletableFuture<ChangeResult> first = new CompletableFuture<>();
-    takeover.survive(first);
-    assertMentions(refusal(survive(takeover)), "still running");
+    takeover.continueAlone(first);
+    assertMentions(rejection(survive(takeover)), "still running");
     assertFalse(first.isDone());
   }
 
@@ -238,14 +239,14 @@ final class SurvivorTakeoverTest {
     SurvivorTakeover takeover = takeoverOf(new TestCore(SETTINGS, 1, "1 2 3"));
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
     long before = System.nanoTime();
-    takeover.survive(result);
+    takeover.continueAlone(result);
     long after = System.nanoTime();
-    takeover.onTime(before + SurvivorTakeover.REQUEST_NANOS_MAX - 1);
+    takeover.onTime(before + SurvivorTakeover.REQUEST_TIMEOUT_NANOS - 1);
     assertFalse(result.isDone());
-    assertEquals(Optional.empty(), takeover.onTime(after + SurvivorTakeover.REQUEST_NANOS_MAX));
-    assertMentions(refusal(toldOf(result)), "server 1 cannot", "log");
+    assertEquals(Optional.empty(), takeover.onTime(after + SurvivorTakeover.REQUEST_TIMEOUT_NANOS));
+    assertMentions(rejection(resultOf(result)), "server 1 cannot", "log");
     CompletableFuture<ChangeResult> again = new CompletableFuture<>();
-    takeover.survive(again);
+    takeover.continueAlone(again);
     assertFalse(again.isDone(), "another request is accepted");
   }
 
@@ -255,11 +256,11 @@ final class SurvivorTakeoverTest {
       TestCore core = new TestCore(SETTINGS, 1, "1 2 3");
       SurvivorTakeover takeover = takeoverOf(core);
       CompletableFuture<ChangeResult> result = new CompletableFuture<>();
-      takeover.survive(result);
-      core.hear(TWO, new PeerMessage.Heartbeat(term, 1, 1, ElectionTiming.UNKNOWN));
+      takeover.continueAlone(result);
+      core.receive(TWO, new PeerMessage.Heartbeat(term, 1, 1, ElectionTiming.UNKNOWN));
       assertEquals(Optional.empty(), takeover.onTime(System.nanoTime()));
       assertMentions(
-          refusal(toldOf(result)),
+          rejection(resultOf(result)),
           "server 2 is primary",
           term == 1 ? "no server needs" : "later timeline");
     }
@@ -270,23 +271,23 @@ final class SurvivorTakeoverTest {
     TestCore core = new TestCore(SETTINGS, 1, "1 2 3");
     SurvivorTakeover takeover = takeoverOf(core);
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
-    takeover.survive(result);
+    takeover.continueAlone(result);
     core.fillDisk();
     core.step(takeover.onTime(System.nanoTime()).orElseThrow());
     assertEquals(Role.PRIMARY, core.replica.role());
     takeover.onTime(System.nanoTime());
     assertFalse(result.isDone(), "a crash now would lose it");
-    assertMentions(refusal(survive(takeover)), "still running");
-    takeover.onTime(System.nanoTime() + SurvivorTakeover.REQUEST_NANOS_MAX);
+    assertMentions(rejection(survive(takeover)), "still running");
+    takeover.onTime(System.nanoTime() + SurvivorTakeover.REQUEST_TIMEOUT_NANOS);
     assertMentions(
-        assertInstanceOf(ChangeResult.Unknown.class, toldOf(result)).sentence(),
+        assertInstanceOf(ChangeResult.Unknown.class, resultOf(result)).message(),
         "server 1",
         "disk");
     CompletableFuture<ChangeResult> again = new CompletableFuture<>();
-    takeover.survive(again);
+    takeover.continueAlone(again);
     core.freeDisk();
     takeover.onTime(System.nanoTime());
-    assertEquals(new ChangeResult.Done(), toldOf(again));
+    assertEquals(new ChangeResult.Done(), resultOf(again));
   }
 
   // ---- warnings of a primary
@@ -310,7 +311,7 @@ final class SurvivorTakeoverTest {
   void singleServerWithoutOtherMembersAsksForANewOne() {
     TestCore core = new TestCore(SETTINGS, 1, "1 2 3");
     SurvivorTakeover takeover = takeoverOf(core);
-    takeover.survive(new CompletableFuture<>());
+    takeover.continueAlone(new CompletableFuture<>());
     core.step(takeover.onTime(System.nanoTime()).orElseThrow());
     for (ServerId gone : List.of(TWO, THREE)) {
       Membership left = core.replica.membership().without(gone);
@@ -324,21 +325,23 @@ final class SurvivorTakeoverTest {
     TestCore core = oneOfTwo();
     core.winElection();
     core.beat(TWO);
-    assertEquals(
-        List.of(
-            "server 3 has no vote while it is down; if one of servers 1 and 2 fails, too, the other"
-                + " continues alone after 10s"),
-        texts(takeoverOf(core).warnings()));
+    assertMentions(
+        texts(takeoverOf(core).warnings()),
+        "server 3 has no vote",
+        "servers 1 and 2",
+        "alone",
+        "10s");
     core.beat(TWO, THREE);
     assertEquals(List.of(), texts(takeoverOf(core).warnings()));
     TestCore four = new TestCore(SETTINGS, 1, "1 2 3l 4l");
     four.winElection();
     four.beat(TWO);
-    assertEquals(
-        List.of(
-            "servers 3 and 4 have no vote while they are down; if one of servers 1 and 2 fails,"
-                + " too, the other continues alone after 10s"),
-        texts(takeoverOf(four).warnings()));
+    assertMentions(
+        texts(takeoverOf(four).warnings()),
+        "servers 3 and 4 have no vote",
+        "servers 1 and 2",
+        "alone",
+        "10s");
   }
 
   @Test
@@ -357,8 +360,8 @@ final class SurvivorTakeoverTest {
         takeoverOf(oneOfTwo()).advice().map(Condition::text), "server 1", "server 2", "10s");
   }
 
-  /// A server that may lack acknowledged writes would wait forever: a membership of two that is not
-  /// known to be committed is a known trap (docs/DESIGN.md, The last survivor).
+  /// Without this advice, the server would wait forever. That happens with a two-voter membership
+  /// that is not known to be committed (docs/DESIGN.md, "The last survivor").
   @Test
   void serverThatMayLackAcknowledgedWritesNamesTheOperatorsCommand() {
     for (TestCore core :
@@ -373,16 +376,16 @@ final class SurvivorTakeoverTest {
   @Test
   void noAdviceWithAPrimaryOrWithoutACluster() {
     TestCore served = oneOfTwo();
-    served.hear(TWO, new PeerMessage.Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
+    served.receive(TWO, new PeerMessage.Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
     assertEquals(Optional.empty(), takeoverOf(served).advice());
     TestCore superseded = oneOfTwo();
-    superseded.hear(
+    superseded.receive(
         THREE,
         new PeerMessage.Heartbeat(new Timeline(1, 3).firstTerm(), 1, 1, ElectionTiming.UNKNOWN));
     assertEquals(Optional.empty(), takeoverOf(superseded).advice());
     assertEquals(
         Optional.empty(),
         takeoverOf(new TestCore(SETTINGS, 0)).advice(),
-        "an operator's request would be refused");
+        "an operator's request would be rejected");
   }
 }

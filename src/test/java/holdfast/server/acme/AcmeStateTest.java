@@ -44,13 +44,13 @@ final class AcmeStateTest {
   }
 
   @Test
-  void eachFailureDoublesTheWaitWhoeverIsPrimary() {
+  void eachFailureDoublesTheBackoffAcrossPrimaries() {
     List<Long> minutes = new ArrayList<>();
     AcmeState state = AcmeState.NONE;
     Instant now = NOW;
     for (int i = 0; i < 11; i++) {
       assertTrue(state.isDue(Optional.empty(), NAMES, now));
-      // A primary that dies now leaves no more than this.
+      // Only this state survives if the primary crashes now.
       state = AcmeState.of(Optional.of(state.attempt(NAME, now).text()));
       Instant next = Instant.ofEpochMilli(state.next());
       assertFalse(state.isDue(Optional.empty(), NAMES, next.minusMillis(1)));
@@ -63,14 +63,14 @@ final class AcmeStateTest {
   }
 
   @Test
-  void aCertificateIsRenewedWhenAThirdOfItsLifeIsLeftOrANameIsMissing() {
+  void certificateIsRenewedWhenAThirdOfItsLifetimeRemainsOrANameIsMissing() {
     assertFalse(issued().isDue(USED, NAMES, Instant.parse("2672-01-01T00:00:00Z")));
     assertTrue(issued().isDue(USED, NAMES, Instant.parse("2674-01-01T00:00:00Z")));
     assertTrue(issued().isDue(USED, List.of(NAME, "s2.chat.example.org"), NOW));
   }
 
   @Test
-  void aFailureIsAWarningWithoutACertificateAndThreeWeeksBeforeItsEnd() {
+  void failureRaisesAWarningWithoutACertificateOrThreeWeeksBeforeExpiry() {
     Instant asked = NOW.plus(Duration.ofDays(3));
     AcmeState failed = issued().attempt(NAME, NOW).failed("port 443 is closed", asked);
     assertMentions(

@@ -38,7 +38,7 @@ final class MemberRequestsTest {
 
   @Test
   void rejectedChangeIsBadRequestAndUnknownOutcomeIsTimeout() {
-    RequestRejectedException rejected = rejection(new ChangeResult.Refused("too few"));
+    RequestRejectedException rejected = rejection(new ChangeResult.Rejected("too few"));
     assertEquals(ErrorCode.BAD_REQUEST, rejected.code());
     assertEquals("too few", rejected.getMessage());
     RequestRejectedException unknown = rejection(new ChangeResult.Unknown("there is no primary"));

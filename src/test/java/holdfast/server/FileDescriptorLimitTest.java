@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
-final class OpenFilesTest {
+final class FileDescriptorLimitTest {
   private static final int WANTED = 999_999_999;
   private static final String OTHER =
       "Max processes             62799                62799  processes ";
@@ -20,7 +20,7 @@ final class OpenFilesTest {
   void softLimitIsTheFirstOfTwoColumns() {
     assertEquals(
         OptionalInt.of(1024),
-        OpenFiles.softLimit(
+        FileDescriptorLimit.softLimit(
             List.of(
                 OTHER,
                 "Max open files            1024                 524288               files     ")));
@@ -30,29 +30,31 @@ final class OpenFilesTest {
   void unlimitedIsParsedAsNoLimit() {
     assertEquals(
         OptionalInt.empty(),
-        OpenFiles.softLimit(
+        FileDescriptorLimit.softLimit(
             List.of(
                 OTHER,
                 "Max open files            unlimited            unlimited            files     ")));
-    assertEquals(OptionalInt.empty(), OpenFiles.softLimit(List.of()));
+    assertEquals(OptionalInt.empty(), FileDescriptorLimit.softLimit(List.of()));
   }
 
   @Test
   void clientsGetAllButTheReserveAndAtLeastHalf() {
-    assertEquals(1024 - OpenFiles.RESERVED, OpenFiles.besidesReserved(1024));
-    assertEquals(524_288 - OpenFiles.RESERVED, OpenFiles.besidesReserved(524_288));
-    assertEquals(75, OpenFiles.besidesReserved(150));
+    assertEquals(1024 - FileDescriptorLimit.RESERVED, FileDescriptorLimit.availableToClients(1024));
+    assertEquals(
+        524_288 - FileDescriptorLimit.RESERVED, FileDescriptorLimit.availableToClients(524_288));
+    assertEquals(75, FileDescriptorLimit.availableToClients(150));
   }
 
   @Test
   void connectionsAreLimitedByTheSettingAndTheSystem() {
-    assertEquals(1, OpenFiles.connectionsMax(1));
+    assertEquals(1, FileDescriptorLimit.connectionsMax(1));
     assumeTrue(Files.isReadable(Path.of("/proc/self/limits")));
     long limit =
         ManagementFactory.getPlatformMXBean(UnixOperatingSystemMXBean.class)
             .getMaxFileDescriptorCount();
     assumeTrue(limit <= WANTED);
     assertEquals(
-        OpenFiles.besidesReserved(Math.toIntExact(limit)), OpenFiles.connectionsMax(WANTED));
+        FileDescriptorLimit.availableToClients(Math.toIntExact(limit)),
+        FileDescriptorLimit.connectionsMax(WANTED));
   }
 }

@@ -13,36 +13,37 @@ import java.util.Optional;
 /// Decides whether a server without data may bootstrap a cluster with the other servers in its
 /// config file. A majority without data is not enough, because the remaining servers may already
 /// have a cluster.
-sealed interface FoundingDecision {
+sealed interface BootstrapDecision {
   /// Bootstrap now: all servers report that they have no data, or an operator requested it.
-  record Found() implements FoundingDecision {}
+  record Proceed() implements BootstrapDecision {}
 
   /// `peer` belongs to a cluster, or did when it was last seen. An operator cannot override this.
-  record ClusterExists(ServerId peer, Founded founded) implements FoundingDecision {}
+  record ClusterExists(ServerId peer, ClusterPeer state) implements BootstrapDecision {}
 
   /// `server` has no data, but there is older data next to its directory.
-  record PutAside(ServerId server, String what) implements FoundingDecision {}
+  record OldDataPresent(ServerId server, String what) implements BootstrapDecision {}
 
   /// These servers are not connected, so they may have a cluster.
-  record Missing(List<ServerId> servers) implements FoundingDecision {}
+  record PeersMissing(List<ServerId> servers) implements BootstrapDecision {}
 
   /// A server that belongs to a cluster.
   ///
   /// @param rejection why it rejects this server, or empty if it accepts this server as a member
-  record Founded(PeerIdentity identity, Optional<PeerLinks.Rejection> refusal) {}
+  record ClusterPeer(PeerIdentity identity, Optional<PeerLinks.Rejection> rejection) {}
 
   /// Returns why server `self` has to wait, or empty if it may bootstrap.
   default Optional<Condition> condition(
       ServerId self, Membership configured, PeerConditions peers) {
     return switch (this) {
-      case Found _ -> Optional.empty();
-      case ClusterExists(ServerId peer, Founded(var identity, var refusal)) ->
+      case Proceed _ -> Optional.empty();
+      case ClusterExists(ServerId peer, ClusterPeer(var identity, var rejection)) ->
           Optional.of(
-              new Condition.ClusterExists(self, configured.member(self), peer, identity, refusal));
-      case PutAside(ServerId server, String what) ->
-          Optional.of(new Condition.DataPutAside(server, what));
-      case Missing(var servers) ->
-          Optional.of(new Condition.AwaitsFounders(self, servers, peers.refusing(servers)));
+              new Condition.ClusterExists(
+                  self, configured.member(self), peer, identity, rejection));
+      case OldDataPresent(ServerId server, String what) ->
+          Optional.of(new Condition.OldDataPresent(server, what));
+      case PeersMissing(var servers) ->
+          Optional.of(new Condition.AwaitingBootstrap(self, servers, peers.rejecting(servers)));
     };
   }
 
@@ -53,37 +54,37 @@ sealed interface FoundingDecision {
   /// @param linked the identities of the connected servers
   /// @param clusterPeers the servers that have reported a cluster since this process started
   /// @param forced whether an operator requested the bootstrap
-  static FoundingDecision of(
+  static BootstrapDecision of(
       ServerId self,
-      Optional<String> putAside,
+      Optional<String> oldData,
       List<ServerId> others,
       Map<ServerId, PeerIdentity> linked,
-      Map<ServerId, Founded> founded,
-      boolean ordered) {
-    if (!founded.isEmpty()) {
+      Map<ServerId, ClusterPeer> clusterPeers,
+      boolean forced) {
+    if (!clusterPeers.isEmpty()) {
       // Prefer a peer that accepts this server, because its cluster will send the data.
-      Map.Entry<ServerId, Founded> first =
-          founded.entrySet().stream()
-              .filter(entry -> entry.getValue().refusal().isEmpty())
+      Map.Entry<ServerId, ClusterPeer> first =
+          clusterPeers.entrySet().stream()
+              .filter(entry -> entry.getValue().rejection().isEmpty())
               .findFirst()
-              .orElseGet(() -> founded.entrySet().iterator().next());
+              .orElseGet(() -> clusterPeers.entrySet().iterator().next());
       return new ClusterExists(first.getKey(), first.getValue());
     }
-    if (ordered) {
-      return new Found();
+    if (forced) {
+      return new Proceed();
     }
-    if (putAside.isPresent()) {
-      return new PutAside(self, putAside.get());
+    if (oldData.isPresent()) {
+      return new OldDataPresent(self, oldData.get());
     }
     List<ServerId> missing = others.stream().filter(id -> !linked.containsKey(id)).toList();
     if (!missing.isEmpty()) {
-      return new Missing(missing);
+      return new PeersMissing(missing);
     }
     return others.stream()
-        .flatMap(
-            id -> linked.get(id).content().putAside().stream().map(what -> new PutAside(id, what)))
-        .map(FoundingDecision.class::cast)
+        .flatMap(id ->
+            linked.get(id).content().putAside().stream().map(what -> new OldDataPresent(id, what)))
+        .map(BootstrapDecision.class::cast)
         .findFirst()
-        .orElseGet(Found::new);
+        .orElseGet(Proceed::new);
   }
 }

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Flow control for writes that are forwarded to a remote primary. Limits the bytes in flight, and
 /// computes the resend timeout. Both adapt to measurements. Owned by the replica thread.
-final class ForwardFlow {
+final class ForwardFlowControl {
   /// Maximum bytes in flight.
   private static final long BYTES_MAX = 8L << 20;
 
@@ -22,8 +22,8 @@ final class ForwardFlow {
   private static final long RESEND_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
   // The smoothing factors of TCP's retransmission timer (RFC 6298).
-  private static final int MEAN_SHARE = 8;
-  private static final int DEVIATION_SHARE = 4;
+  private static final int MEAN_DIVISOR = 8;
+  private static final int DEVIATION_DIVISOR = 4;
   private static final int DEVIATIONS = 4;
 
   private final SendWindow window = new SendWindow(BYTES_MAX, QUEUE_NANOS);
@@ -33,31 +33,31 @@ final class ForwardFlow {
   private long resendNanos = RESEND_NANOS_MIN;
 
   /// The time of the last send or response.
-  private long movedNanos;
+  private long lastActivityNanos;
 
   /// Returns true if another write may be sent.
-  boolean hasRoom() {
+  boolean hasCapacity() {
     return window.available() > 0;
   }
 
   /// Records a send, and returns its sequence number for `onResponse`.
   long onSent(long bytes, long nowNanos) {
-    movedNanos = nowNanos;
+    lastActivityNanos = nowNanos;
     window.onSent(++lastNumber, bytes, nowNanos);
     return lastNumber;
   }
 
   /// Records that the primary has handled send `number`, and therefore all earlier ones, because
   /// the link preserves order.
-  void onAnswered(long number, long nowNanos) {
-    movedNanos = nowNanos;
+  void onResponse(long number, long nowNanos) {
+    lastActivityNanos = nowNanos;
     window.onAcknowledged(number, nowNanos);
   }
 
   /// Clears the window after a resend timeout without progress. Responses may never be recorded,
   /// because the clients that sent the writes may have disconnected.
   void onTime(long nowNanos) {
-    if (!window.isEmpty() && nowNanos - movedNanos >= resendNanos) {
+    if (!window.isEmpty() && nowNanos - lastActivityNanos >= resendNanos) {
       window.clear();
     }
   }
@@ -68,8 +68,8 @@ final class ForwardFlow {
       mean = nanos;
       deviation = nanos / 2;
     } else {
-      deviation += (Math.abs(nanos - mean) - deviation) / DEVIATION_SHARE;
-      mean += (nanos - mean) / MEAN_SHARE;
+      deviation += (Math.abs(nanos - mean) - deviation) / DEVIATION_DIVISOR;
+      mean += (nanos - mean) / MEAN_DIVISOR;
     }
     resendNanos = bounded(mean + DEVIATIONS * deviation);
   }

@@ -6,21 +6,21 @@ import java.util.ArrayDeque;
 /// Tracks which log entries absent members have had enough time to fetch. Only time during which
 /// this server was running and knew a primary counts, because clocks also advance while the whole
 /// cluster is off or suspended. A restart resets the count. Owned by the replica thread.
-final class TimeToReturn {
+final class CatchUpGracePeriod {
   /// How long an entry must have been available before it may be deleted.
   static final Duration MIN = Duration.ofDays(3);
 
   /// Interval between two samples of the commit index.
-  private static final long MARK_NANOS = Duration.ofHours(1).toNanos();
+  private static final long SAMPLE_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
 
   /// The most that one gap between calls can count. Calls are normally less than a second apart, so
   /// a longer gap means that the process was not running.
   private static final long GAP_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   /// A sample: the commit index after the cluster had run for `ranNanos`.
-  private record Mark(long index, long ranNanos) {}
+  private record Sample(long index, long ranNanos) {}
 
-  private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+  private final ArrayDeque<Sample> samples = new ArrayDeque<>();
   private long ranNanos;
   private long calledNanos;
   private boolean hadPrimary;
@@ -33,11 +33,11 @@ final class TimeToReturn {
     }
     calledNanos = nowNanos;
     hadPrimary = hasPrimary;
-    if (marks.isEmpty() || ranNanos - marks.getLast().ranNanos() >= MARK_NANOS) {
-      marks.addLast(new Mark(lastIndex, ranNanos));
+    if (samples.isEmpty() || ranNanos - samples.getLast().ranNanos() >= SAMPLE_INTERVAL_NANOS) {
+      samples.addLast(new Sample(lastIndex, ranNanos));
     }
-    while (ranNanos - marks.getFirst().ranNanos() >= MIN.toNanos()) {
-      fetchable = marks.removeFirst().index();
+    while (ranNanos - samples.getFirst().ranNanos() >= MIN.toNanos()) {
+      fetchable = samples.removeFirst().index();
     }
   }
 

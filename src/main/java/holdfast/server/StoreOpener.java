@@ -2,7 +2,7 @@ package holdfast.server;
 
 import holdfast.config.ClusterSecret;
 import holdfast.config.ServerConfig;
-import holdfast.node.members.ClusterFounding;
+import holdfast.node.members.ClusterBootstrap;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.SqliteStore;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /// Opens a server's data directory, and meanwhile reports its cluster to other servers through a
 /// [StartingPeerPort].
-final class StoreOpening {
+final class StoreOpener {
   /// Maximum number of messages indexed in memory. A higher value means less work per message, but
   /// a slower start. They take about 30 MB if each is in a different conversation.
   private static final int INDEX_TAIL_MAX = 524_288;
@@ -37,11 +37,11 @@ final class StoreOpening {
   /// Maximum time between SQL commits. All writes in a transaction share the cost of its commit,
   /// and a read that needs them commits it early. Decision 12 in docs/DECISIONS.md has
   /// measurements.
-  private static final Duration SETTLE_AFTER = Duration.ofMillis(20);
+  private static final Duration COMMIT_INTERVAL = Duration.ofMillis(20);
 
-  private static final Logger log = LoggerFactory.getLogger(StoreOpening.class);
+  private static final Logger log = LoggerFactory.getLogger(StoreOpener.class);
 
-  private StoreOpening() {}
+  private StoreOpener() {}
 
   /// Opens the directory of server `self`.
   ///
@@ -62,7 +62,7 @@ final class StoreOpening {
     Optional<StartingPeerPort> peerPort = StartingPeerPort.open(config, self, secret, clock);
     try {
       SqliteStore store = open(config, self, clock, sizes);
-      if (!ClusterFounding.isUnused(self, store, new Membership(0, config.servers()))) {
+      if (!ClusterBootstrap.isUnused(self, store, new Membership(0, config.servers()))) {
         return store;
       }
       store.close();
@@ -70,7 +70,7 @@ final class StoreOpening {
         log.info(
             "server {} was alone in an unused cluster, whose data was moved to {}: it starts empty, with the servers in {}",
             self,
-            Leftovers.moveOut(data),
+            LeftoverDirectories.moveOut(data),
             config.file());
       }
       return open(config, self, clock, sizes);
@@ -92,7 +92,7 @@ final class StoreOpening {
         new StoreSettings(INDEX_TAIL_MAX, READS_WAITING_MAX, fileBytes)
             .withClock(clock, true)
             .withWalReserved(sizes.walBytes())
-            .withCommitDelay(SETTLE_AFTER),
+            .withCommitDelay(COMMIT_INTERVAL),
         new CommandCodec(),
         new CommandCodec());
   }
@@ -107,7 +107,7 @@ final class StoreOpening {
 
   private static void checkNotRemoved(Path directory) throws StartException {
     try {
-      Optional<String> removal = RemovalNote.read(directory);
+      Optional<String> removal = RemovalMarker.read(directory);
       if (removal.isPresent()) {
         throw new StartException(4, "data directory %s: %s".formatted(directory, removal.get()));
       }

@@ -27,13 +27,13 @@ import org.slf4j.LoggerFactory;
 /// Keeps a leftover from the initial installation from serving clients. The package bootstraps a
 /// single-server cluster on every machine. Its directory is a *leftover* if it has no accounts and
 /// never had another member. Leftovers are renamed, never deleted.
-public final class Leftovers {
+public final class LeftoverDirectories {
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-  private static final Logger log = LoggerFactory.getLogger(Leftovers.class);
+  private static final Logger log = LoggerFactory.getLogger(LeftoverDirectories.class);
 
-  private Leftovers() {}
+  private LeftoverDirectories() {}
 
   /// Returns the servers' directories in `dataDir`.
   public static List<Path> directories(Path dataDir) throws IOException {
@@ -69,7 +69,7 @@ public final class Leftovers {
     // If there are servers on other machines, an empty server may be a replacement, and it cannot
     // bootstrap a cluster alone.
     if (!ignored.isEmpty()
-        && named.stream().noneMatch(Leftovers::isUsed)
+        && named.stream().noneMatch(LeftoverDirectories::isUsed)
         && config.servers().stream().allMatch(config::isLocal)) {
       throw new StartException(
           4,
@@ -111,16 +111,16 @@ public final class Leftovers {
 
   /// Renames a directory in which no server runs, and returns its new name.
   public static Path rename(Path directory) throws IOException {
-    Path aside = Files.move(directory, newName(directory));
-    DataDirectory.sync(aside.getParent());
-    return aside;
+    Path target = Files.move(directory, newName(directory));
+    DataDirectory.sync(target.getParent());
+    return target;
   }
 
   /// Moves the database and the log out of a starting server's directory, and returns their new
   /// location. The directory itself stays, because it contains the server's pid file and output.
   static Path moveOut(DataDirectory data) throws IOException {
-    Path aside = OwnerOnly.createDirectories(newName(data.directory()));
-    DataDirectory.sync(aside.getParent());
+    Path target = OwnerOnly.createDirectories(newName(data.directory()));
+    DataDirectory.sync(target.getParent());
     // Move the log last. After a crash, the database is then rebuilt from the log, and the move is
     // retried.
     for (String name :
@@ -130,12 +130,12 @@ public final class Leftovers {
             DataDirectory.MAIN + "-shm",
             DataDirectory.LOG)) {
       if (Files.exists(data.file(name))) {
-        Files.move(data.file(name), aside.resolve(name));
-        DataDirectory.sync(aside);
+        Files.move(data.file(name), target.resolve(name));
+        DataDirectory.sync(target);
         data.sync();
       }
     }
-    return aside;
+    return target;
   }
 
   private static Path newName(Path directory) {

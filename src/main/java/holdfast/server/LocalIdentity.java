@@ -12,26 +12,26 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Supplies the identity that this server presents to other servers. Thread-safe; never blocks.
-final class OwnIdentity implements Supplier<PeerIdentity> {
+final class LocalIdentity implements Supplier<PeerIdentity> {
   private static final int BOOT_ID_BYTES = 8;
 
   private final PeerIdentity.Address address;
   private final String memberKey;
   private final boolean databaseLost;
   private final String bootId;
-  private final Optional<String> putAside;
+  private final Optional<String> oldData;
   private final ClusterViews views;
-  private final AccountCount accounts;
+  private final CachedAccountCount accounts;
 
   /// @param oldData describes older data next to this server's directory (`DirectoryContent`)
-  OwnIdentity(Member own, SqliteStore store, Optional<String> putAside, ClusterViews views) {
+  LocalIdentity(Member own, SqliteStore store, Optional<String> oldData, ClusterViews views) {
     this.address = new PeerIdentity.Address(own.host(), own.clientPort(), own.peerPort());
     this.memberKey = store.memberKey();
     this.databaseLost = !store.hasState();
     this.bootId = newBootId();
-    this.putAside = putAside;
+    this.oldData = oldData;
     this.views = views;
-    this.accounts = new AccountCount(store.reads()::accounts);
+    this.accounts = new CachedAccountCount(store.reads()::accounts);
   }
 
   static String newBootId() {
@@ -57,7 +57,7 @@ final class OwnIdentity implements Supplier<PeerIdentity> {
             memberKey,
             bootId,
             views.commandVersions(),
-            new DirectoryContent(views.lastIndex(), accounts.last(), putAside, databaseLost))
+            new DirectoryContent(views.lastIndex(), accounts.last(), oldData, databaseLost))
         .at(Optional.of(address));
   }
 }

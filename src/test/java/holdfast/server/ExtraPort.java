@@ -8,22 +8,22 @@ import java.io.IOException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// Opens ports of a running server for protocols that exist in tests only.
-public final class FurtherPort {
+/// Opens additional ports on a running server for test-only protocols.
+public final class ExtraPort {
   private static final int LINE_BYTES_MAX = 64 << 10;
 
-  private FurtherPort() {}
+  private ExtraPort() {}
 
   /// Returns the number of the port.
   public static int open(
       Server server,
       BiFunction<ChatService, ClientChannel, LineHandler> protocol,
-      Function<Response.Rejected, byte[]> refusal)
+      Function<Response.Rejected, byte[]> rejection)
       throws IOException {
     return server.open(
         0,
         service ->
             new ClientPorts.Protocol(
-                LINE_BYTES_MAX, channel -> protocol.apply(service, channel), refusal));
+                LINE_BYTES_MAX, channel -> protocol.apply(service, channel), rejection));
   }
 }

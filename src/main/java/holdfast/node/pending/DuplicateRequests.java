@@ -13,34 +13,34 @@ import java.util.function.Supplier;
 /// Responds to duplicate requests from the local deduplication table, without logging them again. A
 /// request that is not in the table may still be in the log; that case is detected when it is
 /// applied. Owned by the replica thread.
-public final class RepeatedRequests {
+public final class DuplicateRequests {
   private final Supplier<ChatMachine> machine;
 
-  RepeatedRequests(Supplier<ChatMachine> machine) {
+  DuplicateRequests(Supplier<ChatMachine> machine) {
     this.machine = machine;
   }
 
   /// Returns the earlier request with the same id, if it is in the table.
-  public Optional<ChatMachine.EarlierRequest> remembered(RequestKey key) {
+  public Optional<ChatMachine.EarlierRequest> findEarlier(RequestKey key) {
     return machine.get().findEarlier(key);
   }
 
   /// Responds to a request that cannot be logged: with the original outcome if it is a duplicate,
   /// or with FORGOTTEN if that can no longer be determined. Returns false if the request has not
   /// been executed or is still pending.
-  public boolean answer(RequestKey key, WriteReply reply) {
-    if (answerRemembered(key, reply)) {
+  public boolean respond(RequestKey key, WriteReply reply) {
+    if (respondIfDuplicate(key, reply)) {
       return true;
     }
-    Optional<RequestRejectedException> forgotten = forgotten(key);
+    Optional<RequestRejectedException> forgotten = checkForgotten(key);
     forgotten.ifPresent(reply::failed);
     return forgotten.isPresent();
   }
 
   /// Responds to a duplicate with the original outcome. Returns false if the request id is not in
   /// the table.
-  boolean answerRemembered(RequestKey key, WriteReply reply) {
-    Optional<ChatMachine.EarlierRequest> known = remembered(key);
+  boolean respondIfDuplicate(RequestKey key, WriteReply reply) {
+    Optional<ChatMachine.EarlierRequest> known = findEarlier(key);
     known.ifPresent(first -> {
       switch (first) {
         case ChatMachine.EarlierRequest.Duplicate(Outcome outcome) ->
@@ -58,7 +58,7 @@ public final class RepeatedRequests {
 
   /// Returns a FORGOTTEN rejection if the request may have been executed and since evicted from the
   /// table.
-  public Optional<RequestRejectedException> forgotten(RequestKey key) {
+  public Optional<RequestRejectedException> checkForgotten(RequestKey key) {
     return machine
         .get()
         .checkForgotten(key)

@@ -19,18 +19,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A machine on which the package has founded a cluster of one, `server-1`.
-final class LeftoversTest {
-  @TempDir private Path folder;
+/// Tests a machine on which the package has bootstrapped a single-server cluster in `server-1`.
+final class LeftoverDirectoriesTest {
+  @TempDir private Path directory;
 
-  /// Writes a file with the servers `numbers` of this machine, and further lines.
+  /// Writes a config file with the local servers `numbers`, and the additional `lines`.
   private ServerConfig config(String lines, int... numbers) throws Exception {
     StringBuilder text = new StringBuilder(lines);
     for (int number : numbers) {
       List<Integer> ports = FreePorts.take(2);
       text.append("server.%d=127.0.0.1:%d:%d\n".formatted(number, ports.get(0), ports.get(1)));
     }
-    Path file = Files.writeString(folder.resolve("servers.properties"), text);
+    Path file = Files.writeString(directory.resolve("servers.properties"), text);
     return ServerConfig.load(file, Map.of(), List.of("http.address=off", "web.address=off"));
   }
 
@@ -51,9 +51,9 @@ final class LeftoversTest {
     }
   }
 
-  /// The directories that have a database and a log, without the time in their names.
+  /// Returns the directories that have a database and a log, without the timestamps in their names.
   private List<String> directories() throws IOException {
-    try (Stream<Path> all = Files.list(folder.resolve("data"))) {
+    try (Stream<Path> all = Files.list(directory.resolve("data"))) {
       return all.filter(path -> Files.exists(path.resolve("holdfast.db")))
           .filter(path -> Files.exists(path.resolve("log")))
           .map(path -> path.getFileName().toString().replaceFirst("unused-.*", "unused"))
@@ -63,15 +63,15 @@ final class LeftoversTest {
   }
 
   @Test
-  void theLeftoverIsRenamedAndThePackagedFileCannotServeBesideAccounts() throws Exception {
+  void leftoverIsRenamedAndThePackagedConfigCannotStartNextToAccounts() throws Exception {
     runAlone(1, false);
     runAlone(2, true);
     assertEquals(List.of("server-1.unused", "server-2"), directories());
 
     ServerConfig packaged = config("", 1);
-    StartException refusal = assertThrows(StartException.class, () -> start(packaged, 1));
-    assertEquals(4, refusal.exitCode());
-    assertMentions(refusal.getMessage(), "server-2", "servers.properties");
+    StartException rejection = assertThrows(StartException.class, () -> start(packaged, 1));
+    assertEquals(4, rejection.exitCode());
+    assertMentions(rejection.getMessage(), "server-2", "servers.properties");
 
     // A replacement for server 2 starts empty, and leaves the accounts alone.
     start(config("cluster.secret=0123456789abcdef\nserver.9=192.0.2.9:1:2\n", 3), 3).close();

@@ -14,20 +14,20 @@ import org.slf4j.LoggerFactory;
 /// A marker file in the data directory of a server that was removed from its cluster. Without it,
 /// the server would resume after a restart if no other server is running to reject it (survivor
 /// rule 13).
-final class RemovalNote {
-  private static final Logger log = LoggerFactory.getLogger(RemovalNote.class);
+final class RemovalMarker {
+  private static final Logger log = LoggerFactory.getLogger(RemovalMarker.class);
   private static final String FILE = "removed";
 
-  private RemovalNote() {}
+  private RemovalMarker() {}
 
   /// @param message the cluster's rejection message
-  static void write(Path directory, String sentence) {
+  static void write(Path directory, String message) {
     Path file = directory.resolve(FILE);
     try {
       if (!Files.exists(file)) {
         OwnerOnly.createFile(file);
       }
-      Files.writeString(file, sentence + "\n");
+      Files.writeString(file, message + "\n");
       try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
         written.force(true);
       }

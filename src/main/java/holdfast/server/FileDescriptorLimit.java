@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /// Limits client connections so that file descriptors are left for the database and the other
 /// servers.
-final class OpenFiles {
-  private static final Logger log = LoggerFactory.getLogger(OpenFiles.class);
+final class FileDescriptorLimit {
+  private static final Logger log = LoggerFactory.getLogger(FileDescriptorLimit.class);
 
   /// Descriptors reserved for databases and their readers, the log, snapshots, links to other
   /// servers, and connections being rejected.
@@ -22,13 +22,13 @@ final class OpenFiles {
   private static final Path LIMITS = Path.of("/proc/self/limits");
   private static final Pattern SOFT = Pattern.compile("Max open files\\s+(\\d{1,9})\\s.*");
 
-  private OpenFiles() {}
+  private FileDescriptorLimit() {}
 
   /// Returns the allowed number of client connections. This is `wanted`, unless the process's file
   /// descriptor limit is too low, which is logged.
   static int connectionsMax(int wanted) {
     int limit = limit().orElse(Integer.MAX_VALUE);
-    int most = Math.min(wanted, besidesReserved(limit));
+    int most = Math.min(wanted, availableToClients(limit));
     if (most < wanted) {
       log.warn(
           "accepting at most {} client connections instead of {}: this process may open only {} files; raise"
@@ -43,7 +43,7 @@ final class OpenFiles {
   /// Returns the descriptors available to clients: all but the reserve, and at least half of
   /// `limit`. With a limit below about 600, connections that are being rejected can therefore
   /// briefly use descriptors that the server needs.
-  static int besidesReserved(int limit) {
+  static int availableToClients(int limit) {
     return Math.max(limit / 2, limit - RESERVED);
   }
 

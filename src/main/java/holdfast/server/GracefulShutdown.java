@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 
 /// Drains a server before it closes: transfers the primary role, lets clients move to other servers
 /// while this one still serves them, and completes the remaining requests.
-final class GracefulStop {
+final class GracefulShutdown {
   /// Timeouts for the transfer of the primary role, and then for clients to disconnect voluntarily.
-  private static final Duration HAND_OVER_MAX = Duration.ofSeconds(2);
+  private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final Duration LEAVE_MAX = Duration.ofSeconds(2);
+  private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(2);
 
   /// Timeout for the requests that are still in flight after that.
-  private static final Duration DRAIN_MAX = Duration.ofSeconds(3);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration POLL = Duration.ofMillis(2);
 
@@ -34,7 +34,7 @@ final class GracefulStop {
   private final ClientConnections connections;
   private final Gateways gateways;
 
-  GracefulStop(Node node, Clients clients, Gateways gateways) {
+  GracefulShutdown(Node node, Clients clients, Gateways gateways) {
     this.views = node.views();
     this.replicaExecutor = node.executor();
     this.gate = clients.gate();
@@ -56,9 +56,9 @@ final class GracefulStop {
       connections.forEach(connection ->
           connection.requestReconnect(
               "this server is stopping; connect to another server. This one handles requests until you do"));
-      await(connections::isEmpty, LEAVE_MAX);
+      await(connections::isEmpty, DISCONNECT_TIMEOUT);
       gate.beginShutdown();
-      await(this::isAnswered, DRAIN_MAX);
+      await(this::isDrained, DRAIN_TIMEOUT);
     }
     connections.forEach(connection ->
         connection.closeWith(
@@ -73,10 +73,11 @@ final class GracefulStop {
     }
     replicaExecutor.post((driver, _) -> driver.transferPrimary(Optional.empty()));
     await(
-        () -> !views.current().isPrimary() && views.current().primary().isPresent(), HAND_OVER_MAX);
+        () -> !views.current().isPrimary() && views.current().primary().isPresent(),
+        HAND_OVER_TIMEOUT);
   }
 
-  private boolean isAnswered() throws InterruptedException {
+  private boolean isDrained() throws InterruptedException {
     try {
       return replicaExecutor.call((driver, _) -> driver.pendingWrites().isEmpty())
           && connections.allMatch(ClientConnection::hasNoOpenRequests);
@@ -89,8 +90,8 @@ final class GracefulStop {
     boolean holds() throws InterruptedException;
   }
 
-  private static void await(Condition condition, Duration within) {
-    long deadline = System.nanoTime() + within.toNanos();
+  private static void await(Condition condition, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
       while (!condition.holds() && System.nanoTime() - deadline < 0) {
         TimeUnit.NANOSECONDS.sleep(POLL.toNanos());

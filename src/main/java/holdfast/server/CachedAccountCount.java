@@ -10,18 +10,18 @@ import org.slf4j.LoggerFactory;
 
 /// A cached count of the accounts. The constructor takes the first count, so that a server with
 /// data never reports itself as empty. Thread-safe.
-final class AccountCount {
+final class CachedAccountCount {
   /// Minimum interval between two counts. Accounts are counted only on demand.
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  private static final Logger log = LoggerFactory.getLogger(AccountCount.class);
+  private static final Logger log = LoggerFactory.getLogger(CachedAccountCount.class);
 
   private final LongSupplier accounts;
   private final AtomicLong nextCount;
   private volatile long last;
 
   /// @param accounts reads the database
-  AccountCount(LongSupplier accounts) {
+  CachedAccountCount(LongSupplier accounts) {
     this.accounts = accounts;
     count();
     this.nextCount = new AtomicLong(System.nanoTime() + INTERVAL.toNanos());

@@ -12,33 +12,33 @@ import java.util.TreeSet;
 /// Tracks which peers reject this server permanently, and decides whether it must stop. A single
 /// peer may be wrong, because its membership may be outdated or belong to a lost timeline. Owned by
 /// the replica thread.
-final class Refusals {
+final class PeerRejections {
   /// A rejected server stops after this time at the latest, unless it has a primary, or is new and
   /// another cluster accepts it.
-  static final long LEAVE_NANOS_MAX = 10_000_000_000L;
+  static final long STOP_TIMEOUT_NANOS = 10_000_000_000L;
 
   /// A rejection expires if it is not repeated for this long. Rejected links are retried every
   /// second.
-  static final long LAPSE_NANOS = 5_000_000_000L;
+  static final long EXPIRY_NANOS = 5_000_000_000L;
 
-  private final Map<ServerId, Heard> refusedBy = new TreeMap<>();
+  private final Map<ServerId, Received> rejectedBy = new TreeMap<>();
   private final Set<ServerId> linked = new TreeSet<>();
 
   /// When the first of the current rejections arrived.
   private long sinceNanos;
 
   /// @param nanos when the rejection was last received
-  private record Heard(Rejection refusal, long nanos) {}
+  private record Received(Rejection rejection, long nanos) {}
 
-  void add(ServerId peer, Rejection refusal, long now) {
-    if (refusedBy.isEmpty()) {
+  void add(ServerId peer, Rejection rejection, long now) {
+    if (rejectedBy.isEmpty()) {
       sinceNanos = now;
     }
-    refusedBy.put(peer, new Heard(refusal, now));
+    rejectedBy.put(peer, new Received(rejection, now));
   }
 
   void onLinkUp(ServerId peer) {
-    refusedBy.remove(peer);
+    rejectedBy.remove(peer);
     linked.add(peer);
   }
 
@@ -47,18 +47,18 @@ final class Refusals {
   }
 
   boolean isEmpty() {
-    return refusedBy.isEmpty();
+    return rejectedBy.isEmpty();
   }
 
-  void removeLapsed(long now) {
-    refusedBy.values().removeIf(one -> now - one.nanos() >= LAPSE_NANOS);
+  void removeExpired(long now) {
+    rejectedBy.values().removeIf(one -> now - one.nanos() >= EXPIRY_NANOS);
   }
 
   /// Removes and returns all rejections.
-  Map<ServerId, Rejection> clear() {
+  Map<ServerId, Rejection> drain() {
     Map<ServerId, Rejection> all = new TreeMap<>();
-    refusedBy.forEach((peer, heard) -> all.put(peer, heard.refusal()));
-    refusedBy.clear();
+    rejectedBy.forEach((peer, received) -> all.put(peer, received.rejection()));
+    rejectedBy.clear();
     return all;
   }
 
@@ -73,24 +73,24 @@ final class Refusals {
   /// @param others the members whose rejections count
   /// @param hasPrimary whether this server knows a primary, which may be itself
   Optional<Rejection> reasonToStop(
-      Collection<ServerId> others, boolean leads, boolean solo, long now) {
-    long refusing =
+      Collection<ServerId> others, boolean hasPrimary, boolean solo, long now) {
+    long rejecting =
         others.stream()
             .filter(peer -> codeFrom(peer).filter(code -> !code.equals(Rejection.COPY)).isPresent())
             .count();
-    boolean isLong = now - sinceNanos >= LEAVE_NANOS_MAX;
+    boolean hasTimedOut = now - sinceNanos >= STOP_TIMEOUT_NANOS;
     boolean isRemoved =
         solo
             && others.stream().noneMatch(linked::contains)
             && others.stream()
                 .anyMatch(peer -> codeFrom(peer).equals(Optional.of(Rejection.REMOVED)));
-    return 2 * refusing > others.size() || (isLong && (!leads || isRemoved))
-        ? refusedBy.values().stream().map(Heard::refusal).findFirst()
+    return 2 * rejecting > others.size() || (hasTimedOut && (!hasPrimary || isRemoved))
+        ? rejectedBy.values().stream().map(Received::rejection).findFirst()
         : Optional.empty();
   }
 
   /// Returns the code with which `peer` rejects this server, if it does.
   private Optional<String> codeFrom(ServerId peer) {
-    return Optional.ofNullable(refusedBy.get(peer)).map(heard -> heard.refusal().code());
+    return Optional.ofNullable(rejectedBy.get(peer)).map(received -> received.rejection().code());
   }
 }

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// Which entries members that were away had time to fetch.
-final class TimeToReturnTest {
+/// Tests which entries absent members have had enough time to fetch.
+final class CatchUpGracePeriodTest {
   private static final Duration STEP = Duration.ofSeconds(10);
 
-  private final TimeToReturn time = new TimeToReturn();
+  private final CatchUpGracePeriod time = new CatchUpGracePeriod();
   private long nanos;
 
   private void run(Duration lasts, boolean hasPrimary, long lastIndex) {
@@ -20,9 +20,9 @@ final class TimeToReturnTest {
   }
 
   @Test
-  void anEntryCouldBeFetchedOnceTheClusterHasRunForLongEnough() {
+  void gracePeriodEndsOnceTheClusterHasRunLongEnough() {
     run(Duration.ofHours(2), true, 100);
-    run(TimeToReturn.MIN.minusHours(3), true, 200);
+    run(CatchUpGracePeriod.MIN.minusHours(3), true, 200);
     assertEquals(0, time.fetchable());
     run(Duration.ofHours(2), true, 200);
     assertEquals(100, time.fetchable());
@@ -33,7 +33,7 @@ final class TimeToReturnTest {
   @Test
   void timeWithoutAPrimaryDoesNotCount() {
     run(Duration.ofHours(1), true, 100);
-    run(TimeToReturn.MIN, false, 100);
+    run(CatchUpGracePeriod.MIN, false, 100);
     run(Duration.ofHours(1), true, 100);
     assertEquals(0, time.fetchable());
   }
@@ -41,7 +41,7 @@ final class TimeToReturnTest {
   @Test
   void timeInWhichTheServerWasSuspendedDoesNotCount() {
     run(Duration.ofHours(1), true, 100);
-    nanos += TimeToReturn.MIN.toNanos();
+    nanos += CatchUpGracePeriod.MIN.toNanos();
     run(Duration.ofHours(1), true, 100);
     assertEquals(0, time.fetchable());
   }

@@ -4,7 +4,7 @@ package holdfast.node.log;
 ///
 /// @param upTo the last index that may be deleted; at most the start of the log if there is nothing
 ///   to delete
-record LogCut(long upTo, Reason reason) {
+record CompactionDecision(long upTo, Reason reason) {
   enum Reason {
     /// The log is not longer than `log.keep`, and has no old entries.
     NOTHING_TO_DELETE,
@@ -13,7 +13,7 @@ record LogCut(long upTo, Reason reason) {
     /// The entries are old, and every member has applied them.
     APPLIED_BY_ALL,
     /// The entries are old, and the grace period for members that lack them has ended.
-    TIME_TO_RETURN_OVER,
+    GRACE_PERIOD_OVER,
     /// The entries are old, but a member lacks them and may still fetch them.
     KEPT_FOR_MEMBER
   }
@@ -29,7 +29,7 @@ record LogCut(long upTo, Reason reason) {
   /// @param old the last index that exceeds the maximum age, or 0 if there is none
   /// @param appliedByAll the last index that every member is known to have applied
   /// @param fetchable the last index that absent members have had enough time to fetch
-  record Facts(
+  record Inputs(
       long logBytes,
       long keepBytes,
       long deleted,
@@ -48,26 +48,26 @@ record LogCut(long upTo, Reason reason) {
   /// next commit may need such a voter, and must not wait for a snapshot.
   static final long FOR_VOTERS_BYTES_MAX = 32L << 20;
 
-  static LogCut of(Facts facts) {
-    if (facts.logBytes() > facts.keepBytes()) {
-      long upTo = facts.applied();
-      if (facts.logBytes() <= PINNED_FACTOR * facts.keepBytes()) {
-        upTo = Math.min(upTo, facts.unpinned());
+  static CompactionDecision of(Inputs inputs) {
+    if (inputs.logBytes() > inputs.keepBytes()) {
+      long upTo = inputs.applied();
+      if (inputs.logBytes() <= PINNED_FACTOR * inputs.keepBytes()) {
+        upTo = Math.min(upTo, inputs.unpinned());
       }
-      if (facts.logBytes() <= facts.keepBytes() + FOR_VOTERS_BYTES_MAX) {
-        upTo = Math.min(upTo, facts.heldByVoters());
+      if (inputs.logBytes() <= inputs.keepBytes() + FOR_VOTERS_BYTES_MAX) {
+        upTo = Math.min(upTo, inputs.heldByVoters());
       }
-      return new LogCut(upTo, Reason.TOO_LONG);
+      return new CompactionDecision(upTo, Reason.TOO_LONG);
     }
-    long old = Math.min(Math.min(facts.applied(), facts.unpinned()), facts.old());
-    if (old <= facts.deleted()) {
-      return new LogCut(facts.deleted(), Reason.NOTHING_TO_DELETE);
+    long old = Math.min(Math.min(inputs.applied(), inputs.unpinned()), inputs.old());
+    if (old <= inputs.deleted()) {
+      return new CompactionDecision(inputs.deleted(), Reason.NOTHING_TO_DELETE);
     }
-    if (facts.appliedByAll() > facts.deleted()) {
-      return new LogCut(Math.min(old, facts.appliedByAll()), Reason.APPLIED_BY_ALL);
+    if (inputs.appliedByAll() > inputs.deleted()) {
+      return new CompactionDecision(Math.min(old, inputs.appliedByAll()), Reason.APPLIED_BY_ALL);
     }
-    return facts.fetchable() > facts.deleted()
-        ? new LogCut(Math.min(old, facts.fetchable()), Reason.TIME_TO_RETURN_OVER)
-        : new LogCut(facts.deleted(), Reason.KEPT_FOR_MEMBER);
+    return inputs.fetchable() > inputs.deleted()
+        ? new CompactionDecision(Math.min(old, inputs.fetchable()), Reason.GRACE_PERIOD_OVER)
+        : new CompactionDecision(inputs.deleted(), Reason.KEPT_FOR_MEMBER);
   }
 }

@@ -32,9 +32,9 @@ import org.slf4j.event.Level;
 /// A server without data starts an election only if it may bootstrap a cluster. It votes for
 /// another server without data unless it knows of an existing cluster. The first primary then
 /// writes the bootstrap entry.
-public final class ClusterFounding {
+public final class ClusterBootstrap {
   /// How long an operator's bootstrap request stays in effect.
-  static final long ORDER_NANOS_MAX = 10_000_000_000L;
+  static final long REQUEST_TIMEOUT_NANOS = 10_000_000_000L;
 
   /// A reason for waiting is logged only after it has lasted this long, because servers never start
   /// at exactly the same time.
@@ -44,22 +44,22 @@ public final class ClusterFounding {
   /// others.
   private static final int UNUSED_ENTRIES_MAX = 1_000;
 
-  private static final Logger log = LoggerFactory.getLogger(ClusterFounding.class);
+  private static final Logger log = LoggerFactory.getLogger(ClusterBootstrap.class);
 
   private final ServerId self;
   private final Store store;
   private final Replica replica;
-  private final FoundingEntry entry;
+  private final BootstrapEntry entry;
   private final PeerConditions conditions;
-  private final Optional<String> putAside;
+  private final Optional<String> oldData;
   private final LongSupplier nanoTime;
   private final Map<ServerId, PeerIdentity> linked = new TreeMap<>();
 
   /// The servers that have reported a cluster since this process started. They stay in this map
   /// when they become unreachable.
-  private final Map<ServerId, FoundingDecision.Founded> founded = new TreeMap<>();
+  private final Map<ServerId, BootstrapDecision.ClusterPeer> clusterPeers = new TreeMap<>();
 
-  private Optional<Order> order = Optional.empty();
+  private Optional<OperatorRequest> request = Optional.empty();
 
   /// The current reason for waiting, when it began, and whether it has been logged.
   private Optional<String> waiting = Optional.empty();
@@ -67,23 +67,23 @@ public final class ClusterFounding {
   private long waitingSinceNanos;
   private boolean isLogged;
 
-  private record Order(CompletableFuture<ChangeResult> result, long deadlineNanos) {}
+  private record OperatorRequest(CompletableFuture<ChangeResult> result, long deadlineNanos) {}
 
   /// @param oldData describes older data next to this server's directory (`DirectoryContent`)
-  public ClusterFounding(
+  public ClusterBootstrap(
       ServerId self,
       Store store,
       Replica replica,
-      FoundingEntry entry,
+      BootstrapEntry entry,
       PeerConditions conditions,
-      Optional<String> putAside,
+      Optional<String> oldData,
       LongSupplier nanoTime) {
     this.self = self;
     this.store = store;
     this.replica = replica;
     this.entry = entry;
     this.conditions = conditions;
-    this.putAside = putAside;
+    this.oldData = oldData;
     this.nanoTime = nanoTime;
   }
 
@@ -127,11 +127,11 @@ public final class ClusterFounding {
   public void onLinkUp(ServerId peer, PeerIdentity identity) {
     linked.put(peer, identity);
     if (identity.hasCluster()) {
-      founded.put(peer, new FoundingDecision.Founded(identity, Optional.empty()));
-    } else if (founded.containsKey(peer)
-        && founded.get(peer).identity().content().accounts() == 0) {
+      clusterPeers.put(peer, new BootstrapDecision.ClusterPeer(identity, Optional.empty()));
+    } else if (clusterPeers.containsKey(peer)
+        && clusterPeers.get(peer).identity().content().accounts() == 0) {
       // The peer has discarded its unused single-server cluster.
-      founded.remove(peer);
+      clusterPeers.remove(peer);
     }
   }
 
@@ -140,15 +140,15 @@ public final class ClusterFounding {
   }
 
   /// Called when a peer has authenticated. Either side may still reject the other.
-  public void onSeen(ServerId peer, PeerIdentity identity) {
+  public void onAuthenticated(ServerId peer, PeerIdentity identity) {
     if (identity.hasCluster()) {
-      founded.putIfAbsent(peer, new FoundingDecision.Founded(identity, Optional.empty()));
+      clusterPeers.putIfAbsent(peer, new BootstrapDecision.ClusterPeer(identity, Optional.empty()));
     }
   }
 
   /// Called when an authenticated peer that belongs to a cluster rejects this server.
-  public void onRefused(ServerId peer, PeerIdentity identity, PeerLinks.Rejection refusal) {
-    founded.put(peer, new FoundingDecision.Founded(identity, Optional.of(refusal)));
+  public void onRejected(ServerId peer, PeerIdentity identity, PeerLinks.Rejection rejection) {
+    clusterPeers.put(peer, new BootstrapDecision.ClusterPeer(identity, Optional.of(rejection)));
   }
 
   // ---- what this server may do
@@ -158,24 +158,24 @@ public final class ClusterFounding {
     return store.clusterId().isEmpty() && replica.last().equals(LogPosition.NONE);
   }
 
-  private FoundingDecision decision() {
+  private BootstrapDecision decision() {
     List<ServerId> others =
         replica.membership().members().stream()
             .map(Member::id)
             .filter(id -> !id.equals(self))
             .toList();
-    return FoundingDecision.of(self, putAside, others, linked, founded, order.isPresent());
+    return BootstrapDecision.of(self, oldData, others, linked, clusterPeers, request.isPresent());
   }
 
   /// Returns true if this server may start an election.
-  public boolean mayStand() {
-    return !isEmpty() || decision() instanceof FoundingDecision.Found;
+  public boolean mayStartElection() {
+    return !isEmpty() || decision() instanceof BootstrapDecision.Proceed;
   }
 
   /// Returns true if the vote request must be ignored, because the candidate has no data and a
   /// cluster already exists.
   public boolean ignores(PeerMessage.RequestVote vote) {
-    return vote.last().equals(LogPosition.NONE) && !founded.isEmpty() && isEmpty();
+    return vote.last().equals(LogPosition.NONE) && !clusterPeers.isEmpty() && isEmpty();
   }
 
   /// Returns the cluster's first entry. Called once this server is elected.
@@ -192,24 +192,25 @@ public final class ClusterFounding {
 
   /// Bootstraps a cluster even if some servers are unreachable. `result` is completed on the
   /// replica thread.
-  public void order(CompletableFuture<ChangeResult> result) {
-    Optional<String> refusal = refusal();
-    if (refusal.isPresent()) {
-      result.complete(new ChangeResult.Refused(refusal.get()));
+  public void request(CompletableFuture<ChangeResult> result) {
+    Optional<String> rejection = rejection();
+    if (rejection.isPresent()) {
+      result.complete(new ChangeResult.Rejected(rejection.get()));
       return;
     }
     log.warn("an operator asked server {} to bootstrap a cluster", self);
-    order = Optional.of(new Order(result, nanoTime.getAsLong() + ORDER_NANOS_MAX));
+    request =
+        Optional.of(new OperatorRequest(result, nanoTime.getAsLong() + REQUEST_TIMEOUT_NANOS));
   }
 
-  private Optional<String> refusal() {
+  private Optional<String> rejection() {
     if (!isEmpty()) {
       return Optional.of("server %s already belongs to a cluster".formatted(self));
     }
-    if (order.isPresent()) {
+    if (request.isPresent()) {
       return Optional.of("another bootstrap request is still in progress");
     }
-    if (decision() instanceof FoundingDecision.ClusterExists exists) {
+    if (decision() instanceof BootstrapDecision.ClusterExists exists) {
       return Optional.of(
           text(exists) + ". If that cluster no longer exists, restart this server first");
     }
@@ -227,11 +228,11 @@ public final class ClusterFounding {
 
   /// Completes or expires an operator's request, and logs why this server is waiting.
   public void onTime(long now) {
-    order
-        .flatMap(given -> resultOf(given, now))
+    request
+        .flatMap(pending -> resultOf(pending, now))
         .ifPresent(result -> {
-          order.orElseThrow().result().complete(result);
-          order = Optional.empty();
+          request.orElseThrow().result().complete(result);
+          request = Optional.empty();
         });
     Optional<String> reason = whyWaiting().map(Condition::text);
     if (!reason.equals(waiting)) {
@@ -245,21 +246,21 @@ public final class ClusterFounding {
     }
   }
 
-  private Optional<ChangeResult> resultOf(Order given, long now) {
+  private Optional<ChangeResult> resultOf(OperatorRequest pending, long now) {
     if (store.clusterId().isPresent()) {
       return Optional.of(new ChangeResult.Done());
     }
-    if (decision() instanceof FoundingDecision.ClusterExists exists) {
-      return Optional.of(new ChangeResult.Refused(text(exists)));
+    if (decision() instanceof BootstrapDecision.ClusterExists exists) {
+      return Optional.of(new ChangeResult.Rejected(text(exists)));
     }
-    return now - given.deadlineNanos() >= 0
+    return now - pending.deadlineNanos() >= 0
         ? Optional.of(
-            new ChangeResult.Refused(
+            new ChangeResult.Rejected(
                 "bootstrap failed: no majority voted for this server. Another server may know of an existing cluster; check its `status` and log"))
         : Optional.empty();
   }
 
-  private String text(FoundingDecision.ClusterExists exists) {
+  private String text(BootstrapDecision.ClusterExists exists) {
     return exists.condition(self, replica.membership(), conditions).orElseThrow().text();
   }
 

@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 
 /// Decides whether deduplication entries must be retained for a member that may resubmit its writes
 /// (survivor rule 8). Owned by the replica thread.
-public final class RequestFreeze {
+public final class DedupFreezePolicy {
   private final BooleanSupplier frozen;
   private final BooleanSupplier rescues;
   private final BooleanSupplier mayFreeze;
@@ -15,7 +15,8 @@ public final class RequestFreeze {
   /// @param rescues whether a member may still have to replay writes of a lost timeline
   /// @param mayFreeze whether `survivor.takeover` is on, and the retained log and deduplication
   ///   entries are below their limits
-  public RequestFreeze(BooleanSupplier frozen, BooleanSupplier rescues, BooleanSupplier mayFreeze) {
+  public DedupFreezePolicy(
+      BooleanSupplier frozen, BooleanSupplier rescues, BooleanSupplier mayFreeze) {
     this.frozen = frozen;
     this.rescues = rescues;
     this.mayFreeze = mayFreeze;
@@ -29,9 +30,9 @@ public final class RequestFreeze {
   /// member has no vote, or has regained its vote but not yet replayed all its writes. A freeze
   /// that ends at the limit resumes only with the next membership change.
   boolean isNeeded(Membership current, Membership next) {
-    boolean oneIsOutside = next.voters().size() < next.members().size();
+    boolean hasNonVoter = next.voters().size() < next.members().size();
     boolean isWanted =
-        isOn() ? oneIsOutside || rescues.getAsBoolean() : oneIsOutside && !next.equals(current);
+        isOn() ? hasNonVoter || rescues.getAsBoolean() : hasNonVoter && !next.equals(current);
     return isWanted && mayFreeze.getAsBoolean();
   }
 }
