@@ -96,7 +96,8 @@ final class StartingPeerPort implements AutoCloseable {
     @Override
     public CompletableFuture<HandshakeFrame> onJoin(int newcomer, HandshakeFrame.Join join) {
       return CompletableFuture.completedFuture(
-          new HandshakeFrame.JoinRejected(PeerLinks.Rejection.STARTING, message() + ": retry later"));
+          new HandshakeFrame.JoinRejected(
+              PeerLinks.Rejection.STARTING, message() + ": retry later"));
     }
 
     @Override

@@ -1,5 +1,8 @@
 package holdfast.server;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import holdfast.chat.TestCommands;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
@@ -25,8 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /// Tests that a server that is still opening its data reports its cluster on the peer port.
 final class StartingPeerPortTest {

@@ -3,7 +3,6 @@ package holdfast.node.status;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
 import holdfast.chat.model.Registration;
-import holdfast.node.host.Host;
 import holdfast.node.log.Applier;
 import holdfast.replication.Replica;
 import holdfast.replication.Role;
@@ -34,7 +33,7 @@ public final class ClusterViews {
   private final ClusterStatusTable statusTable;
   private final String version;
   private final int commandVersionMax;
-  private final Host host;
+  private final StatusSource host;
   private final ReplicaHeartbeat heartbeat;
   private volatile ClusterView current;
   private volatile Optional<byte[]> tokenKey;
@@ -63,7 +62,7 @@ public final class ClusterViews {
       ClusterStatusTable statusTable,
       String version,
       int commandVersionMax,
-      Host host,
+      StatusSource host,
       Store store,
       Replica replica) {
     this.statusTable = statusTable;

@@ -1,5 +1,11 @@
 package holdfast.node.members;
 
+import static holdfast.util.Facts.assertMentions;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import holdfast.node.status.Condition;
 import holdfast.node.status.PeerConditions;
 import holdfast.replication.log.Member;
@@ -15,11 +21,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static holdfast.util.Facts.assertMentions;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /// Tests when servers without data bootstrap a cluster, and what they report while they wait.
 final class BootstrapDecisionTest {

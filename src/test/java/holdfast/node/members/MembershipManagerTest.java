@@ -1,10 +1,17 @@
 package holdfast.node.members;
 
+import static holdfast.server.TestCore.ONE;
+import static holdfast.server.TestCore.THREE;
+import static holdfast.server.TestCore.TWO;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import holdfast.chat.Command;
 import holdfast.node.PeerLinkHandler;
 import holdfast.replication.Event;
-import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.PeerMessage;
+import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
@@ -20,12 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import static holdfast.server.TestCore.ONE;
-import static holdfast.server.TestCore.THREE;
-import static holdfast.server.TestCore.TWO;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /// Tests whether server 1, a backup, stops because other servers reject it.
 final class MembershipManagerTest {

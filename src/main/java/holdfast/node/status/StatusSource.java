@@ -1,0 +1,27 @@
+package holdfast.node.status;
+
+import holdfast.api.ServerStats;
+import holdfast.replication.log.Member;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/// The clocks and the facts about this process that go into its published status.
+public interface StatusSource {
+  InstantSource wallClock();
+
+  /// Returns a monotonic clock such as `System.nanoTime`.
+  LongSupplier nanoTime();
+
+  /// Returns the number of connected clients.
+  int connections();
+
+  ServerStats stats();
+
+  /// Returns the configured URL of `member`'s web client.
+  Optional<String> webUrl(Member member);
+
+  /// Returns the warnings of components outside the replica thread.
+  List<Condition> warnings();
+}
