@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// Accounts beyond login: passwords, deletion, preferences, blocks and presence; at a primary and
-/// through a backup.
+/// Tests password changes, account deletion, preferences, blocks and presence, on the primary and
+/// on a backup.
 final class AccountsTest {
   private static final String OTHER = "battery staple";
   private static final int LOOK_UPS_OF_ONE = 10;
@@ -72,14 +72,14 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void existsRequestsAreLimitedForAllConnectionsTogether(Door door) throws IOException {
+  void existsRateLimitIsSharedByAllConnectionsToAServer(Door door) throws IOException {
     String payload = username(servers.person("sought").name());
     int number = servers.number(door);
     List<RawClient> clients = new ArrayList<>();
     try {
       String code = "OK";
       for (int i = 0; code.equals("OK"); i++) {
-        assertTrue(i < LOOK_UPS_MAX, "as many as they like");
+        assertTrue(i < LOOK_UPS_MAX, "EXISTS is not rate-limited");
         if (i % LOOK_UPS_OF_ONE == 0) {
           clients.add(servers.client(number));
         }
@@ -119,7 +119,7 @@ final class AccountsTest {
         }
       }
     }
-    // The hash is computed once: every server has the same one, with the same salt.
+    // The hash is computed only once, so every server stores the same hash and salt.
     assertEquals(1, stored.size());
     assertTrue(stored.iterator().next().startsWith("$argon2id$"));
   }
@@ -128,7 +128,7 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aNewPasswordEndsAllOtherLogins(Door door) throws IOException {
+  void passwordChangeSignsOutAllOtherConnections(Door door) throws IOException {
     Person alice = servers.person("pw");
     try (RawClient a = servers.as(alice, door);
         RawClient here = servers.as(alice, door);
@@ -141,9 +141,9 @@ final class AccountsTest {
         other.error("NOT_LOGGED_IN", "USERS", "{}");
         other.ok("PING", "{}");
       }
-      // The connection that asked stays logged in; the reply has its new token.
+      // The connection that changed the password stays logged in. The reply contains its new token.
       a.ok("USERS", "{}");
-      // LOGIN reads the server's own copy, which may be behind.
+      // LOGIN reads the local database, which may lag.
       String since = "'min_index':'%s'".formatted(set.path("index").asString());
       stranger.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(alice.token()), since);
       stranger.error("BAD_CREDENTIALS", "LOGIN", credentials(alice.name()), since);
@@ -157,7 +157,7 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aRepeatedChangeOfPasswordIsDoneOnce(Door door) throws IOException {
+  void retriedPasswordChangeIsAppliedOnce(Door door) throws IOException {
     Person alice = servers.person("again");
     try (RawClient a = servers.as(alice, door)) {
       JsonNode first = a.ok("SET_PASSWORD", passwords(PASSWORD, OTHER), "'request_id':'p1'");
@@ -171,7 +171,7 @@ final class AccountsTest {
         elsewhere.ok("LOGIN", "{'token':'%s'}".formatted(third.path("token").asString()));
       }
       a.ok("PREFERENCES", "{}");
-      // Also with `ack` all.
+      // A password change also works with `ack: all`.
       JsonNode all =
           a.ok("SET_PASSWORD", passwords(OTHER, PASSWORD), "'request_id':'p2'", "'ack':'all'");
       assertTrue(all.path("acked").asInt() >= 2, all::toString);
@@ -195,7 +195,7 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aDeletedAccountLeavesItsMessages(Door door) throws IOException {
+  void messagesOfDeletedAccountAreKept(Door door) throws IOException {
     Person alice = servers.person("gone");
     Person bob = servers.person("stays");
     String room = "#" + TestServers.freshName("left");
@@ -295,7 +295,7 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aBlockedAccountIsRefusedFromItsNextMessageOn(Door door) throws IOException {
+  void messageFromBlockedAccountIsRejected(Door door) throws IOException {
     Person alice = servers.person("loud");
     Person bob = servers.person("calm");
     try (RawClient a = servers.as(alice, door);
@@ -310,7 +310,7 @@ final class AccountsTest {
           b.ok("USERS", "{'pattern':'%s'}".formatted(alice.name())).path("users").get(0);
       assertTrue(user.path("blocked").asBoolean());
       JsonNode seen = a.ok("USERS", "{'pattern':'%s'}".formatted(bob.name())).path("users").get(0);
-      assertFalse(seen.has("blocked"), "who is blocked does not learn it here");
+      assertFalse(seen.has("blocked"), "USERS must not reveal the block to the blocked user");
       b.ok("UNBLOCK", username(alice.name()));
       b.ok("UNBLOCK", username(alice.name()));
       assertEquals(3, a.ok("SEND", say(bob, "three")).path("seq").asInt());
@@ -324,7 +324,7 @@ final class AccountsTest {
 
   @Test
   void contactsGetPresenceEvents() throws IOException {
-    // Never online before, so that there will be an event.
+    // Use an account that has never been online, so that its login causes an event.
     String alice = TestServers.freshName("comes");
     Person bob = servers.person("waits");
     Person carol = servers.person("does-not-know-alice");
@@ -339,7 +339,7 @@ final class AccountsTest {
       }
       assertPresence(alice, false, b);
       c.ok("PING", "{}");
-      assertFalse(c.hasPresence(), "who does not know alice hears nothing of her");
+      assertFalse(c.hasPresence(), "only contacts receive presence events");
     }
   }
 

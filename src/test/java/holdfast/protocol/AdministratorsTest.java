@@ -28,10 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What administrators may and may not do.
+/// Tests the permissions of administrators.
 final class AdministratorsTest {
-  /// The operators' requests that an administrator may make, in an order in which all succeed. A
-  /// guest, a member and a dismissed administrator get FORBIDDEN.
+  /// The operator requests that an administrator may send, ordered so that all succeed. A guest, a
+  /// regular member and a former administrator get FORBIDDEN.
   private static final String FOR_ADMINISTRATORS =
       """
       ACCOUNTS | {}
@@ -52,7 +52,7 @@ final class AdministratorsTest {
       ADMIN_ACTIONS | {}
       """;
 
-  /// All four get FORBIDDEN for these.
+  /// The requests that only an operator may send. Even an administrator gets FORBIDDEN.
   private static final String FOR_OPERATORS_ONLY =
       """
       ACCEPT_DATABASE
@@ -112,7 +112,7 @@ final class AdministratorsTest {
   }
 
   @Test
-  void everyOperatorsRequestIsAnsweredAsTheTableSays() throws Exception {
+  void everyOperatorRequestRequiresTheListedPermission() throws Exception {
     Person target = servers.person("target");
     Person former = administrator(servers);
     try (RawClient operator = servers.operator(1);
@@ -163,7 +163,7 @@ final class AdministratorsTest {
   }
 
   @Test
-  void otherAdministratorsAndPrivateRoomsAreOutOfReach() throws Exception {
+  void administratorCannotManageOtherAdministratorsOrPrivateRooms() throws Exception {
     Person anna = administrator(servers);
     Person other = administrator(servers);
     String room = ",'room':'#%s'".formatted(other.name());
@@ -189,7 +189,7 @@ final class AdministratorsTest {
   }
 
   @Test
-  void aResetSignsOutAndIsAnnouncedAtEverySignInByPassword() throws Exception {
+  void passwordResetSignsOutAndIsAnnouncedAtEveryPasswordLogin() throws Exception {
     Person anna = administrator(servers);
     Person bob = servers.person("bob");
     try (RawClient admin = servers.as(anna, 2);
@@ -224,7 +224,8 @@ final class AdministratorsTest {
         RawClient other = servers.as(administrator(servers), 1);
         RawClient operator = servers.operator(1)) {
       JsonNode before = other.ok("ADMIN_ACTIONS", "{}");
-      // These fail before the log, which keeps the test fast. They count all the same.
+      // These requests fail before they reach the log, which keeps the test fast. They still count
+      // against the rate limit.
       String unknown = "{'username':'nobody'}";
       JsonNode response = flooder.ask("REMOVE_FILES", nothing);
       int sent = 1;
@@ -241,7 +242,7 @@ final class AdministratorsTest {
   }
 
   @Test
-  void aChangeNeedsARecentSignIn(@TempDir Path own) throws Exception {
+  void administrativeChangeRequiresRecentSignIn(@TempDir Path own) throws Exception {
     AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
     InstantSource clock = () -> Instant.now().plus(ahead.get());
     try (TestServers one = TestServers.startWithClocks(own, List.of(clock))) {

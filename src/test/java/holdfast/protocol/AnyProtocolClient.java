@@ -13,25 +13,27 @@ import java.util.Deque;
 import java.util.Locale;
 import tools.jackson.databind.JsonNode;
 
-/// A client of one of several protocols, to which tests speak in the same words: `register NAME
-/// PASSWORD`, `login NAME PASSWORD`, `create ROOM`, `join ROOM`, `say CONVERSATION TEXT`.
+/// A client that hides the wire protocol. Tests send it the same text commands for every protocol:
+/// `register NAME PASSWORD`, `login NAME PASSWORD`, `create ROOM`, `join ROOM` and `say
+/// CONVERSATION TEXT`.
 interface AnyProtocolClient extends AutoCloseable {
-  /// Small, so that a slow reader is soon noticed.
+  /// The receive buffer is small, so that the server soon detects a slow reader.
   int RECEIVE_BYTES = 8_192;
 
-  /// Sends a request without waiting for its answer.
+  /// Sends a request without waiting for its response.
   void send(String words) throws IOException;
 
-  /// The next answer: `ok`, or the code of an error.
+  /// Returns the next response: `ok`, or an error code.
   String answer() throws IOException;
 
-  /// The next message, as `#town alice: hello`.
+  /// Returns the next message, formatted as `#town alice: hello`.
   String message() throws IOException;
 
-  /// Sends no more.
+  /// Half-closes the connection.
   void closeSendingSide() throws IOException;
 
-  /// Reads to the end, and returns the code of the last error.
+  /// Reads until the server closes the connection. Returns the error code of the last frame, or an
+  /// empty string if that frame is not an error.
   String lastError() throws IOException;
 
   @Override
@@ -42,7 +44,7 @@ interface AnyProtocolClient extends AutoCloseable {
     return answer();
   }
 
-  /// Speaks JSON.
+  /// A client of the JSON protocol.
   final class OfJson implements AnyProtocolClient {
     private final RawClient client;
     private final Deque<String> ids = new ArrayDeque<>();
@@ -51,7 +53,7 @@ interface AnyProtocolClient extends AutoCloseable {
       client = RawClient.connect(port, RECEIVE_BYTES);
     }
 
-    /// Speaks over WebSocket.
+    /// Connects over WebSocket.
     OfJson(String web) throws IOException {
       client = RawClient.connectByWeb(web, RECEIVE_BYTES);
     }
@@ -118,7 +120,7 @@ interface AnyProtocolClient extends AutoCloseable {
     }
   }
 
-  /// Speaks `WordsProtocol`.
+  /// A client of `WordsProtocol`.
   final class OfWords implements AnyProtocolClient {
     private final Socket socket = new Socket();
     private final BufferedReader in;
@@ -149,7 +151,7 @@ interface AnyProtocolClient extends AutoCloseable {
       return wanted.remove();
     }
 
-    /// The whole line of the next answer.
+    /// Returns the whole line of the next response.
     String line() throws IOException {
       return next(answers);
     }

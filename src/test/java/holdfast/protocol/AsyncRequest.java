@@ -12,17 +12,17 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/// A request on a connection of its own, so that many can be sent at once. Sent again it is the
-/// same request. For one thread.
+/// A request with its own connection, so that many requests can be in flight at once. A retry sends
+/// an identical request. Not thread-safe.
 final class AsyncRequest implements AutoCloseable {
   private final Ask ask;
   private final RawClient client;
   private String id = "";
 
-  /// A request with its sender. Without a sender the connection is not logged in.
+  /// Describes a request and its sender. Without a sender, the connection is unauthenticated.
   ///
-  /// @param name distinguishes it from the others
-  /// @param extras fields of the frame, as one text; may be empty
+  /// @param name the unique key of the request in maps of replies
+  /// @param extras additional top-level fields of the frame, as one string; may be empty
   record Ask(String name, Optional<Person> who, String type, String payload, String extras) {
     static Ask of(Person who, String type, String payload, String extras) {
       return new Ask(type + " " + payload + extras, Optional.of(who), type, payload, extras);
@@ -44,7 +44,7 @@ final class AsyncRequest implements AutoCloseable {
       return new Ask(name + moreExtras, who, type, payload, moreExtras);
     }
 
-    /// This request with a request_id, so that a repeat is recognized.
+    /// Returns this request with a `request_id`, so that the server recognizes duplicates.
     Ask repeatable(String requestId) {
       return new Ask(name, who, type, payload, "'request_id':'" + requestId + "'");
     }
@@ -55,7 +55,7 @@ final class AsyncRequest implements AutoCloseable {
     this.client = client;
   }
 
-  /// Connects to a server and logs in, once for each request.
+  /// Opens one connection per request, and logs in as the request's sender.
   static List<AsyncRequest> prepare(TestServers servers, int number, List<Ask> asks)
       throws IOException {
     List<AsyncRequest> prepared = new ArrayList<>();
@@ -80,7 +80,8 @@ final class AsyncRequest implements AutoCloseable {
     }
   }
 
-  /// Sends all of them at once and closes. Returns the first reply to each, by name.
+  /// Sends all requests at once, then closes their connections. Returns the first reply to each
+  /// request, by name.
   static Map<String, JsonNode> firstReplies(TestServers servers, int number, List<Ask> asks)
       throws IOException {
     List<AsyncRequest> prepared = prepare(servers, number, asks);
@@ -96,7 +97,7 @@ final class AsyncRequest implements AutoCloseable {
     }
   }
 
-  /// As `firstReplies`, but repeats each request while the reply says that this may help.
+  /// Works like `firstReplies`, but retries each request while its error is retryable.
   static Map<String, JsonNode> lastReplies(TestServers servers, int number, List<Ask> asks)
       throws IOException {
     List<AsyncRequest> prepared = prepare(servers, number, asks);
@@ -114,7 +115,8 @@ final class AsyncRequest implements AutoCloseable {
     }
   }
 
-  /// The last replies to requests that were sent.
+  /// Returns the final replies to requests that were already sent, retrying each while its error is
+  /// retryable.
   static Map<String, JsonNode> lastReplies(List<AsyncRequest> asked) throws IOException {
     Map<String, JsonNode> replies = new LinkedHashMap<>();
     for (AsyncRequest each : asked) {
@@ -124,7 +126,7 @@ final class AsyncRequest implements AutoCloseable {
       }
       replies.put(each.ask.name(), reply);
     }
-    assertEquals(asked.size(), replies.size(), "two have the same name");
+    assertEquals(asked.size(), replies.size(), "request names must be unique");
     return replies;
   }
 
@@ -144,14 +146,15 @@ final class AsyncRequest implements AutoCloseable {
             : client.send(ask.type(), ask.payload(), ask.extras());
   }
 
-  /// OK, or the error code, of each reply.
+  /// Maps each reply to `OK` or its error code.
   static Map<String, String> codes(Map<String, JsonNode> replies) {
     Map<String, String> codes = new LinkedHashMap<>();
     replies.forEach((name, reply) -> codes.put(name, code(reply)));
     return codes;
   }
 
-  /// OK, or the error code. Checks that an ERROR has the form in docs/PROTOCOL.md.
+  /// Returns `OK` or the error code. Asserts that an ERROR has the format given in
+  /// docs/PROTOCOL.md.
   static String code(JsonNode reply) {
     if (reply.path("type").asString().equals("OK")) {
       return "OK";

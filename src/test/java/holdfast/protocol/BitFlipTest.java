@@ -1,10 +1,5 @@
 package holdfast.protocol;
 
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import holdfast.operate.NewCluster;
 import holdfast.storage.snapshot.Salvage;
 import holdfast.storage.snapshot.StateFile;
@@ -31,18 +26,24 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/// Flips one bit in a file of a stopped server, and starts it. The seed chooses the kind of file,
-/// the server and the bit. `-Dflips.from=100 -Dflips.count=400` runs other seeds. A seed hits the
-/// same field of the database in every run, but times and keys differ. So a failure also names the
-/// byte and shows those around it.
+/// Flips one bit in a file of a stopped server, then starts the server. The seed selects the kind
+/// of file, the server and the bit. `-Dflips.from=100 -Dflips.count=400` runs other seeds.
+///
+/// A seed hits the same database field in every run, but timestamps and keys differ between runs. A
+/// failure therefore also reports the offset and the surrounding bytes.
 @Tag("nightly")
 @Execution(ExecutionMode.CONCURRENT)
 final class BitFlipTest {
   private static final int FROM = Integer.getInteger("flips.from", 0);
   private static final int COUNT = Integer.getInteger("flips.count", Cases.of(8));
 
-  /// The prefix of the path of each kind of file. Most can go wrong in the database.
+  /// The path prefix of each kind of file. The database is listed most often because it has the
+  /// most failure modes.
   private static final List<String> KINDS =
       List.of(
           "holdfast.db",
@@ -54,7 +55,7 @@ final class BitFlipTest {
           "holdfast.db",
           "holdfast.db");
 
-  /// A bit is chosen among the words of this size that are not zero: most of a file is unused.
+  /// Bits are flipped only in non-zero words of this size, because most of a file is unused.
   private static final int WORD_BYTES = 8;
 
   /// Offsets are drawn below this bound, which exceeds the size of every file.
@@ -87,7 +88,8 @@ final class BitFlipTest {
       Path file = random.nextBoolean() ? files.getLast() : files.get(random.nextInt(files.size()));
       int bit = random.nextInt(Byte.SIZE);
       int[] used = usedOffsets(file);
-      // An index into `used` would move with every word that differs from an earlier run.
+      // Draw a file offset, not an index into `used`: an index would shift with every word that
+      // differs from an earlier run.
       int offset =
           random
               .ints(0, FILE_BYTES_MAX)
@@ -122,13 +124,13 @@ final class BitFlipTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> oneOfThreeHealsOrSaysWhatToDoWhileWritesGoOn(@TempDir Path folder)
+  Stream<DynamicTest> oneOfThreeServersIsRepairedOrAdvisesTheOperator(@TempDir Path folder)
       throws Exception {
     return trials(FlippedCluster.prepare(folder, 3), BitFlipTest::oneOfThree);
   }
 
   @TestFactory
-  Stream<DynamicTest> aSingleServerDestroysNothingReadable(@TempDir Path folder) throws Exception {
+  Stream<DynamicTest> singleServerDestroysNoReadableData(@TempDir Path folder) throws Exception {
     return trials(FlippedCluster.prepare(folder, 1), BitFlipTest::alone);
   }
 
@@ -145,7 +147,7 @@ final class BitFlipTest {
   private static void run(FlippedCluster cluster, Trial trial, int seed) throws Exception {
     cluster.reset();
     Flip flip = Flip.draw(cluster, seed);
-    // A failure of a server's vital thread ends this process, so the seed comes first.
+    // Print the seed first, because the failure of a critical server thread exits this process.
     System.out.println("bit flip, seed %d of %d servers: %s".formatted(seed, cluster.size(), flip));
     flip.apply();
     try {
@@ -179,7 +181,8 @@ final class BitFlipTest {
             assertTrue(sentence.matches(".*(replace|move it away|start the version).*"), sentence));
   }
 
-  /// A damaged old log file is only reported: nobody needs it.
+  /// Returns true if the corrupted server is fully repaired. A corrupt old log file does not count
+  /// as a fault, because no server needs it.
   private static boolean isHealed(FlippedCluster cluster, Flip flip, int other) throws Exception {
     return cluster.textsAt(flip.victim()).containsAll(cluster.texts())
         && cluster.deliversFiles(flip.victim())
@@ -202,7 +205,8 @@ final class BitFlipTest {
     }
     Set<String> missing = new TreeSet<>(cluster.texts());
     missing.removeAll(cluster.textsAt(1));
-    // Rows have no checksum: the bit may be in a text, or in what says that it is deleted.
+    // Rows have no checksum, so one message may be lost silently: the bit may be in its text or in
+    // its deletion flag.
     assertTrue(missing.size() <= 1 || !losses.isEmpty(), () -> "silently missing: " + missing);
     assertTrue(flip.kind().equals("holdfast.db") || missing.isEmpty(), () -> "missing: " + missing);
     cluster.stopAll();
@@ -211,7 +215,8 @@ final class BitFlipTest {
     assertTrue(files.stream().allMatch(cluster::isOnDisk), "a file is destroyed");
   }
 
-  /// Does what the server has advised. Returns what the operator is told to be missing.
+  /// Restores the database, as the server advises. Returns the losses that are reported to the
+  /// operator.
   private static List<String> restore(FlippedCluster cluster) throws Exception {
     cluster.stopAll();
     Path database =
@@ -224,7 +229,7 @@ final class BitFlipTest {
     NewCluster.here(cluster.config()).begin(_ -> StateFile.verified(saved), Instant.now());
     cluster.startAll();
     await("the start").until(() -> cluster.isServing(1));
-    assertFalse(cluster.warning(1).contains("corrupt"), "the restored database is sound");
+    assertFalse(cluster.warning(1).contains("corrupt"), "the restored database must be intact");
     return losses;
   }
 }

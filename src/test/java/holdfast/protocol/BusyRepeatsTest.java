@@ -11,11 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Repeats after many newer requests, and after more than are remembered.
+/// Tests retries that arrive after many newer requests, including after their deduplication entry
+/// was evicted.
 final class BusyRepeatsTest {
   private static final int KEPT = 4_096;
 
-  /// Requests in flight at once.
+  /// The number of requests in flight at once.
   private static final int WINDOW = 1_000;
 
   private static void flood(RawClient client, String name, int count) throws IOException {
@@ -42,7 +43,7 @@ final class BusyRepeatsTest {
   }
 
   @Test
-  void aRepeatIsNeverAppliedTwice(@TempDir Path folder) throws Exception {
+  void lateRetryIsNeverAppliedTwice(@TempDir Path folder) throws Exception {
     ChatLimits limits = new ChatLimits(ChatLimits.DAY_MS, KEPT, 100, 100);
     try (TestServers servers = TestServers.startWithLimits(folder, 3, limits)) {
       Person alice = servers.person("alice");
@@ -60,7 +61,7 @@ final class BusyRepeatsTest {
         try (RawClient client = servers.as(alice, number)) {
           assertEquals(first, client.ok("SEND", note, id));
           assertEquals(first, client.ok("SEND", note, id, since));
-          assertEquals(first, client.ok("SEND", note, id, "'age_ms':59000"), "of older clients");
+          assertEquals(first, client.ok("SEND", note, id, "'age_ms':59000"), "as sent by older clients");
         }
       }
       try (RawClient client = servers.as(bob, 2)) {

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Changes of messages that are repeated at another server after the primary has died.
+/// Tests message changes that are retried on another server after the primary has crashed.
 final class ChangesAndFailoverTest {
   @TempDir private Path folder;
 
   @Test
-  void aChangeRepeatedAtTheNextPrimaryIsAppliedOnce() throws Exception {
+  void changeRetriedAfterFailoverIsAppliedOnce() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       Person alice = servers.person("alice");
       Person bob = servers.person("bob");

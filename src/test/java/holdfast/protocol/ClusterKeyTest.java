@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The key by which clients know a cluster, made from a secret and the cluster's salt.
+/// Tests the key that identifies a cluster to its clients. It is derived from the secret and the
+/// cluster's salt.
 @Tag("slow")
 final class ClusterKeyTest {
   private static final String SECRET = "cluster.secret=correct horse battery";
@@ -28,7 +29,8 @@ final class ClusterKeyTest {
 
   @TempDir Path folder;
 
-  /// The key that a server shows once it has a cluster. Its operators know it by the secret alone.
+  /// Waits until a server has joined a cluster, and returns the key that it presents. Operators
+  /// need only the secret to verify that key.
   private static String key(ServerConfig config, Member server) {
     return await()
         .until(() -> ClusterStatus.ask(config, List.of(server), LONG).key(), Optional::isPresent)
@@ -40,7 +42,7 @@ final class ClusterKeyTest {
   }
 
   @Test
-  void allServersOfAClusterHaveOneKeyForGood() throws Exception {
+  void allServersShareOneKeyAcrossJoinAndRestore() throws Exception {
     try (TestServers servers = TestServers.start(folder, 2, SECRET)) {
       String key = key(servers, 1);
       assertEquals(key, key(servers, 2));
@@ -56,7 +58,7 @@ final class ClusterKeyTest {
       Files.move(config.directory(new ServerId(2)), folder.resolve("old-2"));
       Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
       servers.restart(1);
-      assertEquals(key, key(servers, 1), "of the restored cluster");
+      assertEquals(key, key(servers, 1), "the restored cluster must keep the key");
     }
   }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// What a read on one server sees of a write on another, and what the OK to a write means.
+/// Tests when a write on one server is visible on the others, and what each `ack` level guarantees.
 final class ConsistencyTest {
   private static final int ROUNDS = 40;
 
@@ -81,7 +81,7 @@ final class ConsistencyTest {
   }
 
   @Test
-  void aNewAccountCanLogInAtAnyServerAtOnce() throws IOException {
+  void newAccountCanLogInOnAnyServerImmediately() throws IOException {
     try (RawClient one = servers.client(1);
         RawClient two = servers.client(2);
         RawClient three = servers.client(3)) {
@@ -89,7 +89,7 @@ final class ConsistencyTest {
       for (int i = 0; i < 6; i++) {
         String credentials = TestServers.credentials(TestServers.freshName("quick"));
         clients.get(i % 3).ok("REGISTER", credentials);
-        // The other server's copy may be behind, but such a server never answers BAD_CREDENTIALS.
+        // The other server may lag, but must not respond with BAD_CREDENTIALS because of that.
         clients.get((i + 1) % 3).ok("LOGIN", credentials);
       }
     }
@@ -131,7 +131,7 @@ final class ConsistencyTest {
   }
 
   @Test
-  void ackAllCanBeRepeated() throws IOException {
+  void writeWithAckAllCanBeRetried() throws IOException {
     String id = "'request_id':'" + TestServers.freshName("all") + "'";
     try (RawClient client = servers.as(alice, 2);
         RawClient other = servers.as(alice, 3)) {

@@ -42,7 +42,7 @@ import tools.jackson.databind.JsonNode;
 final class CredentialsTest {
   private static final String ONE_TIME_PASSWORD = "kibomu-tasole";
 
-  /// How far the server's clock is ahead, ms.
+  /// The offset of the server's clock, in milliseconds.
   private static final AtomicLong ahead = new AtomicLong();
 
   private static final InstantSource clock = () -> Instant.now().plusMillis(ahead.get());
@@ -54,14 +54,14 @@ final class CredentialsTest {
 
   private final List<RawClient> clients = new ArrayList<>();
 
-  /// Whether each credential works, by its row in the table.
+  /// A probe for each row of the table. It returns true if the credential still works.
   private final Map<String, Callable<Boolean>> probes = new LinkedHashMap<>();
 
   private final String room = "#" + freshName("room");
   private final String unclaimed = freshName("imported");
   private RawClient operator;
 
-  /// An administrator and an owner of `room`, who holds or has issued most credentials.
+  /// The user who holds or has issued most credentials: an administrator and an owner of `room`.
   private Person holder;
 
   private RawClient session;
@@ -69,7 +69,8 @@ final class CredentialsTest {
   /// The other owner of `room`.
   private Person colleague;
 
-  /// An account with single sign-on, a member of `room`, and its session by IRC password.
+  /// A single sign-on account that is a member of `room`. `ircSession` is logged in with its IRC
+  /// password.
   private String ircUser;
 
   private RawClient ircSession;
@@ -187,7 +188,7 @@ final class CredentialsTest {
 
   // ---- the table
 
-  /// The cells of the table, including its head.
+  /// Returns the cells of the table, including the header row.
   private static List<List<String>> table() throws IOException {
     return Files.readAllLines(Path.of("SECURITY.md")).stream()
         .dropWhile(line -> !line.startsWith("| credential |"))
@@ -224,14 +225,14 @@ final class CredentialsTest {
 
   @ParameterizedTest
   @MethodSource("events")
-  void eachEventEndsWhatTheTableSays(String event) throws Exception {
+  void eachEventRevokesTheDocumentedCredentials(String event) throws Exception {
     cause(event);
     assertColumn(event, false);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"demotion", "leaving the room", "disabling"})
-  void regainingTheRightRestoresNothing(String event) throws Exception {
+  void regainingPermissionRestoresNoRevokedCredential(String event) throws Exception {
     cause(event);
     for (String name : List.of(holder.name(), ircUser, unclaimed)) {
       operator.ok("ENABLE_ACCOUNT", named(name));
@@ -242,7 +243,7 @@ final class CredentialsTest {
   }
 
   @Test
-  void aFileLinkExpiresWithItsTokenAndANewPasswordRenewsTheConnection() throws Exception {
+  void fileLinkExpiresWithItsTokenAndPasswordChangeRenewsTheSession() throws Exception {
     Person other = servers.person("other");
     RawClient renewed = signIn(other);
     advance(Duration.ofDays(1));
@@ -311,8 +312,9 @@ final class CredentialsTest {
 
   // ---- probes
 
-  /// An account has one delivery at a time. So once a new device has got two messages, every device
-  /// has got the first. Without a way to sign in, a device of the colleague stands in.
+  /// Returns true if `device` receives a push notification. Deliveries to one account are
+  /// sequential, so once a new device has received two messages, every device has received the
+  /// first. If the holder cannot sign in, a device of the colleague is used instead.
   private boolean isNotified(Device device) throws Exception {
     RawClient receiver = signIn(canSignIn ? holder.name() : colleague.name());
     Device witness = subscribe(receiver);
@@ -346,7 +348,8 @@ final class CredentialsTest {
         TestServers.PASSWORD);
   }
 
-  /// Sends a request without a login. Fails unless the response is about the credential.
+  /// Sends an unauthenticated request, and returns true if it succeeds. Fails the test on an error
+  /// that is unrelated to the credential.
   @SuppressWarnings("AnnotateFormatMethod")
   private boolean accepts(String type, String payload, Object... values) throws IOException {
     JsonNode response = connect().ask(type, payload.formatted(values));
@@ -381,7 +384,7 @@ final class CredentialsTest {
     return client;
   }
 
-  /// Begins a new session.
+  /// Signs in with the password, which starts a new session.
   private RawClient signIn(String name) throws IOException {
     RawClient client = connect();
     client.ok("LOGIN", credentials(name));

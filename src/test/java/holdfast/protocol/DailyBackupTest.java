@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Backups by the clock.
+/// Tests scheduled daily backups.
 final class DailyBackupTest {
   @TempDir Path folder;
 
@@ -34,7 +34,7 @@ final class DailyBackupTest {
   }
 
   @Test
-  void oneServerMakesTheFirstBackupAtOnceAndItCanBeTried() throws Exception {
+  void oneServerMakesTheFirstBackupImmediatelyAndItIsRestorable() throws Exception {
     Path backups = Files.createDirectory(folder.resolve("backups"));
     try (TestServers servers =
         TestServers.start(folder, 3, "backup.dir=backups", "backup.keep=2")) {
@@ -59,7 +59,7 @@ final class DailyBackupTest {
   }
 
   @Test
-  void theBackupGetsTheFilesOfMessagesAndLosesThoseThatNoBackupNames() throws Exception {
+  void backupCopiesAttachmentsAndDeletesUnreferencedFiles() throws Exception {
     String id = sendPicture();
     Path backups = folder.resolve("backups");
     Path shard = Files.createDirectories(backups.resolve("files/00"));
@@ -79,7 +79,7 @@ final class DailyBackupTest {
 
   @Tag("slow")
   @Test
-  void aBackupThatLacksFilesSaysSoAcrossRestartsUntilItHasThem() throws Exception {
+  void incompleteBackupIsReportedAcrossRestartsUntilItIsComplete() throws Exception {
     String id = sendPicture();
     Path original = FileClient.copyIn(folder.resolve("data/server-1"), id).orElseThrow();
     Path away = Files.move(original, folder.resolve("away"));
@@ -106,7 +106,7 @@ final class DailyBackupTest {
 
   @Tag("slow")
   @Test
-  void anUnreadableBackupOfSomebodyElseKeepsAllFilesAndDoesNotSpoilTheDailyOne() throws Exception {
+  void unreadableForeignBackupPreventsFileDeletionButNotTheDailyBackup() throws Exception {
     String id = sendPicture();
     Path backups = folder.resolve("backups");
     Path shard = Files.createDirectories(backups.resolve("files/00"));
@@ -145,7 +145,7 @@ final class DailyBackupTest {
   }
 
   @Test
-  void statusSaysThatBackupsAreOnTheDataDiskButRaisesNoWarning() throws Exception {
+  void statusReportsBackupsOnTheDataDiskWithoutAWarning() throws Exception {
     try (TestServers servers = startWithBackups();
         RawClient client = servers.client(1)) {
       await().until(() -> lastBackup(client) > 0);
@@ -165,7 +165,8 @@ final class DailyBackupTest {
     return files(directory).stream().filter(file -> file.toString().endsWith(".backup")).toList();
   }
 
-  /// Leaves the data of one server with a picture. Returns the picture's id.
+  /// Creates the data directory of a single server that stores one image. Returns the id of the
+  /// image.
   private String sendPicture() throws Exception {
     try (TestServers servers = TestServers.start(folder, 1)) {
       TestServers.Person alice = servers.person("alice");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// Servers with one wrong bit in their log.
+/// Tests servers whose log has one flipped bit.
 final class DamagedLogTest {
   private static final String LAST = "acknowledged last";
   private static final int HEAD_AT = 4_096;
@@ -85,8 +85,8 @@ final class DamagedLogTest {
     return line.execute(all.toArray(String[]::new));
   }
 
-  /// Leaves the log of a stopped server as a power cut after `LAST` would, but with a wrong bit in
-  /// it.
+  /// Truncates the log of a stopped server after the record of `LAST`, as a power failure would,
+  /// and flips one bit in that record.
   private void damageLastMessage(int number) throws IOException {
     Path file = directory(number).resolve("log/0000000001");
     byte[] bytes = Files.readAllBytes(file);
@@ -105,7 +105,7 @@ final class DamagedLogTest {
 
   @Tag("slow")
   @Test
-  void aServerWithADamagedLastRecordVotesOnlyAfterTheOthersHaveElectedAPrimary() throws Exception {
+  void serverWithCorruptLastRecordVotesOnlyAfterOthersElectAPrimary() throws Exception {
     start(3, "log.keep=1MiB");
     int primary = servers.primary();
     int damaged = primary % 3 + 1;
@@ -132,7 +132,7 @@ final class DamagedLogTest {
   }
 
   @Test
-  void aSingleServerKeepsItsDatabaseAndContinuesAtTheOperatorsWord() throws Exception {
+  void singleServerKeepsItsDatabaseAndContinuesAfterAcceptLoss() throws Exception {
     start(1, "log.keep=1MiB");
     send(LAST, 1);
     assertEquals(LAST, lastMessage(1));
@@ -152,7 +152,7 @@ final class DamagedLogTest {
   }
 
   @Test
-  void checkFindsADamagedSealAndFailsIfItSkipsAServer() throws Exception {
+  void checkFindsCorruptSealedLogFileAndFailsIfItSkipsAServer() throws Exception {
     start(2, "log.keep=1MiB");
     await()
         .until(() -> {
@@ -164,7 +164,7 @@ final class DamagedLogTest {
     byte[] bytes = Files.readAllBytes(sealed);
     bytes[20] ^= 1;
     Files.write(sealed, bytes);
-    // `check` skips a server that answers late.
+    // Retry, because `check` skips a server that responds late.
     await().until(() -> command("check") == 1 && said.toString().contains(sealed.toString()));
     await().until(() -> status(1, "warning").contains("log-damaged") && !Files.exists(sealed));
     await().until(() -> command("check") == 0);

@@ -33,8 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// A single server with a wrong value in a row or an index shows no message to a stranger, deletes
-/// no file, and says so.
+/// Tests a single server with a corrupt value in a row or an index. It must not show a message to
+/// an unauthorized user or delete a file, and it must report the corruption.
 final class DamagedRowsTest {
   private static final String TOWN = "(SELECT id FROM room WHERE name = '#town')";
   private static final String SECRET = "(SELECT id FROM message WHERE text = 'word secret')";
@@ -46,7 +46,8 @@ final class DamagedRowsTest {
   private Person bob;
   private String photo;
 
-  /// Ann writes in `#town`, where bob has pinned and saved a message, and to herself.
+  /// Starts the server and fills it. Ann writes to `#town` and to herself. Bob pins and saves a
+  /// message in `#town`.
   private void start() throws Exception {
     servers = TestServers.start(folder, 1, "web.address=127.0.0.1:0");
     ann = servers.person("ann");
@@ -70,7 +71,7 @@ final class DamagedRowsTest {
   }
 
   @Test
-  void anIndexEntryThatNamesAnotherMessageShowsNeitherThere() throws Exception {
+  void indexEntryThatPointsToAnotherMessageExposesNeither() throws Exception {
     start();
     restartAfter(
         "UPDATE message_index SET ids = unhex(hex(substr(ids, 1, 8)) || format('%016X', "
@@ -83,7 +84,7 @@ final class DamagedRowsTest {
   }
 
   @Test
-  void aRowThatNamesAnotherConversationIsShownToNobody() throws Exception {
+  void rowWithWrongConversationIsHiddenFromAllUsers() throws Exception {
     start();
     restartAfter(
         "UPDATE message SET low = 0, seq = 3, high = %s WHERE id = %s".formatted(TOWN, SECRET));
@@ -98,7 +99,7 @@ final class DamagedRowsTest {
   }
 
   @Test
-  void aTimeInTheFutureEndsNeitherTheStartNorWrites() throws Exception {
+  void futureTimestampBlocksNeitherStartupNorWrites() throws Exception {
     start();
     restartAfter("UPDATE message SET time = time + (1 << 36) WHERE seq = 1");
     try (RawClient client = servers.as(ann, 1)) {
@@ -107,7 +108,7 @@ final class DamagedRowsTest {
   }
 
   @Test
-  void listsOfAnAccountLeadToNoConversationOfOthers() throws Exception {
+  void corruptAccountListsExposeNoOtherUsersMessages() throws Exception {
     start();
     restartAfter(
         "UPDATE saved SET message = " + SECRET,
@@ -122,7 +123,7 @@ final class DamagedRowsTest {
         "UPDATE read_position SET seq = seq - 1",
         "DELETE FROM account_conversation"
       })
-  void aSingleServerReportsAWrongIndex(String damage) throws Exception {
+  void singleServerReportsCorruptIndex(String damage) throws Exception {
     start();
     assertEquals(List.of(), faults());
     restartAfter(damage);
@@ -133,7 +134,7 @@ final class DamagedRowsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"ban_of_account", "sqlite_autoindex_account_1", "message_index", "sqlite_master"})
-  void aBadPageOfAnIndexIsRebuilt(String index) throws Exception {
+  void indexWithCorruptPageIsRebuilt(String index) throws Exception {
     start();
     String before = seenBy(bob) + seenBy(ann);
     servers.endAll();
@@ -144,14 +145,15 @@ final class DamagedRowsTest {
                     .formatted(index)));
     try (RandomAccessFile file =
         new RandomAccessFile(directory().resolve("holdfast.db").toFile(), "rw")) {
-      // The list of tables begins on page 1, after the header of the file.
+      // The schema table starts on page 1, after the file header.
       int header = page == 1 ? 100 : 0;
       file.seek((page - 1) * Schema.PAGE_BYTES + header);
       file.write(new byte[Schema.PAGE_BYTES - header]);
     }
     try (LogLines log = new LogLines(DatabaseFile.class)) {
       servers.restart(1);
-      // The log could have filled an empty database, too.
+      // Check the log output, because replaying the log into an empty database would also pass the
+      // assertions below.
       assertTrue(log.take().toString().contains("has been rebuilt"));
     }
     servers.awaitPrimary();
@@ -181,7 +183,7 @@ final class DamagedRowsTest {
         "UPDATE file SET id = id + 1",
         "UPDATE file SET id = id + 1000"
       })
-  void aFileThatItsRowsContradictIsKept(String damage) throws Exception {
+  void fileIsKeptIfItsRowsAreInconsistent(String damage) throws Exception {
     start();
     restartAfter(damage);
     await().until(() -> warning().contains("contradicts"));
@@ -189,7 +191,7 @@ final class DamagedRowsTest {
         PHOTO, Files.readAllBytes(FileClient.copyIn(directory(), photo).orElseThrow()));
   }
 
-  /// All that `person` gets by any kind of read.
+  /// Returns everything that `user` can read, using every kind of read request.
   private String seenBy(Person person) throws Exception {
     List<JsonNode> seen = new ArrayList<>();
     try (RawClient client = servers.as(person, 1)) {

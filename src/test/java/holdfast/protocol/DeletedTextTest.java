@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The text of a deleted message leaves the files of a server.
+/// Tests that the text of a deleted message is eventually erased from all files of a server.
 @Tag("slow")
 final class DeletedTextTest {
-  /// Longer than a page of the database.
+  /// A text that is longer than a database page.
   private static final String LONG = "the launch code is 4711 ".repeat(300);
 
   private static final String SHORT = "my number is 0171 5550199";
@@ -41,7 +41,7 @@ final class DeletedTextTest {
   }
 
   @Test
-  void noFileHasItAfterThreeDaysAndARestart() throws Exception {
+  void deletedTextIsErasedAfterThreeDaysAndARestart() throws Exception {
     AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
     InstantSource clock = () -> Instant.now().plus(ahead.get());
     try (TestServers servers = TestServers.startWithClocks(folder, List.of(clock))) {
@@ -53,7 +53,8 @@ final class DeletedTextTest {
         }
         client.ok("DELETE", "{" + own + ",'seqs':[1,2]}");
         ahead.set(Duration.ofDays(4));
-        // The cluster's time follows the clock within seconds, and the next writes cut the log.
+        // The cluster time catches up with the clock within seconds. The next writes then compact
+        // the log.
         await()
             .pollInterval(Duration.ofMillis(100))
             .until(() -> {

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// What holds for clients of every protocol, with JSON, over TCP and WebSocket, and `WordsProtocol`
-/// at the same server.
+/// Tests behaviour that all protocols share. One server accepts JSON over TCP, JSON over WebSocket,
+/// and `WordsProtocol`.
 final class EachProtocolTest {
   private static final int PIPELINED = 300;
   private static final int SLOW_BATCHES = 8;
@@ -39,7 +39,7 @@ final class EachProtocolTest {
       };
     }
 
-    /// A client that is logged in under a new name.
+    /// Registers `name`, and returns a client that is logged in with it.
     AnyProtocolClient as(String name) throws IOException {
       AnyProtocolClient speaker = connect();
       assertEquals("ok", speaker.ask("register " + name + " " + TestServers.PASSWORD));
@@ -69,7 +69,7 @@ final class EachProtocolTest {
 
   @ParameterizedTest
   @EnumSource
-  void requestsThatComeTogetherAreAnsweredInOrder(Protocol protocol) throws IOException {
+  void pipelinedRequestsAreAnsweredInOrder(Protocol protocol) throws IOException {
     String name = TestServers.freshName("ann");
     String room = "#" + name;
     try (AnyProtocolClient ann = protocol.connect()) {
@@ -115,10 +115,10 @@ final class EachProtocolTest {
     }
   }
 
-  /// Far more than may be open at once: the session tells the protocol when to read on.
+  /// Sends far more requests than may be in flight, so the session must pause and resume reading.
   @ParameterizedTest
   @EnumSource
-  void openRequestsAreAnsweredBeforeTheConnectionCloses(Protocol protocol) throws IOException {
+  void pendingRequestsAreAnsweredBeforeTheConnectionCloses(Protocol protocol) throws IOException {
     String name = TestServers.freshName("ann");
     try (AnyProtocolClient ann = protocol.as(name)) {
       for (int i = 0; i < PIPELINED; i++) {
@@ -155,14 +155,14 @@ final class EachProtocolTest {
   }
 
   @Test
-  void aStoppingServerTellsClientsOfEveryProtocol(@TempDir Path itsFolder) throws Exception {
+  void stoppingServerNotifiesClientsOfEveryProtocol(@TempDir Path itsFolder) throws Exception {
     try (TestServers stopping = TestServers.start(itsFolder, 1, "web.address=127.0.0.1:0")) {
       int port = ExtraPort.open(stopping.server(1), WordsProtocol::new, WordsProtocol::answer);
       try (AnyProtocolClient json = new AnyProtocolClient.OfJson(stopping.port(1));
           AnyProtocolClient web =
               new AnyProtocolClient.OfJson(stopping.server(1).web().orElseThrow());
           AnyProtocolClient words = new AnyProtocolClient.OfWords(port)) {
-        // Both are served before the server stops.
+        // Make sure that all clients are connected before the server stops.
         assertEquals("NOT_LOGGED_IN", json.ask("say @ann hello"));
         assertEquals("NOT_LOGGED_IN", web.ask("say @ann hello"));
         assertEquals("NOT_LOGGED_IN", words.ask("say @ann hello"));
@@ -174,9 +174,9 @@ final class EachProtocolTest {
     }
   }
 
-  /// The answer to one request leads to another request.
+  /// `WordsProtocol` implements `join` with two consecutive requests.
   @Test
-  void joiningIsAnsweredWithTheMembers() throws IOException {
+  void joinRespondsWithTheMemberList() throws IOException {
     String ann = TestServers.freshName("ann");
     String bob = TestServers.freshName("bob");
     try (AnyProtocolClient first = Protocol.JSON.as(ann);

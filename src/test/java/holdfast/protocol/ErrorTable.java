@@ -6,31 +6,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Every request with each error that docs/PROTOCOL.md allows for it: the sender, the request and
-/// the expected code, at a primary and at a backup. `EveryErrorTest` sends them, and
-/// `tidy/ErrorTableTest` compares the table with the page.
+/// Lists every request with each error that docs/PROTOCOL.md allows for it. A row gives the request
+/// type, the sender, the payload and the expected code. `EveryErrorTest` sends the rows to the
+/// primary and to a backup, and `tidy/ErrorTableTest` compares them with the document.
 ///
-/// The accounts and rooms in it:
-/// - alice owns #open, #secret, which is private, and #alone, where nobody else is. mona and mike
-///   are moderators of #open, bob is a member of it. carol is in no room. #over is closed.
-/// - In #open, alice said 1, to which there are twenty kinds of emoji, and bob 2 and 3, of which 3
-///   is deleted. In #secret, alice said 1. To bob she said 1, and he 2.
-/// - grim blocks alice; before, she said 1 to him, and he 2. gone has deleted the account; before,
-///   alice said 1 there.
-/// - full has 100 preferences, roomy is in 20 rooms, the most that the test allows. The password of
-///   guessed was given wrongly five times within a minute; curious has asked EXISTS forty times in
-///   a row.
-/// - An operator has disabled idle, and reset the password of lost.
-/// - An operator has made the invite code of-an-operator-of-all, and alice to-the-secret-room.
-/// - alice has used the `request_id` "used". nobody is not logged in.
-/// - operator has shown the proof, and so have patient, who asks once the server `<spare>`, which
-///   is neither of the two that are asked, is known to be down; and hurried, who asks at the same
-///   time as another. One more is fetching a backup of every server.
+/// The rows assume these accounts and rooms:
+/// - `alice` owns #open, the private room #secret, and #alone, which has no other member. `mona`
+///   and `mike` are moderators of #open, and `bob` is a member. `carol` is in no room. #over is
+///   closed.
+/// - In #open, `alice` sent message 1, which has 20 different reactions. `bob` sent messages 2 and
+///   3, and deleted 3. In #secret, `alice` sent message 1. In the direct conversation of the two,
+///   she sent message 1 and he sent message 2.
+/// - `grim` blocks `alice`. Before that, she sent him message 1 and he sent message 2. `gone` is a
+///   deleted account, to which `alice` had sent message 1.
+/// - `full` has 100 preferences. `roomy` is in 20 rooms, which is the limit in this test. `guessed`
+///   has had five failed logins within a minute. `curious` has sent EXISTS 40 times in a row.
+/// - An operator has disabled `idle`, and has reset the password of `lost`.
+/// - An operator has issued the invite code `of-an-operator-of-all`, and `alice` has issued
+///   `to-the-secret-room`.
+/// - `alice` has used the `request_id` "used". `nobody` is an unauthenticated connection.
+/// - `operator`, `patient` and `hurried` are authenticated as operators. `patient` waits until the
+///   server `<spare>`, which receives no requests, is known to be down. `hurried` sends its request
+///   concurrently with `operator`. Another operator has a backup in progress on both servers.
 public final class ErrorTable {
-  /// A request that is refused.
+  /// A request that must be rejected.
   ///
-  /// @param extras fields of the frame itself, as `RawClient` takes them
-  /// @param only the server where it is sent; empty: both
+  /// @param extras top-level fields of the frame, in the format of `RawClient`
+  /// @param only the role of the server to send it to, or empty for both roles
   public record Row(
       String type,
       String who,
@@ -592,7 +594,7 @@ public final class ErrorTable {
 
   private ErrorTable() {}
 
-  /// All rows, including one without login for every request that needs one.
+  /// Returns all rows, plus an unauthenticated row for every request that requires a login.
   public static List<Row> rows() {
     List<Row> rows = new ArrayList<>();
     ROWS.lines().filter(line -> !line.isBlank()).map(ErrorTable::row).forEach(rows::add);

@@ -26,11 +26,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// Four servers, two of which die. Tests the answers of the other two, one of which was primary:
-/// while one server is missing, while a majority is missing, and without a primary.
+/// Crashes two of four servers, and tests the responses of the other two: the former primary and a
+/// backup. It covers three phases: one server down, quorum lost, and no primary.
 ///
-/// Slow, because each request waits for the default timeout. A shorter one would also apply to the
-/// writes that must succeed, and a busy machine would exceed it.
+/// The test is slow because each request waits for the default timeout. A shorter timeout would
+/// also apply to the writes that must succeed, and a busy machine would exceed it.
 @Tag("slow")
 @Order(1)
 final class ErrorsWithoutPrimaryTest {
@@ -46,19 +46,21 @@ final class ErrorsWithoutPrimaryTest {
   /// The remaining servers, by their former role.
   private static final Map<Door, Integer> left = new EnumMap<>(Door.class);
 
-  /// How many servers had alice's last write with `ack` all when the first server was missing.
+  /// The number of servers that acknowledged alice's `ack: all` write after the first crash.
   private static final Map<Door, Integer> ackedAfterOne = new EnumMap<>(Door.class);
 
-  /// The answers to alice when the second server died.
+  /// The responses that alice received after the second crash.
   private static final Map<Door, AfterTwo> afterTwo = new EnumMap<>(Door.class);
 
-  /// @param requestId of a write
-  /// @param first the answer to it
-  /// @param behind the answer to a write that was in flight after it
-  /// @param later the answer to a write sent after the first answer
+  /// The responses on one connection when the quorum is lost.
+  ///
+  /// @param requestId the request id of the first write that failed
+  /// @param first the response to that write
+  /// @param behind the response to the write that was pipelined behind it
+  /// @param later the response to a write that was sent after the first failure
   private record AfterTwo(String requestId, JsonNode first, JsonNode behind, JsonNode later) {}
 
-  /// Sends messages until the answers show the death.
+  /// Sends messages until the responses show that a server has crashed.
   private interface Talk<T> {
     T until(RawClient client, Door door, Runnable begun) throws IOException;
   }
@@ -95,8 +97,8 @@ final class ErrorsWithoutPrimaryTest {
     }
   }
 
-  /// Sends messages on all connections while server `number` dies, so that some are in flight at
-  /// that moment.
+  /// Crashes server `number` while all connections are sending, so that some writes are in flight
+  /// at that moment.
   private static <T> Map<Door, T> whileDying(int number, Map<Door, RawClient> clients, Talk<T> talk)
       throws Exception {
     Map<Door, T> told = new EnumMap<>(Door.class);
@@ -127,7 +129,7 @@ final class ErrorsWithoutPrimaryTest {
     }
   }
 
-  /// Two writes at a time, so that there is always one after the other.
+  /// Keeps two writes in flight, so that one is always pipelined behind the other.
   private static AfterTwo untilAMajorityIsMissing(RawClient client, Door door, Runnable begun)
       throws IOException {
     String name = "lost " + door;
@@ -147,7 +149,8 @@ final class ErrorsWithoutPrimaryTest {
     }
   }
 
-  /// The former primary is the first to know that there is none.
+  /// Waits until the former primary reports that there is no primary. It is the first server to
+  /// notice.
   private static void awaitNoPrimary(RawClient watcher) throws IOException {
     JsonNode frame = watcher.next();
     while (!frame.path("type").asString().equals("CLUSTER")
@@ -161,7 +164,7 @@ final class ErrorsWithoutPrimaryTest {
     servers.close();
   }
 
-  /// A message to herself.
+  /// Returns the payload of a message from alice to herself.
   private static String say(String text) {
     return "{'to':'@%s','text':'%s'}".formatted(alice.name(), text);
   }
@@ -170,12 +173,12 @@ final class ErrorsWithoutPrimaryTest {
     return "'request_id':'" + id + "'";
   }
 
-  /// An index that is ahead of everything.
+  /// Returns an index that no server has reached.
   private static String ahead(String index) {
     return index + "00";
   }
 
-  /// A cursor that is ahead of everything.
+  /// Returns a cursor that no server has reached.
   private static String cursorAhead(String cursor) {
     int part = cursor.lastIndexOf('.');
     return cursor.substring(0, part) + "00" + cursor.substring(part);
@@ -183,13 +186,13 @@ final class ErrorsWithoutPrimaryTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void withAckAllAWriteDoesNotWaitForADeadServer(Door door) {
+  void writeWithAckAllDoesNotWaitForCrashedServer(Door door) {
     assertEquals(3, ackedAfterOne.get(door));
   }
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aWriteWithoutAMajorityTimesOutAndLaterOnesAreRefused(Door door) {
+  void writeWithoutQuorumTimesOutAndLaterWritesAreRejected(Door door) {
     AfterTwo told = afterTwo.get(door);
     RawClient.errorPayload("TIMEOUT", told.first());
     RawClient.errorPayload("TIMEOUT", told.behind());
@@ -198,7 +201,7 @@ final class ErrorsWithoutPrimaryTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aRepeatOfATimedOutWriteTimesOutButMayStillBeApplied(Door door) throws IOException {
+  void retryOfTimedOutWriteIsRejectedButMayStillBeApplied(Door door) throws IOException {
     try (RawClient client = servers.client(left.get(door))) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
       String again = rid(afterTwo.get(door).requestId());
@@ -211,7 +214,7 @@ final class ErrorsWithoutPrimaryTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void writesAfterAFailedOneAreBusyUntilItIsRepeatedOrALogin(Door door) throws IOException {
+  void writesAfterFailedWriteGetBusyUntilItIsRetriedOrClientLogsInAgain(Door door) throws IOException {
     try (RawClient client = servers.client(left.get(door))) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
       client.error("NO_PRIMARY", "SEND", say("x"), rid("1" + door));
@@ -230,7 +233,7 @@ final class ErrorsWithoutPrimaryTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void everyKindOfWriteIsRefusedWithNoPrimary(Door door) throws IOException {
+  void everyKindOfWriteIsRejectedWithNoPrimary(Door door) throws IOException {
     Map<String, String> expected = new LinkedHashMap<>();
     world.writes().forEach(ask -> expected.put(ask.name(), "NO_PRIMARY"));
     assertEquals(
@@ -239,7 +242,7 @@ final class ErrorsWithoutPrimaryTest {
   }
 
   @Test
-  void writesThatNeedTheLoginSessionInTheLogAreRefusedWithNoPrimary() throws IOException {
+  void writesThatNeedTheLoginSessionInTheLogAreRejectedWithNoPrimary() throws IOException {
     try (RawClient client = servers.client(left.get(Door.BACKUP))) {
       client.ok("LOGIN", TestServers.credentials(alice.name()));
       client.error("NO_PRIMARY", "SET_PUSH", "{}");
@@ -247,7 +250,8 @@ final class ErrorsWithoutPrimaryTest {
     }
   }
 
-  /// The answers to each kind of read, and to requests that are refused for good or for now.
+  /// Returns the expected code for each kind of read, and for requests that are rejected
+  /// permanently or temporarily.
   private static Map<Ask, String> answers() {
     Map<Ask, String> answers = new LinkedHashMap<>();
     String talk = "{'conversation':'" + world.talk() + "'}";
@@ -286,7 +290,7 @@ final class ErrorsWithoutPrimaryTest {
     return answers;
   }
 
-  /// Another server may know better by now, so this one cannot decide.
+  /// Returns requests that this server cannot decide, because another server may have newer state.
   private static Map<Ask, String> notKnownHere() {
     Map<Ask, String> behind = new LinkedHashMap<>();
     for (Ask ask :
@@ -310,7 +314,8 @@ final class ErrorsWithoutPrimaryTest {
     return behind;
   }
 
-  /// Requests that need no primary, because the answer follows from the request or never changes.
+  /// Returns requests that need no primary, because the response follows from the request itself or
+  /// can never change.
   private static Map<Ask, String> refusedAllTheSame() {
     Map<Ask, String> refused = new LinkedHashMap<>();
     refused.put(Ask.of(alice, "SEND", "{'to':'@nobody-at-all'}"), "BAD_REQUEST");
@@ -320,7 +325,7 @@ final class ErrorsWithoutPrimaryTest {
     refused.put(Ask.ofNobody("CHECK", "{}", ""), "FORBIDDEN");
     refused.put(
         Ask.ofNobody("REGISTER", TestServers.credentials(alice.name()), ""), "USERNAME_TAKEN");
-    // This server knows the first outcome, too.
+    // This server also has the outcome of the original request.
     refused.put(Ask.of(alice, "SEND", say("remembered"), rid("remembered")), "OK");
     refused.put(Ask.of(alice, "SEND", say("other"), rid("remembered")), "BAD_REQUEST");
     return refused;
@@ -328,7 +333,7 @@ final class ErrorsWithoutPrimaryTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void requestsThatNeedNoPrimaryAreAnsweredAndOthersRefusedForNow(Door door) throws IOException {
+  void requestsThatNeedNoPrimaryAreAnsweredAndOthersGetRetryableErrors(Door door) throws IOException {
     Map<Ask, String> answers = answers();
     Map<String, String> expected = new LinkedHashMap<>();
     answers.forEach((ask, code) -> expected.put(ask.name(), code));

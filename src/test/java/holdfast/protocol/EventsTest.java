@@ -19,12 +19,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// Events: who gets them, on which server, how often and in which order. Also LOGIN with a cursor,
-/// and SYNC.
+/// Tests event delivery across servers: recipients, order and absence of duplicates. Also tests
+/// resuming with a LOGIN cursor and with SYNC.
 final class EventsTest {
   private static final int BURST = 200;
 
-  /// The number of events; see `RecentEvents`.
+  /// More events than `RecentEvents` keeps in memory.
   private static final int MORE_THAN_MEMORY_HOLDS = 4_400;
 
   private static final List<String> NEWS = List.of("new 1", "new 2", "new 3");
@@ -60,7 +60,7 @@ final class EventsTest {
   }
 
   @Test
-  void everyConnectionOfBothPartiesGetsEveryMessageOnceAndInOrder() throws IOException {
+  void everyConnectionOfBothUsersGetsEveryMessageOnceAndInOrder() throws IOException {
     List<RawClient> clients = new ArrayList<>();
     try {
       for (int number = 1; number <= 3; number++) {
@@ -99,7 +99,7 @@ final class EventsTest {
           RawClient.okPayload(each.getKey().reply(id));
         }
       }
-      // Nothing is repeated: the next event is the next message.
+      // There are no duplicates: the next event is the next message.
       clients.get(4).ok("SEND", to(alice, "the end"));
       for (RawClient client : clients) {
         assertEquals("the end", client.event("MESSAGE").path("text").asString());
@@ -140,7 +140,7 @@ final class EventsTest {
   }
 
   @Test
-  void eventsStartAfterTheOkToLogin() throws Exception {
+  void eventsStartAfterTheLoginResponse() throws Exception {
     Person busy = servers.person("busy");
     Person loader = servers.person("loader");
     try (RawClient writer = servers.as(loader, 1)) {
@@ -202,7 +202,7 @@ final class EventsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void resumingGivesMissedAndNewEventsOnceEach(Door door) throws IOException {
+  void resumingDeliversMissedAndNewEventsExactlyOnce(Door door) throws IOException {
     try (RawClient writer = servers.as(alice, 1)) {
       String cursor;
       try (RawClient before = servers.as(bob, 2)) {
@@ -237,7 +237,7 @@ final class EventsTest {
   }
 
   @Test
-  void resumingFromBeforeTheEventsInMemoryWorks() throws IOException {
+  void resumingWorksFromCursorOlderThanTheEventsInMemory() throws IOException {
     Person quiet = servers.person("quiet");
     Person spokenTo = servers.person("spoken");
     try (RawClient writer = servers.as(alice, 1)) {
@@ -282,7 +282,7 @@ final class EventsTest {
   }
 
   @Test
-  void everyCursorCanBeContinuedOnAnyServer() throws IOException {
+  void everyCursorCanBeResumedOnAnyServer() throws IOException {
     try (RawClient writer = servers.as(alice, 1);
         RawClient reader = servers.as(bob, 2)) {
       String room = freshRoom(writer);
@@ -310,7 +310,7 @@ final class EventsTest {
   }
 
   @Test
-  void theCursorOfALoginIsWhereItsEventsStart() throws IOException {
+  void loginCursorMarksTheStartOfItsEvents() throws IOException {
     try (RawClient writer = servers.as(alice, 1);
         RawClient first = servers.client(2)) {
       String cursor =
@@ -333,7 +333,7 @@ final class EventsTest {
   }
 
   @Test
-  void aRepeatCausesNoEventWhenResuming() throws IOException {
+  void duplicateWriteCausesNoEventWhenResuming() throws IOException {
     try (RawClient writer = servers.as(alice, 1);
         RawClient reader = servers.client(2)) {
       String cursor =
@@ -386,7 +386,7 @@ final class EventsTest {
         for (int i = 0; i < 25; i++) {
           assertEquals("n" + i, texts.get(i));
         }
-        // Up to where the pushed events start, so that nothing comes twice.
+        // SYNC stops where the pushed events start, so no event is delivered twice.
         writer.ok("SEND", to(carol, "end"));
         assertEquals("end", client.event("MESSAGE").path("text").asString());
       }

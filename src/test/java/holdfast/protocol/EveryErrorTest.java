@@ -28,11 +28,12 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/// Sends every request of `ErrorTable` at the primary and at a backup. Each refusal must have the
-/// listed code and leave all rows of the server's database unchanged.
+/// Sends every request of `ErrorTable` to the primary and to a backup. Each rejection must have the
+/// listed code and leave the server's database unchanged.
 @Order(1)
 final class EveryErrorTest {
-  /// A refusal may change these: the remembered requests and the applied index.
+  /// The tables that a rejection may change: they hold the deduplication entries and the applied
+  /// index.
   private static final Set<String> MAY_CHANGE = Set.of("request", "state");
 
   private static final int ROOMS_MAX = 20;
@@ -40,10 +41,10 @@ final class EveryErrorTest {
   private static final int EMOJI_MAX = 20;
   private static final int EXISTS_ASKED = 40;
 
-  /// How often two concurrent requests must meet.
+  /// The maximum number of attempts to make two concurrent requests overlap.
   private static final int HURRIES_MAX = 500;
 
-  /// A dead server counts as up for the longer of the two.
+  /// A crashed server is reported as up until the maximum election timeout has passed.
   private static final String ELECTIONS = "election.timeout=2s-6s";
 
   @TempDir private static Path folder;
@@ -52,11 +53,11 @@ final class EveryErrorTest {
   /// A server that gets no requests.
   private static int spare;
 
-  /// The connections of each sender. They stay open to the end, because closing one changes the
+  /// The connections of each sender. They stay open until the end, because closing one changes the
   /// last-seen time.
   private static final Map<Door, Map<String, RawClient>> clients = new TreeMap<>();
 
-  /// The operators' connections, and the last known digests of all tables.
+  /// The operator connections that compute table digests. `digests` holds their latest results.
   private static final Map<Door, RawClient> checkers = new TreeMap<>();
 
   private static final Map<Door, Map<String, String>> digests = new TreeMap<>();
@@ -160,7 +161,7 @@ final class EveryErrorTest {
     as("alice").ok("SEND", "{'to':'@gone','text':'one'}");
   }
 
-  /// Fills everything with a limit.
+  /// Fills rooms, preferences and reactions up to their limits.
   private static void fill() throws IOException {
     List<String> rooms = new ArrayList<>();
     for (int i = 0; i < ROOMS_MAX; i++) {
@@ -204,14 +205,14 @@ final class EveryErrorTest {
     return all;
   }
 
-  /// The tables are compared once for each request, because that takes long.
+  /// Compares the tables once per request type, not once per row, because comparing is slow.
   @ParameterizedTest(name = "{1} {0}")
   @MethodSource("requestsAtTheirDoors")
-  void isRefusedAndChangesNothing(String type, Door door, List<Row> rows) throws Exception {
+  void requestIsRejectedAndChangesNothing(String type, Door door, List<Row> rows) throws Exception {
     assertAll(type, rows.stream().map(row -> () -> assertRefused(row, door)));
     Map<String, String> before = digests.get(door);
     Map<String, String> after = digestsAt(door);
-    // Only the first request that changes something must fail.
+    // Update the baseline, so that only the request that changed a table fails.
     digests.put(door, after);
     assertEquals(before, after, type);
   }
@@ -231,8 +232,8 @@ final class EveryErrorTest {
     assertEquals(row.code(), AsyncRequest.code(reply(row, door)), row::toString);
   }
 
-  /// Stops the spare server, and waits until the client's server has noticed. Before that, a
-  /// transfer to it would begin and time out.
+  /// Stops the spare server, and waits until the client's server has noticed. Until then, a
+  /// transfer to the spare server would start and time out.
   private static void stopSpare(RawClient client) {
     servers.server(spare).close();
     await()
@@ -261,7 +262,7 @@ final class EveryErrorTest {
     return client.send(row.type(), payload, row.extras().toArray(String[]::new));
   }
 
-  /// The answer to the second of two concurrent requests.
+  /// Sends the same request on two connections until they overlap, and returns the rejection.
   private static JsonNode meet(RawClient client, RawClient other, Row row) throws IOException {
     for (int i = 0; i < HURRIES_MAX; i++) {
       String id = send(client, row);
@@ -273,11 +274,11 @@ final class EveryErrorTest {
         }
       }
     }
-    throw new AssertionError("both are always answered");
+    throw new AssertionError("the two requests never overlapped");
   }
 
-  /// Sends wrong passwords until they are refused unchecked. AccountsTest and SignInTest test how
-  /// many that takes.
+  /// Sends wrong passwords until the rate limit applies. `GuessingTest` checks how many attempts
+  /// that takes.
   private static void guess(RawClient client) throws IOException {
     String guess = "{'username':'guessed','password':'a guess'}";
     String code =
@@ -286,7 +287,7 @@ final class EveryErrorTest {
     assertEquals("RATE_LIMITED", code);
   }
 
-  /// The digest of each table, by its name.
+  /// Returns the row count and digest of each table, by table name.
   private static Map<String, String> digestsAt(Door door) throws IOException {
     JsonNode checked = checkers.get(door).ok("CHECK", "{}");
     assertEquals(0, checked.path("faults").size(), checked::toString);

@@ -21,10 +21,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Every kind of request, sent before, during and after the death of the primary of three servers.
+/// Sends every kind of request before, during and after the crash of the primary in a three-server
+/// cluster.
 final class EveryRequestAcrossADeathTest {
-  /// Operators' requests concern one server and have their own tests, and so have END_SESSION,
-  /// POST_WEBHOOK and single sign-on; QUIT ends the connection.
+  /// The request types that this test skips. Operator requests, END_SESSION, POST_WEBHOOK and
+  /// single sign-on have their own tests, and QUIT closes the connection.
   private static final Set<String> ELSEWHERE =
       Set.of(
           "QUIT",
@@ -88,7 +89,7 @@ final class EveryRequestAcrossADeathTest {
   /// The two remaining servers.
   private static int[] left;
 
-  /// The accounts whose writes were sent before the primary died, and while it did.
+  /// The fixtures for the writes that are sent before and during the crash.
   private static RequestFixture before;
 
   private static RequestFixture during;
@@ -99,7 +100,7 @@ final class EveryRequestAcrossADeathTest {
   private static Map<String, JsonNode> madeBefore;
   private static Map<String, JsonNode> madeDuring;
 
-  /// The replies of the other server, which got the same requests at the same time.
+  /// The replies of the second survivor, which received the same writes concurrently.
   private static Map<String, JsonNode> madeElsewhere;
 
   private static Map<String, JsonNode> refusedDuring;
@@ -121,7 +122,7 @@ final class EveryRequestAcrossADeathTest {
       client.ok("JOIN_ROOM", "{'room':'%s'}".formatted(before.toMake()));
       owner.ok("SEND", "{'to':'%s','text':'mine'}".formatted(before.toMake()));
     }
-    // This server has applied everything that exists.
+    // Wait until this server has applied all writes so far.
     servers.as(stranger, left[0]).close();
     List<AsyncRequest> writes = AsyncRequest.prepare(servers, left[0], during.writes());
     List<AsyncRequest> same = AsyncRequest.prepare(servers, left[1], during.writesForTwo());
@@ -207,8 +208,8 @@ final class EveryRequestAcrossADeathTest {
         Ask.of(owner, "TYPING", "{" + talk + "}"));
   }
 
-  /// Requests that are refused for good, with their codes. The stranger is a plain member of one
-  /// room.
+  /// Returns requests that are rejected permanently, with their codes. `outsider` is a regular
+  /// member of only one room.
   private static Map<Ask, String> refused() {
     Map<Ask, String> refused = new LinkedHashMap<>();
     Person owner = before.owner();
@@ -323,13 +324,13 @@ final class EveryRequestAcrossADeathTest {
   }
 
   @Test
-  void everyWriteSucceedsBeforeAndWhileThePrimaryDies() {
+  void everyWriteSucceedsBeforeAndDuringFailover() {
     assertEquals(allOk(before.writes()), AsyncRequest.codes(madeBefore));
     assertEquals(allOk(during.writes()), AsyncRequest.codes(madeDuring));
   }
 
   @Test
-  void aWriteSentToTwoServersWhileThePrimaryDiesIsOneWrite() {
+  void writeSentToTwoServersDuringFailoverIsAppliedOnce() {
     for (Ask ask : during.writesForTwo()) {
       assertEquals(
           outcome(madeDuring.get(ask.name())), outcome(madeElsewhere.get(ask.name())), ask.name());
@@ -338,7 +339,7 @@ final class EveryRequestAcrossADeathTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void aWriteRepeatedOnARemainingServerReturnsItsFirstOutcome(int which) throws IOException {
+  void writeRetriedOnSurvivorReturnsItsFirstOutcome(int which) throws IOException {
     assertSameOutcomes(before, madeBefore, left[which]);
     assertSameOutcomes(during, madeDuring, left[which]);
   }
@@ -355,7 +356,7 @@ final class EveryRequestAcrossADeathTest {
     });
     assertEquals(world.writes().size() - 1, first.size());
     assertEquals(first, second);
-    // The repeat does not log out an account that has logged in again.
+    // A duplicate LOGOUT must not sign out an account that has logged in again.
     Person back = RequestFixture.signIn(servers, number, world.leaver(), TestServers.PASSWORD);
     AsyncRequest.lastReplies(servers, number, world.repeats(servers, number));
     try (RawClient client = servers.client(number)) {
@@ -371,14 +372,14 @@ final class EveryRequestAcrossADeathTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void everyWriteIsAppliedOnceHoweverOftenItIsRepeated(int which) throws IOException {
+  void everyWriteIsAppliedOnceHoweverOftenItIsRetried(int which) throws IOException {
     AsyncRequest.lastReplies(servers, left[which], before.repeats(servers, left[which]));
     AsyncRequest.lastReplies(servers, left[which], during.repeats(servers, left[which]));
     assertHeardOnce(before.owner(), cursorBefore, before.talk(), left[which]);
     assertHeardOnce(during.owner(), cursorDuring, during.talk(), left[which]);
   }
 
-  /// Checks the events of the account's own rooms from `cursor` on.
+  /// Asserts that the owner receives exactly one event per write, starting at `cursor`.
   private static void assertHeardOnce(Person owner, String cursor, String talk, int number)
       throws IOException {
     String end = TestServers.freshName("the end");
@@ -395,7 +396,7 @@ final class EveryRequestAcrossADeathTest {
     assertEquals(new TreeMap<>(RequestFixture.HEARD_BY_OWNER), heard);
   }
 
-  /// Counts an event, unless it comes from the refused requests.
+  /// Counts an event, unless it belongs to the setup for the rejected requests.
   private static void count(JsonNode event, String talk, Map<String, Integer> heard) {
     String type = event.path("type").asString();
     JsonNode payload = event.path("payload");
@@ -410,7 +411,7 @@ final class EveryRequestAcrossADeathTest {
   }
 
   @Test
-  void everyReadIsAnsweredWhileThePrimaryDies() {
+  void everyReadIsAnsweredDuringFailover() {
     assertEquals(allOk(reads()), AsyncRequest.codes(readDuring));
   }
 
@@ -423,13 +424,13 @@ final class EveryRequestAcrossADeathTest {
   }
 
   @Test
-  void permanentRefusalsKeepTheirCodeWhileThePrimaryDies() {
+  void permanentRejectionsKeepTheirCodeDuringFailover() {
     assertEquals(codesExpected(), AsyncRequest.codes(refusedDuring));
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void permanentRefusalsKeepTheirCodeAfterwards(int which) throws IOException {
+  void permanentRejectionsKeepTheirCodeAfterFailover(int which) throws IOException {
     assertEquals(
         codesExpected(),
         AsyncRequest.codes(AsyncRequest.lastReplies(servers, left[which], refusals())));

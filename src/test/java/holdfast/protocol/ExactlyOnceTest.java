@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// Repeated requests, and the order of pipelined ones, on three servers.
+/// Tests deduplication of retries, and the order of pipelined requests, on three servers.
 final class ExactlyOnceTest {
   private static final int PIPELINED = 3_000;
 
@@ -60,7 +60,7 @@ final class ExactlyOnceTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aRepeatAtAnyServerReturnsTheFirstOutcomeAndIsNotAppliedAgain(Door door) throws IOException {
+  void retryOnAnyServerReturnsTheFirstOutcomeAndIsNotAppliedAgain(Door door) throws IOException {
     try (RawClient client = servers.as(alice, door)) {
       String room = freshRoom(client);
       client.event("ROOM");
@@ -73,7 +73,7 @@ final class ExactlyOnceTest {
         }
       }
       client.ok("SEND", say(room, "two"), rid(room + "-2"));
-      // Also after newer requests.
+      // The duplicate is still recognized after newer requests.
       assertEquals(first, client.ok("SEND", say(room, "one"), rid(id)));
       assertEquals("one", client.event("MESSAGE").path("text").asString());
       assertEquals("two", client.event("MESSAGE").path("text").asString());
@@ -82,7 +82,7 @@ final class ExactlyOnceTest {
   }
 
   @Test
-  void concurrentRepeatsReturnOneOutcome() throws IOException {
+  void concurrentDuplicatesReturnTheSameOutcome() throws IOException {
     List<RawClient> clients = new ArrayList<>();
     try (RawClient client = servers.as(alice, 1)) {
       String room = freshRoom(client);
@@ -115,7 +115,7 @@ final class ExactlyOnceTest {
   }
 
   @Test
-  void aRefusalThatNeverReachedTheLogIsDecidedAgain() throws IOException {
+  void requestRejectedBeforeTheLogIsEvaluatedAgainOnRetry() throws IOException {
     String name = TestServers.freshName("later");
     String payload = "{'to':'@" + name + "','text':'x'}";
     try (RawClient client = servers.as(alice, 3)) {
@@ -146,7 +146,7 @@ final class ExactlyOnceTest {
                   }
                   client.bytes(lines.toString().getBytes(java.nio.charset.StandardCharsets.UTF_8));
                 } catch (IOException e) {
-                  // The reader will notice the missing answers.
+                  // The reader will notice the missing responses.
                 }
               });
       for (int i = 1; i <= PIPELINED; i++) {
@@ -162,7 +162,7 @@ final class ExactlyOnceTest {
   }
 
   @Test
-  void everyConnectionsWritesKeepTheirOrder() throws IOException {
+  void writesOfEachConnectionKeepTheirOrder() throws IOException {
     List<RawClient> clients = new ArrayList<>();
     try (RawClient client = servers.as(alice, 1)) {
       String room = freshRoom(client);
@@ -173,7 +173,7 @@ final class ExactlyOnceTest {
       for (int i = 0; i < clients.size(); i++) {
         ids.add(new ArrayList<>());
         for (int n = 1; n <= 100; n++) {
-          // With and without a request_id.
+          // Half of the clients send a request_id.
           String[] extras = i % 2 == 0 ? new String[0] : new String[] {rid(room + i + "." + n)};
           ids.get(i).add(clients.get(i).send("SEND", say(room, i + " " + n), extras));
         }
@@ -198,7 +198,7 @@ final class ExactlyOnceTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aReadSentAfterAWriteSeesItWithoutWaitingForItsReply(Door door) throws IOException {
+  void readOnTheSameConnectionSeesThePrecedingWrite(Door door) throws IOException {
     try (RawClient client = servers.as(alice, door)) {
       String room = freshRoom(client);
       for (int i = 1; i <= 50; i++) {

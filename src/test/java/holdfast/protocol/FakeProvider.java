@@ -32,7 +32,7 @@ import org.jose4j.keys.EllipticCurves;
 import org.jose4j.keys.HmacKey;
 import org.jose4j.lang.JoseException;
 
-/// A strict OpenID provider that also issues the invalid tokens which a real one never would.
+/// A strict OpenID Connect provider for tests. It can also issue invalid tokens.
 public final class FakeProvider implements AutoCloseable {
   public static final String CLIENT = "chat";
   public static final String SECRET = "a-client-secret-of-32-characters";
@@ -89,9 +89,9 @@ public final class FakeProvider implements AutoCloseable {
     return authorize(url, claims, Map.of(), Signature.VALID);
   }
 
-  /// Signs a person in at an authorization URL, and returns the code.
+  /// Signs a user in at an authorization URL, and returns the authorization code.
   ///
-  /// @param claims added to the ID token, in place of the correct ones
+  /// @param claims claims to add to the ID token; they override the valid defaults
   String authorize(
       String url, Map<String, Object> claims, Map<String, Object> userinfo, Signature signature)
       throws JoseException {

@@ -29,12 +29,12 @@ public final class FileClient {
 
   private FileClient() {}
 
-  /// Bytes that begin as a PNG does.
+  /// Returns random bytes that start with a PNG header.
   public static byte[] picture(int size) {
     return picture(size, 640, 480);
   }
 
-  /// Bytes that begin as a PNG of these dimensions does.
+  /// Returns random bytes that start with the PNG header for these dimensions.
   public static byte[] picture(int size, int width, int height) {
     byte[] bytes = new byte[size];
     new SplittableRandom(size).nextBytes(bytes);
@@ -46,14 +46,14 @@ public final class FileClient {
     return UUID.randomUUID().toString().replace("-", "");
   }
 
-  /// The payload of an UPLOAD with the piece of `content` that begins at `at`.
+  /// Returns the UPLOAD payload for the chunk of `content` that starts at offset `at`.
   static String piece(String id, byte[] content, int at) {
     byte[] piece = Arrays.copyOfRange(content, at, Math.min(content.length, at + PIECE_BYTES));
     return "{'file':'%s','size':%d,'at':%d,'data':'%s'}"
         .formatted(id, content.length, at, Base64.getEncoder().encodeToString(piece));
   }
 
-  /// Uploads `content`, and waits until a majority has it. Returns its id.
+  /// Uploads `content`, and waits until a majority stores it. Returns the file id.
   public static String upload(RawClient client, byte[] content) throws IOException {
     String id = newId();
     for (int held = 0; held < content.length; ) {
@@ -67,12 +67,12 @@ public final class FileClient {
     return id;
   }
 
-  /// The payload of a SEND with one file.
+  /// Returns the payload of a SEND with one file.
   public static String message(String to, String id, String name) {
     return "{'to':'%s','text':'look','files':[{'file':'%s','name':'%s'}]}".formatted(to, id, name);
   }
 
-  /// Uploads and sends `content`. Returns its id.
+  /// Uploads `content` and sends it in a message. Returns the file id.
   public static String send(RawClient client, String to, byte[] content) throws IOException {
     String id = upload(client, content);
     client.ok("SEND", message(to, id, "photo.png"));
@@ -83,9 +83,9 @@ public final class FileClient {
     return client.ok("LINKS", "{'files':['%s']}".formatted(id)).at("/links/0/path").asString();
   }
 
-  /// Gets `path` from a server, and asks again as long as that says so.
+  /// Sends a GET request for `path`, and retries while the status is 503.
   ///
-  /// @param headers names and values in turn
+  /// @param headers alternating names and values
   static HttpResponse<byte[]> get(TestServers servers, int number, String path, String... headers)
       throws Exception {
     URI address = URI.create(servers.server(number).web().orElseThrow() + path);
@@ -105,7 +105,8 @@ public final class FileClient {
     return response.body();
   }
 
-  /// The copy of a file below `parent`, which is a data directory or a folder of backups.
+  /// Finds the stored copy of a file under `parent`, which is a data directory or a backup
+  /// directory.
   public static Optional<Path> copyIn(Path parent, String id) throws IOException {
     try (Stream<Path> shard = Files.list(parent.resolve("files").resolve(id.substring(0, 2)))) {
       return shard.filter(file -> file.getFileName().toString().startsWith(id)).findFirst();

@@ -42,14 +42,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// The files of messages: who gets them, and what they survive.
+/// Tests file attachments: access control, replication and durability.
 @Order(1)
 final class FilesTest {
   private static final String WEB = "web.address=127.0.0.1:0";
 
   @TempDir private static Path folder;
 
-  /// For the tests that leave all servers running.
+  /// The cluster shared by the tests that stop no server.
   private static TestServers servers;
 
   @BeforeAll
@@ -72,7 +72,7 @@ final class FilesTest {
   }
 
   @Test
-  void aFileOpensAtEveryServerForMembersOnlyAndIsDeletedWithItsMessage() throws Exception {
+  void membersCanDownloadFileFromEveryServerUntilItsMessageIsDeleted() throws Exception {
     Person alice = servers.person("alice");
     Person bob = servers.person("bob");
     String room = "#" + TestServers.freshName("photos");
@@ -116,7 +116,7 @@ final class FilesTest {
     }
   }
 
-  /// A download that broke off continues at another server.
+  /// Asserts that an interrupted download can be resumed on another server.
   private static void assertRanges(byte[] file, String link) throws Exception {
     String modified = get(servers, 1, link).headers().firstValue("Last-Modified").orElseThrow();
     HttpResponse<byte[]> part =
@@ -134,7 +134,7 @@ final class FilesTest {
   }
 
   @Test
-  void onlyPicturesAreInlineWhateverTheirNamesAndSigningOutEndsTheLinks() throws Exception {
+  void onlyImagesAreServedInlineAndSigningOutRevokesLinks() throws Exception {
     Person alice = servers.person("alice");
     try (RawClient client = servers.as(alice, 1)) {
       String path = "";
@@ -163,7 +163,7 @@ final class FilesTest {
   }
 
   @Test
-  void aLinkAndTheBrowsersCopyEndWithTheirSession() throws Exception {
+  void linkAndCachedCopyExpireWithTheirSession() throws Exception {
     Person alice = servers.person("alice");
     try (RawClient phone = servers.as(alice, 1);
         RawClient laptop = servers.client(1)) {
@@ -185,7 +185,7 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void picturesThatTakeTooMuchMemoryAreFilesAndNamesLoseTheirPadding() throws Exception {
+  void oversizedImagesAreServedAsPlainFilesAndNamePaddingIsRemoved() throws Exception {
     Person alice = servers.person("alice");
     try (RawClient client = servers.as(alice, 1)) {
       List<String> ids = new ArrayList<>();
@@ -208,7 +208,7 @@ final class FilesTest {
   }
 
   @Test
-  void searchFindsFilesByNameAndListsThoseOfAConversation() throws Exception {
+  void searchFindsFilesByNameAndByConversation() throws Exception {
     Person alice = servers.person("alice");
     String self = "@" + alice.name();
     try (RawClient client = servers.as(alice, 1)) {
@@ -235,7 +235,7 @@ final class FilesTest {
   }
 
   @Test
-  void anAdministratorRemovesFilesThatTheyCannotReadAndTheMessagesStay() throws Exception {
+  void administratorCanRemoveUnreadableFilesAndTheirMessagesRemain() throws Exception {
     Person spammer = servers.person("spammer");
     Person admin = servers.person("admin");
     String own = "{'username':'%s'}".formatted(spammer.name());
@@ -276,7 +276,7 @@ final class FilesTest {
       }
       assertTrue(copyAt(servers, 1, later).isPresent());
 
-      // SYNC reads the database, and continues within the command.
+      // SYNC reads from the database, and can resume between two events of one command.
       try (RawClient back = servers.as(spammer, 3)) {
         back.ok("SYNC", "{'cursor':'%s'}".formatted(first.path("cursor").asString()));
         assertEquals(spam, back.event("FILES_REMOVED").at("/files/0").asString());
@@ -285,7 +285,7 @@ final class FilesTest {
   }
 
   @Test
-  void onlyTheUploaderSendsAFileAndOnlyOnce() throws Exception {
+  void onlyTheUploaderCanSendAFileAndOnlyOnce() throws Exception {
     Person alice = servers.person("alice");
     Person bob = servers.person("bob");
     byte[] photo = picture(150_000);
@@ -308,7 +308,7 @@ final class FilesTest {
   }
 
   @Test
-  void eachSessionOnIrcGetsALinkOfItsOwn(@TempDir Path own) throws Exception {
+  void eachIrcSessionGetsItsOwnLink(@TempDir Path own) throws Exception {
     int irc = FreePorts.take(1).getFirst();
     try (TestServers one = TestServers.start(own, 1, WEB, "irc.port=" + irc)) {
       Person alice = one.person("alice");
@@ -339,7 +339,7 @@ final class FilesTest {
   }
 
   @Test
-  void aDamagedCopyIsReplacedAndNeverDelivered() throws Exception {
+  void corruptCopyIsReplacedAndNeverServed() throws Exception {
     Person alice = servers.person("alice");
     byte[] photo = picture(20_000);
     try (RawClient client = servers.as(alice, 1)) {
@@ -353,7 +353,7 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void aMessageWaitsForAMajorityAndItsFileSurvivesTheUploadersServer(@TempDir Path own)
+  void sendWaitsForMajorityAndFileSurvivesLossOfTheUploadServer(@TempDir Path own)
       throws Exception {
     try (TestServers cluster = TestServers.start(own, 3, WEB)) {
       Person alice = cluster.person("alice");
@@ -381,7 +381,7 @@ final class FilesTest {
       }
       cluster.server(1).close();
       cluster.restart(3);
-      // Nobody asks server 3 for it.
+      // Server 3 fetches the file although no client requests it.
       await().until(() -> copyAt(cluster, 3, id).isPresent());
       cluster.server(2).close();
       assertArrayEquals(photo, download(cluster, 3, path));
@@ -390,7 +390,7 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void onlyFailuresThatCostNoFileAreTolerated(@TempDir Path own) throws Exception {
+  void failuresToleratedAccountsForMissingFileCopies(@TempDir Path own) throws Exception {
     try (TestServers cluster = TestServers.start(own, 3)) {
       Person alice = cluster.person("alice");
       String id;
@@ -405,7 +405,8 @@ final class FilesTest {
       }
       cluster.endAll();
       for (Path copy : copies.subList(1, 3)) {
-        // A file in place of its folder keeps the server from fetching it.
+        // Replace the parent directory with a regular file, so that the server cannot fetch a new
+        // copy.
         Files.delete(copy);
         Files.delete(copy.getParent());
         Files.createFile(copy.getParent());
@@ -435,7 +436,7 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void aGrownClusterToleratesAFailureOnceANewServerHasTheFiles(@TempDir Path own) throws Exception {
+  void grownClusterToleratesAFailureOnceANewServerHasTheFiles(@TempDir Path own) throws Exception {
     try (TestServers cluster = TestServers.start(own, 1)) {
       Person alice = cluster.person("alice");
       String id;
@@ -471,7 +472,7 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void aServerWithTheLastCopyIsOnlyRemovedAtTheOperatorsWord(@TempDir Path own) throws Exception {
+  void removingServerWithTheLastCopyRequiresConfirmation(@TempDir Path own) throws Exception {
     try (TestServers cluster = TestServers.start(own, 3)) {
       Person alice = cluster.person("alice");
       String id;
@@ -509,7 +510,7 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void quotasHoldAndFilesThatWereNeverSentAreDeleted(@TempDir Path own) throws Exception {
+  void quotasAreEnforcedAndUnsentFilesAreDeleted(@TempDir Path own) throws Exception {
     ChatLimits dayOf48Seconds = new ChatLimits(48_000, 1_000, 10, 10);
     try (TestServers one = TestServers.startWithLimits(own, 1, dayOf48Seconds, "files.limit=1MiB");
         RawClient operator = one.operator(1);
@@ -523,7 +524,7 @@ final class FilesTest {
       try (RawClient client = one.as(alice, 1)) {
         String sent = send(client, "@" + alice.name(), picture(40_000));
         String unsent = upload(client, picture(40_001));
-        // An account's share is a tenth.
+        // The quota of one account is a tenth of `files.limit`.
         client.error("LIMIT", "UPLOAD", begin(70_000));
         for (String id : List.of(sent, unsent)) {
           Files.setLastModifiedTime(copyAt(one, 1, id).orElseThrow(), FileTime.fromMillis(1_000));
@@ -532,13 +533,13 @@ final class FilesTest {
         client.ok("UPLOAD", begin(60_000));
         assertTrue(copyAt(one, 1, sent).isPresent());
       }
-      // What is only announced takes no space from others.
+      // An upload that has only been announced takes no space from other users.
       for (int i = 0; i < 7; i++) {
         try (RawClient stranger = one.as(one.person("stranger"), 1)) {
           stranger.ok("UPLOAD", begin(95_000));
         }
       }
-      // Strangers leave a fifth to the invited.
+      // A fifth of the space is reserved for invited users.
       for (int i = 0; i < 7; i++) {
         Person stranger = one.person("stranger");
         try (RawClient client = one.as(stranger, 1)) {
@@ -547,7 +548,8 @@ final class FilesTest {
       }
       Person last = one.person("last");
       try (RawClient client = one.as(last, 1)) {
-        // 98,000 bytes are free for strangers, and nobody may hold more than is free.
+        // 98,000 bytes remain for uninvited users, and no account may hold more than the remaining
+        // free space.
         client.error("LIMIT", "UPLOAD", begin(100_000));
         upload(client, picture(40_000));
         client.error("LIMIT", "UPLOAD", begin(20_000));

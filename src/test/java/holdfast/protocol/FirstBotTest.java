@@ -14,17 +14,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Runs the bot of PROTOCOL.
+/// Runs the example bot of docs/PROTOCOL.md.
 @Tag("slow")
 final class FirstBotTest {
   private static final Path BOT = Path.of("docs/first-bot.py").toAbsolutePath();
 
   @TempDir Path folder;
 
-  /// The bot dies after an answer, and before it has noted that: it answers again, which does
-  /// nothing, and then what it has missed.
+  /// Simulates a crash after the bot has replied but before it has saved its cursor. After the
+  /// restart, its duplicate reply has no effect, and it replies to the message that it missed.
   @Test
-  void botAnswersOnceAlthoughItDiesInBetween() throws Exception {
+  void botRepliesExactlyOnceAcrossACrash() throws Exception {
     Programs.require("python3");
     try (TestServers servers = TestServers.start(folder, 3)) {
       TestServers.Person bot = servers.person("bot");

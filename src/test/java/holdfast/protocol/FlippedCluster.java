@@ -34,15 +34,16 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// The servers of `BitFlipTest`: a small chat whose log is compacted, put back before each seed. A
-/// server that asks for a restart gets it, as from the `server` command. Questions to a server that
-/// cannot answer now have an empty or negative result.
+/// The cluster that `BitFlipTest` corrupts. It holds a small chat with a compacted log, and is
+/// reset before each seed. A server that requests a restart is restarted, as the `server` command
+/// would do. Queries to an unavailable server return an empty result or false.
 final class FlippedCluster {
   static final int FILES = 2;
 
   private static final int ROUNDS = 25;
 
-  /// Edits of 32 KB that exceed `log.keep`. Their number is fixed, so that ids repeat in every run.
+  /// The number of 32 KB edits, which together exceed `log.keep`. It is fixed, so that ids are the
+  /// same in every run.
   private static final int LONG_EDITS = 48;
 
   private static final Scrubber.Settings SCRUB =
@@ -58,7 +59,8 @@ final class FlippedCluster {
   private final Map<Integer, String> refusals = new HashMap<>();
   private String clusterId = "";
 
-  /// A conversation of two people. All its texts have `secret`, which no bit turns into another.
+  /// A conversation of two users. All its messages contain the word `secret`. One flipped bit
+  /// cannot turn that word into the secret of another conversation.
   private record Talk(Optional<String> room, Person one, Person other, String secret) {
     boolean has(Person person) {
       return one.equals(person) || other.equals(person);
@@ -74,7 +76,7 @@ final class FlippedCluster {
     this.original = original;
   }
 
-  /// Fills `size` servers, and stops them.
+  /// Starts `size` servers, fills them with data, and stops them.
   static FlippedCluster prepare(Path folder, int size) throws Exception {
     try (TestServers servers =
         TestServers.startWithScrub(
@@ -136,7 +138,8 @@ final class FlippedCluster {
     }
   }
 
-  /// Edits fill the log, but not the database.
+  /// Writes until the log is compacted. It uses edits, because they grow the log but not the
+  /// database.
   private void outrunLog(RawClient client, String notes) throws IOException {
     client.ok("SEND", "{'to':'%s','text':'draft'}".formatted(notes));
     String edit = "{'conversation':'%s','seq':1,'text':'%s'}";
@@ -163,14 +166,14 @@ final class FlippedCluster {
     return config().directory(new ServerId(number));
   }
 
-  /// The texts of all acknowledged messages.
+  /// Returns the texts of all acknowledged messages.
   Set<String> texts() {
     return texts;
   }
 
   // ---- the disks
 
-  /// Puts the undamaged directories back.
+  /// Restores the original data directories.
   void reset() throws IOException {
     DataDirectory.deleteRecursively(config().dataDir());
     copy(original, config().dataDir());
@@ -190,7 +193,7 @@ final class FlippedCluster {
     }
   }
 
-  /// Whether a file of a stopped server, other than its log, has these bytes.
+  /// Returns true if any file of the stopped servers, other than a log file, contains these bytes.
   boolean isOnDisk(byte[] content) {
     String sought = new String(content, StandardCharsets.ISO_8859_1);
     try {
@@ -248,7 +251,7 @@ final class FlippedCluster {
     servers.endAll();
   }
 
-  /// Why a server has refused to start or to go on.
+  /// Returns the reason why a server failed to start or has exited, or empty if it is running.
   Optional<String> refusal(int number) {
     supervise();
     return Optional.ofNullable(refusals.get(number));
@@ -258,9 +261,9 @@ final class FlippedCluster {
     return refusal(number).isEmpty() && servers.server(number).isServing();
   }
 
-  // ---- questions
+  // ---- queries
 
-  /// Empty if the server is down, or answers with an error where an OK is needed.
+  /// Runs a query. Returns empty if the server is down or responds with an unexpected error.
   private <T> Optional<T> attempt(Callable<T> question) {
     supervise();
     try {
@@ -287,8 +290,8 @@ final class FlippedCluster {
     return reply.path("type").asString().equals("OK");
   }
 
-  /// The texts that anybody finds in the history of a conversation. Everybody also tries all other
-  /// ways to read; this fails if one of them shows a message of others.
+  /// Returns the texts that all users together find in their histories. Each user also tries every
+  /// other kind of read. Fails if a user can see a message of another user's conversation.
   Set<String> textsAt(int number) {
     Set<String> found = new TreeSet<>();
     for (Person person : people) {
@@ -328,7 +331,7 @@ final class FlippedCluster {
     }
   }
 
-  /// Whether a message to each conversation is acknowledged.
+  /// Sends a message to each conversation, and returns true if all are acknowledged.
   boolean writeEverywhere(int number) {
     return attempt(
             () -> {
@@ -343,7 +346,7 @@ final class FlippedCluster {
         .isPresent();
   }
 
-  /// Whether searches find every message.
+  /// Returns true if SEARCH finds every message.
   boolean findsAll(int number) {
     Set<String> found = new TreeSet<>();
     Optional<Boolean> _ =
@@ -359,7 +362,7 @@ final class FlippedCluster {
     return found.containsAll(texts);
   }
 
-  /// Whether all files are delivered. Fails if one has other bytes.
+  /// Returns true if every file can be downloaded. Fails if a download has the wrong content.
   boolean deliversFiles(int number) {
     boolean hasAll = true;
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
@@ -379,7 +382,8 @@ final class FlippedCluster {
     }
   }
 
-  /// Whether CHECK finds the same rows on two servers, and no fault on the first.
+  /// Returns true if CHECK finds identical tables on both servers and, unless `ignoresFaults` is
+  /// set, no fault on the first.
   boolean isCheckedEqual(int number, int other, boolean ignoresFaults) {
     return attempt(
             () -> {

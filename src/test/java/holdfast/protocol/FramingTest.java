@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// How lines become frames on a connection to a backup. `BadRequestsTest` has what is wrong in a
-/// line.
+/// Tests line framing on a connection to a backup. `BadRequestsTest` covers invalid content within
+/// a line.
 final class FramingTest {
   private static final int SERVERS = 3;
   private static final int FLOOD = 5_000;
@@ -37,14 +37,14 @@ final class FramingTest {
     return servers.client(Door.BACKUP);
   }
 
-  /// A client that has sent a valid frame.
+  /// Returns a client that has already sent a valid frame.
   private RawClient known() throws IOException {
     RawClient client = client();
     assertFresh(client);
     return client;
   }
 
-  /// Checks that the next line on the connection is answered.
+  /// Asserts that the connection still handles requests.
   private static void assertFresh(RawClient client) throws IOException {
     client.frame("{'type':'PING','id':'fresh'}");
     JsonNode reply = client.next();
@@ -54,7 +54,7 @@ final class FramingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "hello", "{'type':'PING'", "{'type':'PING'}\u0000"})
-  void aLineThatIsNoFrameIsABadFrameAndTheNextOneIsHandled(String line) throws IOException {
+  void invalidLineGetsBadFrameAndTheNextLineIsHandled(String line) throws IOException {
     try (RawClient client = known()) {
       client.frame(line);
       JsonNode reply = client.next();
@@ -75,7 +75,7 @@ final class FramingTest {
   }
 
   @Test
-  void aLineMayComeByteByByte() throws IOException {
+  void lineMayArriveByteByByte() throws IOException {
     try (RawClient client = client()) {
       for (byte one :
           json("{'type':'PING','id':'\u20ac\ud83d\ude00'}\n").getBytes(StandardCharsets.UTF_8)) {
@@ -169,7 +169,7 @@ final class FramingTest {
   }
 
   @Test
-  void anEndlessLineIsRefusedAtTheMaximumSize() throws IOException {
+  void unterminatedLineIsRejectedAtTheMaximumSize() throws IOException {
     try (RawClient client = client()) {
       client.bytes("x".repeat(FRAME_BYTES_MAX + 2).getBytes(StandardCharsets.UTF_8));
       errorPayload("FRAME_TOO_LARGE", client.next());
@@ -211,10 +211,10 @@ final class FramingTest {
     }
   }
 
-  /// A read waits 250 ms for the write before it (PROTOCOL, Reads), which a busy machine may
-  /// exceed.
+  /// A read waits at most 250 ms for the preceding write (PROTOCOL, Reads). On a busy machine, the
+  /// write may take longer.
   @Test
-  void aReadRightBehindAWriteSeesItOrHasWaitedForIt() throws IOException {
+  void readPipelinedBehindAWriteSeesItOrHasWaitedForIt() throws IOException {
     try (RawClient client = client()) {
       String name = TestServers.freshName("pipe");
       client.ok("REGISTER", TestServers.credentials(name));
@@ -230,7 +230,7 @@ final class FramingTest {
     }
   }
 
-  /// As `printf | nc` does.
+  /// `printf | nc` sends such input.
   @Test
   void theLastLineBeforeAHalfCloseNeedsNoNewline() throws IOException {
     try (RawClient client = client()) {
@@ -247,7 +247,7 @@ final class FramingTest {
     }
   }
 
-  /// The bytes that a browser sends for `fetch(url, {method: 'POST', mode: 'no-cors', body:
+  /// Sends the bytes that a browser sends for `fetch(url, {method: 'POST', mode: 'no-cors', body:
   /// frames})`.
   @Test
   void framesInTheBodyOfAnHttpRequestAreIgnored() throws Exception {
@@ -287,7 +287,7 @@ final class FramingTest {
   }
 
   @Test
-  void manyBadLinesAreEachAnsweredAndOthersAreServed() throws Exception {
+  void floodOfBadLinesIsAnsweredWithoutBlockingOtherClients() throws Exception {
     try (RawClient client = client();
         RawClient other = client()) {
       Thread flood =
@@ -299,7 +299,7 @@ final class FramingTest {
                     client.bytes(lines);
                   }
                 } catch (IOException e) {
-                  // The reader will notice the missing answers.
+                  // The reader will notice the missing responses.
                 }
               });
       int bad = 0;

@@ -6,24 +6,25 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Ports for the servers of a test, below the range of outgoing connections. Each test JVM has its
-/// own blocks of ports, because several run at the same time and a stopped server does not hold its
-/// port. The JVM owns a block while it listens on the block's first port.
+/// Allocates ports for test servers, below the ephemeral port range. Each test JVM reserves its own
+/// blocks of ports, because several JVMs run concurrently and a stopped server releases its port. A
+/// JVM reserves a block by listening on the block's first port.
 public final class FreePorts {
   private static final int FIRST = 10_000;
   private static final int BLOCK_PORTS = 400;
   private static final int BLOCKS = 50;
 
-  /// The end of each block is for web pages, whose ports are 100 above those of clients.
+  /// The end of each block is reserved for web ports, which are 100 above the client ports.
   private static final int GIVEN_PORTS = BLOCK_PORTS - 101;
 
-  /// Enough for a whole run: a port that is given again may belong to another test's stopped
-  /// server.
+  /// Enough blocks for a whole run. A port that is allocated twice may belong to a stopped server
+  /// of another test.
   private static final int OWNED_BLOCKS_MAX = 6;
 
   private static final List<ServerSocket> owned = new ArrayList<>();
 
-  /// Ports are used in turn, so that one is reused as late as possible.
+  /// The number of ports allocated so far. Allocation is round-robin, so a port is reused as late
+  /// as possible.
   private static int given;
 
   private FreePorts() {}
@@ -51,7 +52,7 @@ public final class FreePorts {
     return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
   }
 
-  /// Returns `count` ports on which nobody listens.
+  /// Returns `count` unused ports.
   public static synchronized List<Integer> take(int count) {
     List<Integer> ports = new ArrayList<>();
     for (int tried = 0; ports.size() < count; tried++) {

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Guesses at a password, and tokens after the secret was changed.
+/// Tests the rate limit on password guesses, and the validity of tokens over time and after a
+/// change of the secret.
 final class GuessingTest {
   private static final String SECRET = "cluster.secret=0123456789abcdef";
 
@@ -33,7 +34,7 @@ final class GuessingTest {
   }
 
   @Test
-  void guessesThatAreSentAtOnceAreCountedBeforeTheyAreCompared() throws Exception {
+  void concurrentGuessesAreCountedBeforeTheyAreVerified() throws Exception {
     try (TestServers servers = TestServers.start(folder, 1)) {
       TestServers.Person alice = servers.person("alice");
       List<RawClient> attackers = new ArrayList<>();
@@ -60,7 +61,7 @@ final class GuessingTest {
   }
 
   @Test
-  void aNameThatNobodyHasIsRefusedLikeAnyOther() throws Exception {
+  void unknownUsernameIsRateLimitedLikeAnExistingOne() throws Exception {
     try (TestServers servers = TestServers.start(folder, 1);
         RawClient client = servers.client(1)) {
       client.error("USERNAME_TAKEN", "REGISTER", TestServers.credentials("holdfast"));
@@ -76,7 +77,7 @@ final class GuessingTest {
   }
 
   @Test
-  void aRepeatedRegisterIsALimitedGuess() throws Exception {
+  void duplicateRegisterCountsAsPasswordGuess() throws Exception {
     try (TestServers servers = TestServers.start(folder, 1);
         RawClient client = servers.client(1)) {
       String register =
@@ -94,7 +95,7 @@ final class GuessingTest {
   }
 
   @Test
-  void anotherSecretEndsAllTokens() throws Exception {
+  void changingTheSecretInvalidatesAllTokens() throws Exception {
     List<Integer> ports = FreePorts.take(2);
     String token;
     TestServers.Person alice;
@@ -114,13 +115,13 @@ final class GuessingTest {
     }
   }
 
-  /// A client with an address of its own: all of 127.0.0.0/8 is this machine.
+  /// Connects from a distinct source address. All of 127.0.0.0/8 is loopback.
   private static RawClient from(int address, TestServers servers) throws IOException {
     return RawClient.connectFrom("127.0.0." + address, servers.port(1));
   }
 
   @Test
-  void strangersDoNotLockTheOwnerOutAfterARestart() throws Exception {
+  void attackersCannotLockOutAKnownAddressAfterARestart() throws Exception {
     List<Integer> ports = FreePorts.take(2);
     TestServers.Person alice;
     try (TestServers servers = TestServers.startAt(folder, ports)) {
@@ -148,7 +149,7 @@ final class GuessingTest {
   }
 
   @Test
-  void usingATokenDoesNotProlongIt() throws Exception {
+  void usingATokenDoesNotExtendItsLifetime() throws Exception {
     AtomicLong ahead = new AtomicLong();
     InstantSource clock = () -> Instant.now().plusMillis(ahead.get());
     try (TestServers servers = TestServers.startWithClocks(folder, List.of(clock))) {
@@ -164,7 +165,7 @@ final class GuessingTest {
         jump(writer, alice.name(), ahead, clock, 181);
         try (RawClient client = servers.client(1)) {
           String login = "{'token':'%s'}".formatted(token);
-          // The server looks at the cluster's time now and then.
+          // The server refreshes its view of the cluster time only periodically.
           JsonNode reply = await().until(() -> client.ask("LOGIN", login), RawClient::isError);
           RawClient.errorPayload("BAD_CREDENTIALS", reply);
         }
@@ -172,7 +173,7 @@ final class GuessingTest {
     }
   }
 
-  /// Sets the clock forward, and writes until the cluster's time has followed.
+  /// Advances the clock, and writes until the cluster time has caught up.
   private static void jump(
       RawClient writer, String name, AtomicLong ahead, InstantSource clock, int days)
       throws IOException {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Guests on the JSON protocol and on IRC.
+/// Tests guests on the JSON protocol and on IRC.
 final class GuestTest {
   @TempDir private static Path folder;
   private static TestServers servers;
@@ -47,7 +47,7 @@ final class GuestTest {
     return client.ok("EXISTS", "{'username':'%s'}".formatted(name)).path("exists").asBoolean();
   }
 
-  /// The next event that has this value.
+  /// Returns the next event in which `field` has this value.
   private static JsonNode awaited(RawClient client, String field, String value) throws IOException {
     JsonNode event = client.push().path("payload");
     while (!event.path(field).asString("").equals(value)) {
@@ -57,12 +57,12 @@ final class GuestTest {
   }
 
   private static void awaitFree(RawClient client, String name) {
-    // Look-ups of names are rate-limited.
+    // Poll slowly, because name lookups are rate-limited.
     await().pollInterval(Duration.ofSeconds(1)).until(() -> !isTaken(client, name));
   }
 
   @Test
-  void aGuestTakesPartAndIsGoneAfterLeaving() throws Exception {
+  void guestCanChatAndIsDeletedAfterLeaving() throws Exception {
     Person bob = servers.person("bob");
     String anna = TestServers.freshName("anna");
     String room = "#" + bob.name();
@@ -104,7 +104,7 @@ final class GuestTest {
   }
 
   @Test
-  void theNameOfAGuestWithoutAConnectionIsFreeForTheNextOne() throws Exception {
+  void nameOfDisconnectedGuestCanBeReused() throws Exception {
     Person bob = servers.person("bob");
     String anna = TestServers.freshName("anna");
     try (RawClient teacher = servers.as(bob, 1)) {
@@ -136,7 +136,7 @@ final class GuestTest {
   }
 
   @Test
-  void aGuestBecomesAnAccount() throws Exception {
+  void guestCanRegisterAnAccount() throws Exception {
     String anna = TestServers.freshName("anna");
     String room = "#" + anna;
     try (RawClient visitor = servers.client(1);
@@ -194,7 +194,7 @@ final class GuestTest {
   }
 
   @Test
-  void anIrcClientThatIsCutOffComesBackUnderItsName() throws Exception {
+  void disconnectedIrcGuestReconnectsWithTheSameName() throws Exception {
     String anna = TestServers.freshName("anna");
     for (int visit = 0; visit < 3; visit++) {
       try (IrcSocket client = new IrcSocket(irc)) {
@@ -206,7 +206,7 @@ final class GuestTest {
   }
 
   @Test
-  void anIrcGuestGetsTheNameNearestToTheNick() throws Exception {
+  void ircGuestGetsTheClosestValidNameToItsNick() throws Exception {
     String anna = TestServers.freshName("anna");
     try (IrcSocket first = new IrcSocket(irc);
         IrcSocket second = new IrcSocket(irc)) {

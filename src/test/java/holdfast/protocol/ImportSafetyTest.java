@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// `import` exposes, duplicates and loses nothing without saying so, and `export` follows
+/// Tests that `import` never silently exposes, duplicates or loses data, and that `export` follows
 /// Mattermost's rules. Each test has its own server. JSON is written with single quotes.
 @Tag("slow")
 final class ImportSafetyTest {
@@ -57,7 +57,8 @@ final class ImportSafetyTest {
     return Files.writeString(file, json.replace('\'', '"'));
   }
 
-  /// Writes a Slack export with the channel `kiln`, and one message of `ruta` for each of `fields`.
+  /// Writes a Slack export with the channel `kiln`, and one message from `ruta` for each element of
+  /// `fields`.
   private void slack(String export, String channelId, String... fields) throws IOException {
     write(export + "/users.json", "[{'id':'U1','name':'ruta'}]");
     write(
@@ -101,7 +102,7 @@ final class ImportSafetyTest {
   }
 
   @Test
-  void importWaitsForRegistrationToCloseAndKeepsPrivateThingsPrivate() throws Exception {
+  void importRequiresClosedRegistrationAndKeepsPrivateDataPrivate() throws Exception {
     slack("slack", "C1", "'text':'see <#G1|merger> and <#C1|old-name>'");
     write(
         "slack/groups.json",
@@ -125,7 +126,7 @@ final class ImportSafetyTest {
   }
 
   @Test
-  void channelsOfAnInviteOnlyTeamArePrivateUnlessTheTableOpensThem() throws Exception {
+  void channelsOfInviteOnlyTeamArePrivateUnlessNameTableMakesThemPublic() throws Exception {
     write(
         "teams.jsonl",
         """
@@ -164,7 +165,7 @@ final class ImportSafetyTest {
   }
 
   @Test
-  void linkedFilesAreLostOnlyOnRequest() throws Exception {
+  void linkedFilesAreSkippedOnlyOnRequest() throws Exception {
     HttpServer files =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     files.createContext(
@@ -222,7 +223,7 @@ final class ImportSafetyTest {
   }
 
   @Test
-  void mentionsAndAvatarsAreShownAndNobodyIsNotified() throws Exception {
+  void importedMentionsAndAvatarsAreShownWithoutNotifications() throws Exception {
     slack("dump", "C1", "'text':'<@U1> <!channel> @reader @nobody `@here`'");
     Path avatar = write("dump/__avatars/U1/original.png", "");
     ImageIO.write(new BufferedImage(300, 200, BufferedImage.TYPE_INT_RGB), "png", avatar.toFile());

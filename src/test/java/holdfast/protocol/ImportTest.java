@@ -42,7 +42,7 @@ import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// `import` and `export` against servers in this process.
+/// Tests `import` and `export` against in-process servers.
 final class ImportTest {
   private static final Path INPUTS = Path.of("src/test/resources/holdfast/migration");
   private static final String LINEARIZABLE = "'read':'linearizable'";
@@ -103,7 +103,7 @@ final class ImportTest {
 
   @ParameterizedTest
   @CsvSource({"slack.zip,slack", "slackdump.zip,slackdump", "mattermost.zip,mattermost"})
-  void anExportArrivesAsExpectedAndSurvivesARoundTrip(String input, String expected)
+  void exportIsImportedAsExpectedAndSurvivesARoundTrip(String input, String expected)
       throws Exception {
     List<JsonNode> wanted =
         Files.readAllLines(INPUTS.resolve("expected/" + expected + ".jsonl")).stream()
@@ -146,7 +146,7 @@ final class ImportTest {
   }
 
   @Test
-  void linkedFilesAreDownloadedOnlyFromAllowedOriginsAlsoAfterARedirect() throws Exception {
+  void linkedFilesAreDownloadedOnlyFromAllowedOriginsEvenAfterARedirect() throws Exception {
     List<String> requests = new CopyOnWriteArrayList<>();
     HttpServer inner = fileServer(requests);
     HttpServer files = fileServer(requests);
@@ -179,7 +179,7 @@ final class ImportTest {
     }
   }
 
-  /// Starts a server that notes each path, and redirects if the query is `to=URL`.
+  /// Starts a server that records each requested path, and redirects if the query is `to=URL`.
   private static HttpServer fileServer(List<String> requests) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -289,7 +289,7 @@ final class ImportTest {
   }
 
   @Test
-  void messagesOfASystemWhoseClockIsAMinuteAheadAreImported() throws Exception {
+  void messagesWithTimestampsAMinuteAheadAreImported() throws Exception {
     Path export = exportLinking();
     Path day = export.resolve("general/2020-01-01.json");
     long ahead = Instant.now().plusSeconds(60).getEpochSecond();
@@ -301,7 +301,7 @@ final class ImportTest {
   }
 
   @Test
-  void badInputIsRefusedAndNoPathLeavesTheExport() throws Exception {
+  void invalidInputIsRejectedAndPathsCannotEscapeTheExport() throws Exception {
     try (TestServers _ = TestServers.start(folder, 1)) {
       for (String bad : List.of("day-cut-short.zip", "download-cut-short.zip", "no-users.zip")) {
         assertTrue(importing(4, folder, INPUTS.resolve("bad/" + bad), "ruta").contains(bad));
@@ -332,7 +332,7 @@ final class ImportTest {
   }
 
   @Test
-  void whatExistsIsKeptAndOnlyTheTableMergesAccounts() throws Exception {
+  void existingDataIsKeptAndOnlyTheNameTableMergesAccounts() throws Exception {
     Path table = folder.resolve("work/names.tsv");
     try (TestServers servers = TestServers.start(folder, 1);
         RawClient ruta = servers.as(servers.register("ruta"), 1)) {
@@ -360,7 +360,7 @@ final class ImportTest {
     }
   }
 
-  /// Ends a run after some batches, as the death of the tool would.
+  /// Aborts an import after a few batches, as a crash of the command would.
   private void importPartly(TestServers servers, Path export) throws Exception {
     try (OperatorClient client = new OperatorClient(servers.config(), _ -> {});
         Importer importer = new Importer(export, folder.resolve("work"), new Cluster(client))) {
@@ -381,7 +381,7 @@ final class ImportTest {
 
   @Tag("slow")
   @Test
-  void anInterruptedImportContinuesAndLeavesOtherPromisesIntact() throws Exception {
+  void interruptedImportResumesAndPreservesDeduplication() throws Exception {
     Path export = folder.resolve("generated.jsonl");
     GeneratedExport.write(export, 1_000, 4);
     AtomicLong aheadMs = new AtomicLong();
@@ -397,7 +397,7 @@ final class ImportTest {
         importing(4, folder, INPUTS.resolve("slack.zip"), "ruta");
         run(0, folder, "import", "--abandon");
         client.error("NO_SUCH_ROOM", "JOIN_ROOM", "{'room':'#room-1'}");
-        // A newer export follows, which takes over the accounts.
+        // The next import uses a newer export, and reuses the imported accounts.
         GeneratedExport.write(export, 1_500, 4);
       }
       importPartly(servers, export);

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Who may sign up at a cluster, and with which invite codes. The rules are in `InviteRulesTest`.
+/// Tests registration modes and invite codes on a running cluster. `InviteRulesTest` covers the
+/// rules in detail.
 final class InviteCodesTest {
   private static final int GUESSES_MAX = 100;
 
@@ -43,9 +44,9 @@ final class InviteCodesTest {
     return TestServers.freshName("kibomu-tasole-refina");
   }
 
-  /// Every server agrees at once, whichever the operator asked.
+  /// A change takes effect on every server immediately, whichever server the operator sent it to.
   @Test
-  void anOperatorOpensAndClosesTheClusterForNewPeople() throws Exception {
+  void operatorOpensAndClosesRegistration() throws Exception {
     String code = fresh();
     String name = TestServers.freshName("invited");
     try (RawClient operator = servers.operator(1)) {
@@ -79,7 +80,7 @@ final class InviteCodesTest {
   }
 
   @Test
-  void theCodeOfARoomLeadsThere() throws Exception {
+  void roomInviteCodeAddsTheUserToTheRoom() throws Exception {
     String room = "#" + TestServers.freshName("den");
     String code = fresh();
     String name = TestServers.freshName("newcomer");
@@ -110,7 +111,7 @@ final class InviteCodesTest {
   }
 
   @Test
-  void ownersAndOperatorsSeeWhichCodesThereAreAndEndThem() throws Exception {
+  void ownersAndOperatorsCanListAndRevokeCodes() throws Exception {
     String room = "#" + TestServers.freshName("club");
     String code = fresh();
     try (RawClient client = servers.as(owner, 1);
@@ -125,7 +126,7 @@ final class InviteCodesTest {
       JsonNode own = codes.path(codes.path(0).has("by") ? 0 : 1);
       assertEquals(owner.name(), own.path("by").asString());
       assertEquals(3, own.path("uses").asInt());
-      assertFalse(codes.toString().contains(code), "the code itself is known to its maker only");
+      assertFalse(codes.toString().contains(code), "the list must not reveal the code");
 
       List<String> ids = new ArrayList<>();
       String after = "";
@@ -152,7 +153,7 @@ final class InviteCodesTest {
   }
 
   @Test
-  void guessesAreLimited() throws IOException {
+  void guessesAreRateLimited() throws IOException {
     Person guesser = servers.person("guesser");
     try (RawClient client = servers.as(guesser, 1)) {
       for (int i = 0; i < GUESSES_MAX; i++) {

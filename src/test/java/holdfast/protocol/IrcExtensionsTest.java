@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// IRCv3 for clients that know more than lines: labels, history, read markers, reactions.
+/// Tests the IRCv3 extensions, such as labels, history, read markers and reactions.
 class IrcExtensionsTest {
   private static final String ALL =
       "message-tags batch labeled-response echo-message draft/chathistory draft/read-marker"
@@ -42,7 +42,7 @@ class IrcExtensionsTest {
   }
 
   @Test
-  void answersHaveTheLabelOfTheirLine() throws Exception {
+  void responsesCarryTheLabelOfTheirCommand() throws Exception {
     String alice = servers.person("alice").name();
     String room = "#" + alice;
     try (IrcSocket client = IrcSocket.signIn(irc, alice, "batch labeled-response echo-message")) {
@@ -93,7 +93,7 @@ class IrcExtensionsTest {
         String line = client.until(" PRIVMSG ").getLast();
         ids.add(tag(line, "msgid"));
         times.add(tag(line, "time"));
-        // Times have milliseconds, and the next message needs a later one.
+        // Timestamps have millisecond resolution, and the next message needs a later one.
         Instant later = Instant.parse(times.getLast()).plusMillis(5);
         await().until(() -> Instant.now().isAfter(later));
       }
@@ -122,7 +122,8 @@ class IrcExtensionsTest {
     }
   }
 
-  /// The texts in an answer, one letter each.
+  /// Sends a CHATHISTORY command, and returns the concatenated texts of the response. Each text is
+  /// one character.
   private static String history(IrcSocket client, String command) throws IOException {
     client.send("CHATHISTORY " + command);
     StringBuilder texts = new StringBuilder();
@@ -135,7 +136,7 @@ class IrcExtensionsTest {
   }
 
   @Test
-  void readMarkersMoveForwardAndAreToldToOtherDevices() throws Exception {
+  void readMarkersOnlyAdvanceAndAreSentToOtherDevices() throws Exception {
     TestServers.Person alice = servers.person("alice");
     TestServers.Person bob = servers.person("bob");
     try (RawClient json = servers.as(bob, 1);
@@ -188,7 +189,7 @@ class IrcExtensionsTest {
   }
 
   @Test
-  void plainClientsLearnWhomAReplyAnswersAndWhatIsDeleted() throws Exception {
+  void plainClientsSeeReplyTargetsAndDeletionsAsText() throws Exception {
     TestServers.Person alice = servers.person("alice");
     TestServers.Person bob = servers.person("bob");
     String room = "#" + alice.name();
@@ -213,7 +214,7 @@ class IrcExtensionsTest {
   }
 
   @Test
-  void severalLinesAreOneMessage() throws Exception {
+  void multilineBatchIsOneMessage() throws Exception {
     TestServers.Person alice = servers.person("alice");
     TestServers.Person bob = servers.person("bob");
     try (RawClient json = servers.as(bob, 1);
@@ -237,7 +238,7 @@ class IrcExtensionsTest {
   }
 
   @Test
-  void accountsAreMadeFromTheClient() throws Exception {
+  void registerCommandCreatesAnAccount() throws Exception {
     String name = TestServers.freshName("dora");
     try (IrcSocket client = new IrcSocket(irc)) {
       client.send("CAP LS 302", "NICK " + name, "USER d 0 * :D", "REGISTER * * short");
@@ -266,7 +267,7 @@ class IrcExtensionsTest {
         IrcSocket other = IrcSocket.signIn(irc, bob, "")) {
       client.send("JOIN #" + alice, "MONITOR + " + bob + "," + carol);
       client.until(" 366 ");
-      // Presence comes on its own time: that bob came may be told before the answer, too.
+      // Presence is asynchronous: bob's online notification may also arrive before the response.
       client.until(":holdfast 730 %s :%s".formatted(alice, source(bob).substring(1).strip()));
       client.until(":holdfast 731 %s :%s".formatted(alice, carol));
       other.send("JOIN #" + alice);
@@ -286,7 +287,7 @@ class IrcExtensionsTest {
   }
 
   @Test
-  void aReplyNamesItsReceiverSoThatTheirClientAlerts() throws Exception {
+  void replyMentionsItsRecipientSoThatTheClientHighlightsIt() throws Exception {
     String asker = servers.person("asker").name();
     TestServers.Person helper = servers.person("helper");
     String room = "#" + TestServers.freshName("help");

@@ -10,12 +10,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// IRC clients of living servers notice a slow message at most when the primary dies.
+/// Tests that a crash of the primary only delays messages for IRC clients of the surviving servers.
 class IrcFailoverTest {
   private static final int MESSAGES = 60;
 
   @Test
-  void everyLineComesOnceAndInOrderAcrossTheDeathOfThePrimary(@TempDir Path folder)
+  void everyLineArrivesOnceAndInOrderAcrossAFailover(@TempDir Path folder)
       throws Exception {
     List<Integer> ports = FreePorts.take(3);
     try (TestServers servers = TestServers.start(folder, 3, "irc.port=" + ports.getFirst())) {
@@ -54,7 +54,7 @@ class IrcFailoverTest {
   }
 
   @Test
-  void clientsOfAStoppingServerAreToldAndDisconnected(@TempDir Path folder) throws Exception {
+  void clientsOfAStoppingServerAreNotifiedAndDisconnected(@TempDir Path folder) throws Exception {
     int port = FreePorts.take(1).getFirst();
     try (TestServers servers = TestServers.start(folder, 1, "irc.port=" + port)) {
       String alice = servers.person("alice").name();

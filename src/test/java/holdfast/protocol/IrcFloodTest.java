@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// What many or hostile IRC clients may cost.
+/// Tests the resource limits for numerous or hostile IRC clients.
 @Isolated("counts the timers of the whole process")
 class IrcFloodTest {
   private static final int CONNECTIONS = 20;
 
-  /// More bytes than the kernel and the server keep for one client.
+  /// Enough messages to exceed what the kernel and the server buffer for one client.
   private static final int LONG_TEXTS = 600;
 
   private static final int LONG_TEXT = 8_000;
@@ -28,7 +28,7 @@ class IrcFloodTest {
   private static final int LINE_BYTES = 512;
   private static final long IRSSI_QUIET_MS = 2_200;
 
-  /// Shorter than the timers run, so that they cannot end by themselves meanwhile.
+  /// Shorter than the delay of the timers, so that they cannot expire while the test waits.
   private static final Duration TIMERS_END_MAX = Duration.ofSeconds(10);
 
   private static TestServers servers;
@@ -45,7 +45,7 @@ class IrcFloodTest {
     servers.close();
   }
 
-  /// A timer that outlives its connection keeps everything that the connection held.
+  /// A timer that outlives its connection retains all memory of that connection.
   @Test
   void closedConnectionsLeaveNoTimers() throws Exception {
     String alice = servers.person("alice").name();
@@ -63,11 +63,11 @@ class IrcFloodTest {
             left -> left <= CONNECTIONS / 2);
   }
 
-  /// irssi holds back what its user writes until it has been quiet for 2.2 s, and a PONG is no
-  /// quiet.
+  /// irssi delays its user's messages until it has sent nothing for 2.2 s, and each PONG restarts
+  /// that delay.
   @Tag("slow")
   @Test
-  void aBusyRoomLeavesIrssiTimeToSpeak() throws Exception {
+  void pingsInABusyRoomLeaveIrssiTimeToSend() throws Exception {
     TestServers.Person alice = servers.person("alice");
     String bob = servers.person("bob").name();
     try (IrcSocket reader = IrcSocket.signIn(irc, bob, "");
@@ -109,7 +109,7 @@ class IrcFloodTest {
       int lines = deaf.linesToTheEnd();
       assertTrue(
           lines < LONG_TEXTS * (LONG_TEXT * EMOJI_BYTES / LINE_BYTES),
-          "all " + lines + " lines came");
+          "all " + lines + " lines arrived");
     }
   }
 }

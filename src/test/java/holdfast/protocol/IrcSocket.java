@@ -14,8 +14,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/// An IRC client for tests: sends lines as they stand and reads what comes. It answers no PING by
-/// itself.
+/// An IRC client for tests that sends and reads raw lines. It does not answer PINGs automatically.
 public final class IrcSocket implements AutoCloseable {
   private static final int PATIENCE_MS = 30_000;
 
@@ -32,7 +31,7 @@ public final class IrcSocket implements AutoCloseable {
     out = socket.getOutputStream();
   }
 
-  /// Connects and signs in. Returns after the welcome and everything that was missed.
+  /// Connects and signs in with the default password. Returns after the welcome messages.
   static IrcSocket signIn(int port, String who, String capabilities) throws IOException {
     return signIn(port, who, TestServers.PASSWORD, capabilities);
   }
@@ -47,7 +46,7 @@ public final class IrcSocket implements AutoCloseable {
     return irc;
   }
 
-  /// The AUTHENTICATE line of a name and its password.
+  /// Returns the AUTHENTICATE line for SASL PLAIN.
   static String plain(String name, String password) {
     byte[] text = ("\0" + name + "\0" + password).getBytes(UTF_8);
     return "AUTHENTICATE " + Base64.getEncoder().encodeToString(text);
@@ -65,20 +64,20 @@ public final class IrcSocket implements AutoCloseable {
     out.flush();
   }
 
-  /// The next line but PINGs.
+  /// Returns the next line that is not a PING.
   String next() throws IOException {
     String line;
     do {
       line = in.readLine();
       if (line == null) {
-        throw new AssertionError("the server closed; last came " + last);
+        throw new AssertionError("the server closed the connection; last line: " + last);
       }
       last = last.contains("904") ? last + ", " + line : line;
     } while (line.startsWith("PING "));
     return line;
   }
 
-  /// The lines up to the first that contains `text`, which is the last of them.
+  /// Returns the lines up to and including the first one that contains `text`.
   public List<String> until(String text) throws IOException {
     List<String> lines = new ArrayList<>();
     do {
@@ -87,7 +86,7 @@ public final class IrcSocket implements AutoCloseable {
     return lines;
   }
 
-  /// What came until everything asked before is answered.
+  /// Returns the lines that arrive until the server has handled all earlier commands.
   List<String> all() throws IOException {
     String token = "all-" + ++pings;
     send("PING " + token);
@@ -95,14 +94,14 @@ public final class IrcSocket implements AutoCloseable {
     return lines.subList(0, lines.size() - 1);
   }
 
-  /// Checks the next lines.
+  /// Asserts that these are the next lines.
   void expect(String... lines) throws IOException {
     for (String line : lines) {
       assertEquals(line, next());
     }
   }
 
-  /// Answers PINGs, as every client does, until one comes that follows a message.
+  /// Waits for the PING that follows a message, and answers it to confirm receipt.
   void confirm() throws IOException {
     String line;
     do {
@@ -111,7 +110,7 @@ public final class IrcSocket implements AutoCloseable {
     send("PONG " + String.valueOf(line).substring("PING ".length()));
   }
 
-  /// Reads until the server closes. Returns the number of lines.
+  /// Reads until the server closes the connection. Returns the number of lines.
   int linesToTheEnd() throws IOException {
     int lines = 0;
     try {
@@ -119,12 +118,12 @@ public final class IrcSocket implements AutoCloseable {
         lines++;
       }
     } catch (SocketException e) {
-      // Closed without waiting for this client.
+      // The server reset the connection without waiting for this client.
     }
     return lines;
   }
 
-  /// Checks that the server closes.
+  /// Asserts that the server closes the connection.
   void ended() throws IOException {
     assertEquals(null, in.readLine());
   }

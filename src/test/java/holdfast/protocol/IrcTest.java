@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The IRC protocol over raw sockets, with others on the JSON protocol.
+/// Tests the IRC protocol over raw sockets, with other users on the JSON protocol.
 class IrcTest {
   private static TestServers servers;
   private static int irc;
@@ -32,7 +32,7 @@ class IrcTest {
   }
 
   @Test
-  void statusSaysWhereClientsConnect() throws Exception {
+  void statusReportsTheIrcPort() throws Exception {
     try (RawClient client = servers.client(1)) {
       int told =
           await()
@@ -46,7 +46,7 @@ class IrcTest {
   // ---- sign-in
 
   @Test
-  void everythingMayComeInOnePacket() throws Exception {
+  void wholeHandshakeMayArriveInOnePacket() throws Exception {
     String alice = servers.person("alice").name();
     try (IrcSocket client = new IrcSocket(irc)) {
       client.send(
@@ -78,7 +78,7 @@ class IrcTest {
   }
 
   @Test
-  void signInComesBeforeNickAndUser() throws Exception {
+  void saslMayPrecedeNickAndUser() throws Exception {
     String alice = servers.person("alice").name();
     try (IrcSocket client = new IrcSocket(irc)) {
       client.send("CAP LS 302", "JOIN :");
@@ -98,7 +98,7 @@ class IrcTest {
   }
 
   @Test
-  void passwordOfTheServerIsThatOfTheAccount() throws Exception {
+  void passCommandAcceptsTheAccountPassword() throws Exception {
     String alice = servers.person("alice").name();
     try (IrcSocket client = new IrcSocket(irc)) {
       client.send("PASS " + alice + ":" + TestServers.PASSWORD.replace(" ", "?"));
@@ -126,7 +126,7 @@ class IrcTest {
   }
 
   @Test
-  void webPagesCannotHaveABrowserSpeakIrc() throws Exception {
+  void httpRequestClosesTheConnection() throws Exception {
     try (IrcSocket client = new IrcSocket(irc)) {
       client.send("POST / HTTP/1.1");
       client.expect("ERROR :Closing link: this port speaks IRC");
@@ -135,7 +135,7 @@ class IrcTest {
   }
 
   @Test
-  void inputThatNoRequestAllowsIsRefused() throws Exception {
+  void invalidInputIsRejected() throws Exception {
     String alice = servers.person("alice").name();
     try (IrcSocket client = IrcSocket.signIn(irc, alice, "")) {
       client.send("JOIN #" + alice);
@@ -153,7 +153,7 @@ class IrcTest {
   // ---- rooms and messages
 
   @Test
-  void roomsAreThereWithoutBeingAskedFor() throws Exception {
+  void roomsAreJoinedAutomaticallyAtSignIn() throws Exception {
     TestServers.Person alice = servers.person("alice");
     TestServers.Person bob = servers.person("bob");
     String room = "#" + alice.name();
@@ -174,7 +174,7 @@ class IrcTest {
   }
 
   @Test
-  void peopleOnBothProtocolsTalk() throws Exception {
+  void ircAndJsonUsersExchangeMessages() throws Exception {
     TestServers.Person alice = servers.person("alice");
     TestServers.Person bob = servers.person("bob");
     String room = "#" + alice.name();
@@ -269,7 +269,7 @@ class IrcTest {
   }
 
   @Test
-  void membersAreToldOfPrivacyReasonsNoticesAndWhoIsAway() throws Exception {
+  void membersSeeModeChangesKickReasonsNoticesAndAwayStatus() throws Exception {
     String alice = servers.person("alice").name();
     String bob = servers.person("bob").name();
     String room = "#" + alice;
@@ -303,7 +303,7 @@ class IrcTest {
   }
 
   @Test
-  void aFloodOfAwayIsMergedAndItsLastStateArrives() throws Exception {
+  void awayFloodIsCoalescedAndItsLastStateArrives() throws Exception {
     String alice = servers.person("alice").name();
     String bob = servers.person("bob").name();
     int changes = 1_000;
@@ -325,9 +325,10 @@ class IrcTest {
     }
   }
 
-  // ---- nothing is missed, and nothing comes twice
+  // ---- no lost or duplicate messages
 
-  /// Clients ask for the bans of each room that they join, and would show an error in its window.
+  /// Clients request the ban list of each room that they join, and would display an error in the
+  /// room's window.
   @Test
   void banListIsEmptyWithoutPermission() throws Exception {
     String alice = servers.person("alice").name();
@@ -362,7 +363,7 @@ class IrcTest {
         assertEquals("third", missed.getLast());
         assertFalse(missed.contains("first"), missed::toString);
       }
-      // It was written, but the client has not confirmed it.
+      // The message was sent, but the client did not confirm it, so it is sent again.
       try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), "")) {
         assertEquals("third", texts(client.until(":third")).getLast());
       }
@@ -373,7 +374,7 @@ class IrcTest {
     from.ok("SEND", "{'to':'@%s','text':'%s'}".formatted(to, text));
   }
 
-  /// The texts of all messages among these lines.
+  /// Returns the texts of all PRIVMSG lines.
   private static List<String> texts(List<String> lines) {
     List<String> texts = new ArrayList<>();
     for (String line : lines) {
@@ -384,7 +385,7 @@ class IrcTest {
     return texts;
   }
 
-  /// Waits until the place of the account's device is stored.
+  /// Waits until the cursor of the user's IRC device is stored.
   private static void awaitPlace(TestServers.Person person) throws Exception {
     try (RawClient json = servers.as(person, 1)) {
       await()

@@ -35,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
-/// Moving a cluster with `backup --last` and `restore`, also from the last build before version 1.
+/// Tests moving a cluster with `backup --last` and `restore`, and restoring the data of older
+/// versions.
 final class LastBackupTest {
   private static final String WEB = "web.address=127.0.0.1:0";
   private static final String LINEARIZABLE = "'read':'linearizable'";
@@ -81,7 +82,7 @@ final class LastBackupTest {
 
   @Tag("slow")
   @Test
-  void nothingIsWrittenAfterTheLastBackupUntilItIsRestoredOrWritesAreResumed() throws Exception {
+  void lastBackupStopsWritesUntilRestoreOrResume() throws Exception {
     Path backup = folder.resolve("last.backup");
     Path config = folder.resolve("servers.properties");
     Person alice;
@@ -115,10 +116,10 @@ final class LastBackupTest {
     }
   }
 
-  /// Without its backups, the primary cannot commit the order to stop writes.
+  /// Without its backups, the primary cannot commit SET_READ_ONLY.
   @Test
   @Tag("slow")
-  void writeBehindAnUncommittedOrderToStopWritesIsNotAccepted() throws Exception {
+  void writeBehindUncommittedSetReadOnlyIsNotAccepted() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       Person alice = servers.person("alice");
       int primary = servers.primary();
@@ -139,7 +140,7 @@ final class LastBackupTest {
     }
   }
 
-  /// Whether a file in `directory` contains `text`.
+  /// Returns true if a file in `directory` contains `text`.
   private static boolean contains(Path directory, String text) throws IOException {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path file : files) {
@@ -167,7 +168,8 @@ final class LastBackupTest {
     }
   }
 
-  /// The file was made by `backup --last` of that build, and cannot be made again.
+  /// The fixture was made by `backup --last` of the last build before version 1, and cannot be
+  /// regenerated.
   @Test
   void theLastBackupBeforeVersion1IsRestored() throws Exception {
     unpack("/holdfast/storage/last-backup-before-1.zip");
@@ -181,7 +183,7 @@ final class LastBackupTest {
       assertEquals(1, garden.at("/1/reply_to").asInt());
       String file = garden.at("/3/files/0/file").asString();
       byte[] stored = download(servers, 2, link(bob, file));
-      // That build's test picture had a shorter header.
+      // The test image of that build had a shorter header.
       assertArrayEquals(
           Arrays.copyOfRange(PICTURE, PNG_HEADER_BYTES, PICTURE.length),
           Arrays.copyOfRange(stored, PNG_HEADER_BYTES, stored.length));
@@ -218,7 +220,7 @@ final class LastBackupTest {
 
       JsonNode mentions = alice.ok("MENTIONS", "{}", LINEARIZABLE);
       assertEquals(List.of("thanks", "lunch, @alice?"), texts(mentions.path("messages")));
-      assertEquals(1, mentions.path("unread").asInt(), "a mention of 1.0.0 has no mark");
+      assertEquals(1, mentions.path("unread").asInt(), "a mention from 1.0.0 is not marked as unread");
       awaitMigrated();
     }
   }

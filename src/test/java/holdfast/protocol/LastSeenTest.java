@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// When somebody was seen last, if their server dies and cannot tell.
+/// Tests the last-seen time of users whose server crashes before it can record their disconnect.
 final class LastSeenTest {
   @Test
-  void usersOfADeadServerWereLastSeenAtItsDeath(@TempDir Path folder) throws Exception {
+  void usersOfACrashedServerWereLastSeenAtTheCrash(@TempDir Path folder) throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       int dying = servers.backup();
       int other = 6 - dying - servers.primary();

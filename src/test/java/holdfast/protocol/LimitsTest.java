@@ -19,13 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Low limits at a backup: at a limit the caller gets a clear error, and everybody else is served.
-/// `EachProtocolTest` tests a slow reader at a primary.
+/// Tests a backup with low limits. A client that hits a limit gets a clear error, and all other
+/// clients are still served. `EachProtocolTest` tests a slow reader on a primary.
 @Order(1)
 final class LimitsTest {
   private static final int CONNECTIONS_MAX = 12;
 
-  /// Messages of 32,000 bytes each: far more than the server's limit and the socket buffers.
+  /// The number of 32,000-byte messages. Together they far exceed the server's limit and the socket
+  /// buffers.
   private static final int SENT = 400;
 
   private static final String LONG_TEXT = "\ud83d\ude00".repeat(8_000);
@@ -65,7 +66,7 @@ final class LimitsTest {
   /// Waits until the connections of the previous test are closed, because the next test counts
   /// them.
   @AfterEach
-  void everybodyHasLeft() {
+  void awaitConnectionsClosed() {
     await()
         .until(() ->
             askOnce("STATUS")
@@ -108,8 +109,8 @@ final class LimitsTest {
 
   @Tag("slow")
   @Test
-  void aSlowReaderIsDisconnectedAndGetsTheRestAtItsPace() throws IOException {
-    // Nobody else writes to this account.
+  void slowReaderIsDisconnectedAndCanResumeAtItsOwnSpeed() throws IOException {
+    // No other test writes to this account.
     Person dora = servers.person("dora");
     try (RawClient writer = servers.as(alice, number);
         RawClient fast = servers.as(dora, number);
@@ -139,8 +140,7 @@ final class LimitsTest {
       }
       try (RawClient again = RawClient.connect(servers.port(number), 8_192)) {
         again.ok("LOGIN", "{'token':'%s','cursor':'%s'}".formatted(dora.token(), cursor));
-        // It sends another request before it continues to read: more than the server's limit is
-        // waiting.
+        // Send another request before reading on, while the backlog exceeds the server's limit.
         again.ok("PING", "{}");
         for (int i = heard + 1; i <= SENT; i++) {
           assertTrue(again.event("MESSAGE").path("text").asString().startsWith(i + " "));

@@ -12,17 +12,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// An absent member without a vote reaches the limit of what is kept for it: the others go on, and
-/// it still returns (survivor rule 8).
+/// Tests an absent non-voting member whose backlog exceeds the log retention limit. The other
+/// servers keep accepting writes, and the member can still return (survivor rule 8).
 @Tag("slow")
 final class LogLimitTest {
   private static final String LONG_TEXT = "\ud83d\ude00".repeat(8_000);
 
-  /// Three times `log.keep`.
+  /// Enough messages to fill `log.keep` three times.
   private static final int LONG_MESSAGES = 100;
 
   @Test
-  void writesGoOnAtTheLimitAndTheAbsentMemberReturns(@TempDir Path folder) throws Exception {
+  void writesContinueAtTheLimitAndTheAbsentMemberReturns(@TempDir Path folder) throws Exception {
     try (TestServers servers =
         TestServers.start(folder, 3, "survivor.takeover=1h", "log.keep=1MiB")) {
       Person alice = servers.person("alice");
@@ -37,7 +37,7 @@ final class LogLimitTest {
           client.forgetEvents();
         }
         servers.restart(away);
-        // The log no longer reaches back to what it has: it gets a copy.
+        // The log no longer has the entries that the member needs, so it receives a snapshot.
         assertEquals(Server.RESTART, servers.server(away).awaitExit());
         servers.server(away).close();
         servers.restart(away);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Servers that lose their database after older log files were deleted.
+/// Tests servers that lose their database after the log was compacted.
 @Tag("slow")
 @Order(1)
 final class LostDatabaseTest {
@@ -54,7 +54,7 @@ final class LostDatabaseTest {
     return servers.config().directory(new ServerId(number));
   }
 
-  /// Returns once `through` and every other server in sync has the message.
+  /// Sends a message to server `through`, and returns once every server in sync has it.
   private void send(String text, int through) throws IOException {
     String payload = "{'to':'@%s','text':'%s'}".formatted(alice.name(), text);
     AsyncRequest.Ask ask =
@@ -88,9 +88,9 @@ final class LostDatabaseTest {
     }
   }
 
-  /// Only server 1 has the last message, and only server 3 a database.
+  /// Only server 1 has the last message, and only server 3 has a database.
   @Test
-  void aServerWithoutADatabaseBringsOneWithADatabaseUpToDateAndGetsACopy() throws Exception {
+  void serverWithoutDatabaseReplicatesItsLogAndThenReceivesASnapshot() throws Exception {
     send("on all", 3);
     servers.server(3).close();
     send("not on server 3", 1);
@@ -104,13 +104,13 @@ final class LostDatabaseTest {
     assertEquals(Server.RESTART, servers.server(1).awaitExit());
     servers.server(1).close();
     servers.restart(1);
-    assertTrue(hasPutAside(1), "no majority has confirmed the copy");
+    assertTrue(hasPutAside(1), "no majority has confirmed the snapshot yet");
     assertHasAllMessages(1);
     assertHasAllMessages(3);
   }
 
   @Test
-  void aPrimaryDropsADamagedOldLogFileWarnsAndSendsACopyInstead() throws Exception {
+  void primaryDropsCorruptOldLogFileWarnsAndSendsASnapshotInstead() throws Exception {
     send("on all", 3);
     servers.server(3).close();
     for (int i = 0; i < 20; i++) {
@@ -121,7 +121,7 @@ final class LostDatabaseTest {
     try (Stream<Path> files = Files.list(directory(1).resolve("log"))) {
       logFiles = files.sorted().toList();
     }
-    // The last file is allocated but unused, and the one before it is the newest.
+    // The last file is preallocated and unused, and the one before it is being written.
     Path sealed = logFiles.get(logFiles.size() - 3);
     overwrite(sealed, Files.size(sealed) / 2, 0xff);
     servers.restart(1);
@@ -137,7 +137,7 @@ final class LostDatabaseTest {
   }
 
   @Test
-  void anInvalidHeaderIsDamage() throws Exception {
+  void databaseWithInvalidHeaderIsQuarantined() throws Exception {
     servers.endAll();
     overwrite(directory(1).resolve("holdfast.db"), 18, 7);
     overwrite(directory(2).resolve("holdfast.db"), 47, 9);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Servers that join and leave, as clients and operators see it.
+/// Tests membership changes as clients and operators see them.
 final class MembersChangeTest {
   private static final long WAIT_SECONDS = 60;
 
@@ -48,7 +48,7 @@ final class MembersChangeTest {
     }
   }
 
-  /// Waits until server `asked` reports that `subject` is up, or down.
+  /// Waits until server `asked` reports the expected `up` state for server `subject`.
   private static void awaitUp(TestServers servers, int asked, int subject, boolean expected)
       throws Exception {
     try (RawClient client = servers.client(asked)) {
@@ -59,7 +59,8 @@ final class MembersChangeTest {
     }
   }
 
-  /// Logs in at a server that has just joined: it answers BEHIND until it has its cluster's state.
+  /// Logs in on a server that has just joined. It responds with BEHIND until it has the cluster's
+  /// state.
   private static void awaitSignIn(TestServers servers, TestServers.Person person, int number)
       throws Exception {
     try (RawClient client = servers.client(number)) {
@@ -91,7 +92,7 @@ final class MembersChangeTest {
   }
 
   @Test
-  void aRemovedPrimaryHandsOverAndEnds() throws Exception {
+  void removedPrimaryHandsOverAndExits() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       TestServers.Person alice = servers.person("alice");
       int primary = servers.primary();
@@ -108,12 +109,13 @@ final class MembersChangeTest {
         assertEquals(
             new ChangeResult.Done(),
             change(servers.server(asked), new MemberChange.Remove(new ServerId(primary))),
-            "asked again");
+            "a retry must succeed");
       }
     }
   }
 
-  /// Its forwarded writes are no longer accepted, so it must send its clients away at once.
+  /// The primary no longer accepts writes that a removed server forwards, so that server must
+  /// disconnect its clients immediately.
   @Test
   void aRemovedServerDisconnectsItsClientsAtOnce() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
@@ -135,13 +137,14 @@ final class MembersChangeTest {
   }
 
   @Test
-  void aChangeThatLeavesTooFewVotersIsRefusedWithTheNumbers() throws Exception {
+  void changeThatLeavesTooFewVotersIsRejectedAndNamesTheServers() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       int primary = servers.primary();
       int closed = servers.backup();
       int other = 6 - primary - closed;
-      // A newly elected primary has not heard from anybody yet, and a closed server counts as
-      // answering until the primary notices. A removal would be accepted then.
+      // Wait until the primary's view is accurate, or it might accept the removal. A new primary
+      // has not heard from any server yet, and a closed server counts as responsive until the
+      // primary notices.
       awaitUp(servers, primary, closed, true);
       servers.server(closed).close();
       awaitUp(servers, primary, closed, false);
@@ -174,7 +177,7 @@ final class MembersChangeTest {
   }
 
   @Test
-  void theIdOfARemovedServerIsRefused() throws Exception {
+  void idOfARemovedServerCannotBeReused() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       int backup = servers.backup();
       assertEquals(

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// EDIT, DELETE, REACT, replies and mentions, at a primary and through a backup: effects, events
-/// and refusals.
+/// Tests the effects and events of EDIT, DELETE, REACT and mentions, on the primary and on a
+/// backup.
 final class MessageChangesTest {
   private static TestServers servers;
   private static Person alice;
@@ -31,7 +31,7 @@ final class MessageChangesTest {
     carol = servers.person("carol");
   }
 
-  /// A room of alice with bob in it.
+  /// Creates a room that alice owns and bob has joined.
   private static String room() throws IOException {
     String room = "#" + TestServers.freshName("changes");
     try (RawClient owner = servers.as(alice, 1);
@@ -83,7 +83,7 @@ final class MessageChangesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aDeletedMessageIsATombstoneForEverybody(Door door) throws IOException {
+  void deletedMessageIsATombstoneForAllMembers(Door door) throws IOException {
     String room = room();
     try (RawClient writer = servers.as(alice, door);
         RawClient reader = servers.as(bob, door)) {
@@ -103,7 +103,7 @@ final class MessageChangesTest {
       assertEquals("two", shown.get(1).path("text").asString());
       JsonNode last = reader.ok("CONVERSATIONS", "{}").path("conversations").get(0).path("last");
       assertTrue(last.path("deleted").asBoolean() && last.path("text").isNull(), last::toString);
-      // Already deleted: no event. The next one is the next message.
+      // Deleting a message again causes no event: the next event is the next message.
       writer.ok("DELETE", at(room, 1, ""));
       say(writer, room, "four");
       assertEquals(4, reader.event("MESSAGE").path("seq").asInt());
@@ -133,7 +133,7 @@ final class MessageChangesTest {
       say(writer, room, "three");
       writer.event("MESSAGE");
       writer.event("MESSAGE");
-      assertEquals(3, writer.event("MESSAGE").path("seq").asInt(), "no word to others");
+      assertEquals(3, writer.event("MESSAGE").path("seq").asInt(), "others must get no event");
     }
   }
 
@@ -203,10 +203,10 @@ final class MessageChangesTest {
     throw new AssertionError("not listed: " + room);
   }
 
-  /// Missed messages are sent in their present state: by SYNC from the database, and by LOGIN from
+  /// Covers both sources: SYNC reads missed messages from the database, and LOGIN reads them from
   /// memory.
   @Test
-  void missedMessagesAreSentInTheirPresentState() throws IOException {
+  void missedMessagesAreSentInTheirCurrentState() throws IOException {
     String room = room();
     try (RawClient writer = servers.as(alice, 1);
         RawClient hider = servers.as(bob, 1)) {

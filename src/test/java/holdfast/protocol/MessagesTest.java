@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// SEND, HISTORY, CONVERSATIONS, MARK_READ and USERS, at a primary and through a backup.
+/// Tests SEND, HISTORY, CONVERSATIONS, MARK_READ and USERS, on the primary and on a backup.
 final class MessagesTest {
   private static final String GRIN = "\ud83d\ude00";
   private static final int SEEDED = 120;
@@ -65,7 +65,7 @@ final class MessagesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aMessageHasItsSeqAndEachSidesNameOfTheConversation(Door door) throws IOException {
+  void messageHasItsSeqAndNamesTheConversationPerRecipient(Door door) throws IOException {
     Person carol = servers.person("carol");
     try (RawClient sender = servers.as(alice, door);
         RawClient receiver = servers.as(carol, door)) {
@@ -95,7 +95,7 @@ final class MessagesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aMessageToOneselfAppearsOnce(Door door) throws IOException {
+  void messageToSelfAppearsOnce(Door door) throws IOException {
     Person self = servers.person("self");
     try (RawClient client = servers.as(self, door)) {
       assertEquals(1, client.ok("SEND", to(self, "one")).path("seq").asInt());
@@ -159,7 +159,7 @@ final class MessagesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void historyHasPagesInBothDirectionsAndReportsMore(Door door) throws IOException {
+  void historyPagesInBothDirectionsAndReportsMore(Door door) throws IOException {
     try (RawClient client = servers.as(alice, door)) {
       String of = "{'conversation':'" + seeded + "'";
       assertPage(client.ok("HISTORY", of + "}"), 71, 120, true);
@@ -220,7 +220,7 @@ final class MessagesTest {
     try (RawClient client = servers.as(alice, Door.BACKUP)) {
       String room = "#" + TestServers.freshName("long");
       client.ok("CREATE_ROOM", "{'room':'" + room + "'}");
-      // Four bytes for each character, and two for each newline once it is escaped.
+      // In JSON, each emoji takes four bytes, and each newline or quote takes two.
       List<String> texts =
           List.of(GRIN.repeat(8_192), "x" + "\\n".repeat(8_191), "\\\"".repeat(8_192));
       List<String> ids = new ArrayList<>();
@@ -272,7 +272,7 @@ final class MessagesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void unreadCountsOthersMessagesUntilTheyAreMarkedRead(Door door) throws IOException {
+  void unreadCountsMessagesFromOthersUntilTheyAreMarkedRead(Door door) throws IOException {
     Person dora = servers.person("dora");
     String withAlice = "@" + alice.name();
     try (RawClient writer = servers.as(alice, door);
@@ -306,21 +306,22 @@ final class MessagesTest {
       assertEquals(3, read.path("seq").asInt());
       assertEquals(3, conversation(writer, "@" + dora.name()).path("peer_read_seq").asInt());
       assertEquals(2, conversation(reader, withAlice).path("unread").asInt());
-      // It never goes back, and there is no event: the next one is about 5, the last message.
+      // The read position never moves back, and these requests cause no event. The next event is
+      // for 5, the last message.
       reader.ok("MARK_READ", mark.formatted(withAlice, 1));
       reader.ok("MARK_READ", mark.formatted(withAlice, 3));
       assertEquals(2, conversation(reader, withAlice).path("unread").asInt());
       reader.ok("MARK_READ", mark.formatted(withAlice, 4_000_000_000L));
       assertEquals(5, reader.event("READ").path("seq").asInt());
       assertEquals(0, conversation(reader, withAlice).path("unread").asInt());
-      // The other party gets the event, too, with its own name of the conversation.
+      // The other user also gets the event, with the conversation named from their side.
       JsonNode told = writer.push();
       while (told.path("type").asString().equals("MESSAGE")) {
         told = writer.push();
       }
       assertEquals("@" + dora.name(), told.path("payload").path("conversation").asString());
       assertEquals(3, told.path("payload").path("seq").asInt());
-      // Answering marks everything as read.
+      // Sending a message marks the whole conversation as read.
       writer.ok("SEND", to(dora, "n5"));
       reader.event("MESSAGE");
       assertEquals(1, conversation(reader, withAlice).path("unread").asInt());
@@ -395,7 +396,7 @@ final class MessagesTest {
           made, users(client, "{'pattern':'" + stem.toUpperCase(java.util.Locale.ROOT) + "*'}"));
       assertEquals(List.of(stem + "b"), users(client, "{'pattern':'" + stem + "b'}"));
       assertEquals(List.of(stem + "a.x"), users(client, "{'pattern':'" + stem + "*.*'}"));
-      // Only the star is special.
+      // Only `*` is a wildcard.
       assertEquals(List.of(stem + "c_y"), users(client, "{'pattern':'" + stem + "*_*'}"));
       for (String other : List.of("[ab]", "?", "%", "\\\\")) {
         client.error("BAD_REQUEST", "USERS", "{'pattern':'" + stem + other + "'}");

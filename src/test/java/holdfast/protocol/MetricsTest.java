@@ -22,13 +22,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The HTTP port: health checks and metrics.
+/// Tests the health checks and metrics of the HTTP port.
 final class MetricsTest {
   private static final String ANY_PORT = "http.address=127.0.0.1:0";
 
   private static final Pattern DECLARED = Pattern.compile("(?m)^# TYPE (\\w+) (\\w+)$");
 
-  /// A metric's name in a query.
+  /// Matches a metric name in a query.
   private static final Pattern NAMED =
       Pattern.compile("\\b(?:holdfast|jvm|process)_[a-z_]*[a-z]\\b");
 
@@ -62,7 +62,7 @@ final class MetricsTest {
   }
 
   @Test
-  void metricsAreWellFormedAndThoseOfTheDocuments() throws Exception {
+  void metricsAreWellFormedAndMatchTheDocumentation() throws Exception {
     try (TestServers servers =
         TestServers.start(
             folder, 1, ANY_PORT, "backup.dir=backups", "cluster.secret=for the certificate")) {
@@ -83,7 +83,7 @@ final class MetricsTest {
   }
 
   @Test
-  void metricsCountWhatClientsDo() throws Exception {
+  void metricsCountClientActivity() throws Exception {
     try (TestServers servers = TestServers.start(folder, 1, ANY_PORT)) {
       TestServers.Person alice = servers.person("alice");
       try (RawClient person = servers.as(alice, 1)) {
@@ -97,7 +97,7 @@ final class MetricsTest {
         assertEquals(before + 1, value(metrics, refused));
         assertEquals(before + 1, value(metrics, refused.replace("logins", "replies")));
         assertEquals(0, value(metrics, "holdfast_replies_total{result=\"BUSY\"}"));
-        // REGISTER and SEND.
+        // The two writes are REGISTER and SEND.
         assertEquals(2, value(metrics, "holdfast_write_seconds_count"));
         assertEquals(2, value(metrics, "holdfast_write_queue_seconds_bucket{le=\"+Inf\"}"));
         assertTrue(value(metrics, "holdfast_log_sync_seconds_count") >= 2);

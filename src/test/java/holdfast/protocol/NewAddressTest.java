@@ -16,16 +16,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Servers get another address by their file alone.
+/// Tests servers whose address is changed only in the configuration file.
 final class NewAddressTest {
   @TempDir private Path folder;
 
-  /// Client and peer port of one server after the other.
+  /// The client port and peer port of server 1, then those of server 2, and so on.
   private final List<Integer> ports = new ArrayList<>();
 
   private final List<Server> servers = new ArrayList<>();
 
-  /// Starts server `number` with the ports of now.
+  /// Starts server `number` with the current ports.
   private void start(int number) throws Exception {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < ports.size(); i += 2) {
@@ -46,7 +46,7 @@ final class NewAddressTest {
     servers.clear();
   }
 
-  /// Waits until every server tells clients the ports of now.
+  /// Waits until every server advertises the current ports to clients.
   private void awaitPorts() throws Exception {
     List<Integer> wanted = new ArrayList<>();
     for (int i = 0; i < ports.size(); i += 2) {
@@ -73,7 +73,7 @@ final class NewAddressTest {
   }
 
   @Test
-  void clientsAreToldTheAddressOfTheOnlyServerAfterEachRestart() throws Exception {
+  void singleServerAdvertisesItsNewAddressAfterEachRestart() throws Exception {
     for (int i = 0; i < 3; i++) {
       ports.clear();
       ports.addAll(FreePorts.take(2));
@@ -85,7 +85,7 @@ final class NewAddressTest {
   }
 
   @Test
-  void theOthersFollowAServerThatHasMoved() throws Exception {
+  void otherServersLearnTheAddressOfAMovedServer() throws Exception {
     ports.addAll(FreePorts.take(6));
     for (int number = 1; number <= 3; number++) {
       start(number);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Servers whose databases have what only an older release could write.
+/// Tests servers whose database contains state that only an older release could write.
 @Tag("slow")
 final class OlderStateTest {
   private static final String THREAD = "{'conversation':'#room','seq':1}";
@@ -33,7 +33,7 @@ final class OlderStateTest {
   }
 
   @Test
-  void anAccountNamedAllSignsInButDoesNotSilenceTheMention() throws Exception {
+  void accountNamedAllCanSignInAndDoesNotShadowTheMention() throws Exception {
     try (TestServers servers = TestServers.start(folder, 1)) {
       servers.person("anna");
       servers.endAll();
@@ -51,7 +51,7 @@ final class OlderStateTest {
   }
 
   @Test
-  void whileAMemberIsDownDuringAnUpgradeANewRequestFailsForGoodAndBlocksNothing() throws Exception {
+  void newRequestTypeIsRejectedWithoutBlockingWritesWhileAMemberIsDownInAnUpgrade() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       Person anna = servers.person("anna");
       try (RawClient client = servers.as(anna, 1)) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Operators' requests about members, sent to any server.
+/// Tests the operator requests that change the membership. Any server accepts them.
 final class OperatorsMembersTest {
   @TempDir private Path folder;
 
@@ -26,7 +26,7 @@ final class OperatorsMembersTest {
         .formatted(id, host, clientPort, peerPort);
   }
 
-  /// The row of a server in the status, once the asked server knows it.
+  /// Waits until STATUS has a row for server `id`, and returns that row.
   private static JsonNode row(RawClient client, String id) {
     Callable<Optional<JsonNode>> row =
         () ->
@@ -40,7 +40,7 @@ final class OperatorsMembersTest {
   }
 
   @Test
-  void aReplacedServersSuccessorGetsAVote() throws Exception {
+  void successorOfAReplacedServerBecomesAVoter() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       int primary = servers.primary();
       int gone = servers.backup();
@@ -64,7 +64,7 @@ final class OperatorsMembersTest {
   }
 
   @Test
-  void thePageOfARemovedServerGoesOnAtAnotherOne() throws Exception {
+  void webClientOfARemovedServerCanConnectToAnotherServer() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3, "web.address=127.0.0.1:0")) {
       int removed = servers.backup();
       int other = 6 - removed - servers.primary();
@@ -81,7 +81,7 @@ final class OperatorsMembersTest {
   }
 
   @Test
-  void impossibleChangesAreRefusedWithAReason() throws Exception {
+  void invalidChangesAreRejectedWithAReason() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3);
         RawClient operator = servers.operator(1)) {
       JsonNode first = row(operator, "1");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Operators' requests and their authentication.
+/// Tests operator requests and their authentication.
 final class OperatorsTest {
   private static TestServers servers;
   private static ServerConfig config;
@@ -44,7 +44,7 @@ final class OperatorsTest {
   }
 
   @Test
-  void clientsWithoutAProofAreRefused() throws Exception {
+  void requestsWithoutOperatorProofAreRejected() throws Exception {
     try (RawClient client = servers.as(servers.person("eve"), 1)) {
       client.error("FORBIDDEN", "TRANSFER_PRIMARY", "{'server_id':'2'}");
       client.error("FORBIDDEN", "BACKUP_DATABASE", "{}");
@@ -76,7 +76,7 @@ final class OperatorsTest {
   }
 
   @Test
-  void withoutTheSettingNobodyGoesOnAloneAndNothingIsUnreplayable() throws Exception {
+  void withoutSurvivorTakeoverSurviveIsRejectedAndNothingIsUnreplayable() throws Exception {
     try (RawClient operator = servers.operator(1)) {
       JsonNode refused = operator.error("BAD_REQUEST", "SURVIVE", "{}");
       assertTrue(refused.path("message").asString().contains("survivor.takeover is off"));

@@ -15,13 +15,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Another user of the machine reads `servers.properties` and reaches all ports, but not the data
-/// directory.
+/// Tests an attack by another user of the machine, who can read `servers.properties` and reach all
+/// ports, but cannot read the data directory.
 final class OtherLocalUserTest {
   @TempDir Path folder;
 
   @Test
-  void heCannotJoinAClusterThatHasNoConfiguredSecret() throws Exception {
+  void otherUserCannotJoinAClusterThatHasNoConfiguredSecret() throws Exception {
     try (TestServers servers = TestServers.start(folder, 1)) {
       ServerConfig his =
           ServerConfig.load(

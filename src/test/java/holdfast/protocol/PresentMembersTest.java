@@ -18,21 +18,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// A room's messages and events are for its present members: what each reader gets of a private and
-/// of a public room, by every way to resume and by every request.
+/// Tests that only current members can read the messages and events of a room. It covers private
+/// and public rooms, every way to resume, and every request that reads a room.
 final class PresentMembersTest {
   private static final String ALL =
       "final,second,topic then,reaction,kicked,kicked,left,1=final,after,topic later"
           + ",invited,joined,2=second,last";
 
-  /// A reader, and the events of a room that it gets from before everything that `tell` does.
+  /// A kind of user, with the events of a room that this user receives when resuming from a cursor
+  /// taken before `writeHistory`.
   enum Reader {
     MEMBER(ALL),
     KICKED("kicked"),
     BANNED("kicked"),
     LEFT("left"),
     LATE("invited,joined,2=second,last"),
-    STRANGER("");
+    OUTSIDER("");
 
     private final String events;
 
@@ -41,7 +42,7 @@ final class PresentMembersTest {
     }
 
     boolean joinsEarly() {
-      return this != LATE && this != STRANGER;
+      return this != LATE && this != OUTSIDER;
     }
 
     boolean isMember() {
@@ -151,14 +152,14 @@ final class PresentMembersTest {
     return "{'room':'%s','username':'%s'}".formatted(room, people.get(reader).name());
   }
 
-  /// Logs in, with a cursor unless it is empty. Returns the reply's cursor.
+  /// Logs in, and passes `cursor` unless it is empty. Returns the cursor of the reply.
   private static String login(RawClient client, Reader reader, String cursor) throws IOException {
     String from = cursor.isEmpty() ? "" : ",'cursor':'" + cursor + "'";
     String payload = "{'token':'%s'%s}".formatted(people.get(reader).token(), from);
     return client.ok("LOGIN", payload).path("cursor").asString();
   }
 
-  /// The events that the client gets, by room, up to a message that it sends to itself now.
+  /// Returns the events that the client receives, by room. A message to itself marks the end.
   private static Map<String, String> events(RawClient client, Reader reader) throws IOException {
     String end = TestServers.freshName("end");
     client.ok("SEND", "{'to':'@%s','text':'%s'}".formatted(people.get(reader).name(), end));
@@ -188,7 +189,7 @@ final class PresentMembersTest {
 
   @ParameterizedTest
   @EnumSource(Reader.class)
-  void resumingGivesTheEventsOfPresentRoomsSinceJoining(Reader reader) {
+  void resumingDeliversTheEventsOfCurrentRoomsSinceJoining(Reader reader) {
     Map<String, String> expected = Map.of(secret, reader.events, open, reader.events);
     for (Way way : Way.values()) {
       assertEquals(expected, resumed.get(way).get(reader), way::toString);
@@ -229,7 +230,7 @@ final class PresentMembersTest {
     }
   }
 
-  /// OK, or the code of the error.
+  /// Sends a request, and returns `OK` or the error code.
   private static String outcome(RawClient client, String type, String payload) throws IOException {
     return client.ask(type, payload).path("payload").path("code").asString("OK");
   }

@@ -16,14 +16,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a server writes is for the user who runs it: messages, names, addresses and secrets.
+/// Tests that only the user who runs a server can access its files, which contain messages, names,
+/// addresses and secrets.
 final class PrivateFilesTest {
   @TempDir private Path folder;
 
   @BeforeEach
-  void letOthersIn() throws Exception {
-    // JUnit makes it for the owner only, which would hide a mistake from other users, not from
-    // here.
+  void makeTempDirWorldReadable() throws Exception {
+    // JUnit creates the directory with owner-only permissions. A real parent directory is usually
+    // readable by all users.
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
@@ -41,7 +42,7 @@ final class PrivateFilesTest {
   }
 
   @Test
-  void everyFileOfAServerIsForItsOwnerOnly() throws Exception {
+  void everyFileOfAServerIsOwnerOnly() throws Exception {
     try (TestServers servers = TestServers.start(folder, 1)) {
       try (RawClient client = servers.as(servers.person("alice"), 1);
           RawClient operator = servers.operator(1)) {
@@ -62,7 +63,7 @@ final class PrivateFilesTest {
   }
 
   @Test
-  void missingParentsAreForTheOwnerOnlyToo() throws Exception {
+  void createdParentDirectoriesAreOwnerOnly() throws Exception {
     OwnerOnly.createDirectories(folder.resolve("a/b"));
     OwnerOnly.createFile(folder.resolve("a/b/c"));
     OwnerOnly.createFile(folder.resolve("a/b/c"));

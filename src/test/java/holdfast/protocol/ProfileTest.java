@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// Real names and faces.
+/// Tests real names and avatars.
 final class ProfileTest {
   private static final String LINEARIZABLE = "'read':'linearizable'";
 
@@ -36,14 +36,14 @@ final class ProfileTest {
     return "{'face':'%s'}".formatted(base64);
   }
 
-  /// The profile of `person` as the client sees it; missing if there is none.
+  /// Returns the profile of `user` as the client sees it, or a missing node if there is none.
   private static JsonNode profile(RawClient client, Person person) throws IOException {
     String asked = "{'usernames':['%s','no-such'],'faces':true}".formatted(person.name());
     return client.ok("PROFILES", asked, LINEARIZABLE).path("profiles").path(0);
   }
 
   @Test
-  void contactsAndRoomMembersAreToldOfANewName() throws IOException {
+  void contactsAndRoomMembersAreNotifiedOfANewName() throws IOException {
     Person anna = servers.person("anna");
     String room = "{'room':'#%s'}".formatted(TestServers.freshName("team"));
     try (RawClient own = servers.as(anna, 1);
@@ -62,7 +62,7 @@ final class ProfileTest {
   }
 
   @Test
-  void twoPeopleMayHaveOneNameAndASearchFindsBoth() throws IOException {
+  void twoUsersMayShareARealNameAndSearchFindsBoth() throws IOException {
     List<Person> both = List.of(servers.person("a"), servers.person("b"));
     String family = TestServers.freshName("Müller") + "x";
     try (RawClient first = servers.as(both.getFirst(), 1);
@@ -77,7 +77,7 @@ final class ProfileTest {
   }
 
   @Test
-  void aFaceIsASmallJpegThatChangesAFewTimesADay() throws IOException {
+  void avatarMustBeASmallJpegAndItsChangesAreLimitedPerDay() throws IOException {
     Person anna = servers.person("anna");
     try (RawClient own = servers.as(anna, 1)) {
       own.ok("SET_PROFILE", "{'name':'Anna'}");

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Prometheus' own checks. Tests that need them are skipped without Prometheus, which is Debian's
-/// package `prometheus`.
+/// Runs the checks of Prometheus' `promtool`, from the Debian package `prometheus`. Tests that need
+/// it are skipped if it is not installed.
 public final class Promtool {
   private Promtool() {}
 

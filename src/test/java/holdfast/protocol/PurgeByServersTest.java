@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The primary has the messages of a closed room deleted on all servers.
+/// Tests that the primary purges the messages of a closed room from all servers.
 @Tag("slow")
 final class PurgeByServersTest {
-  /// More than ten slices.
+  /// Enough messages for more than ten purge slices.
   private static final int MESSAGES = 250;
 
   @TempDir Path temp;
@@ -34,7 +34,7 @@ final class PurgeByServersTest {
   }
 
   @Test
-  void theMessagesOfAClosedRoomGoAndOthersStay() throws Exception {
+  void messagesOfAClosedRoomArePurgedAndOthersRemain() throws Exception {
     ChatLimits limits = new ChatLimits(2_000, 1_000_000, 100, 100);
     try (TestServers servers = TestServers.startWithLimits(temp, 3, limits);
         RawClient alice = servers.client(2)) {

@@ -42,17 +42,17 @@ import javax.crypto.spec.SecretKeySpec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A push service on the loopback, with devices that verify and decrypt what they get. It shares no
-/// code with the sender.
+/// A fake push service on the loopback interface. Its devices verify and decrypt the notifications
+/// that they receive. It shares no code with the sender.
 public final class PushService implements AutoCloseable {
-  /// In place of a status: the request is never answered.
+  /// A pseudo status that makes the service never respond to the request.
   static final int HANG = 0;
 
   private static final int CREATED = 201;
   private static final JsonMapper JSON = new JsonMapper();
   private static final Pattern VAPID = Pattern.compile("vapid t=(.+\\.(.+))\\.(.+), k=(.+)");
 
-  /// What precedes the point in the X.509 encoding of a P-256 key.
+  /// The bytes that precede the curve point in the X.509 encoding of a P-256 key.
   private static final byte[] KEY_PREFIX =
       HexFormat.of().parseHex("3059301306072a8648ce3d020106082a8648ce3d030107034200");
 
@@ -73,10 +73,10 @@ public final class PushService implements AutoCloseable {
   final class Device {
     final String endpoint;
 
-    /// The statuses of the next answers; afterwards 201.
+    /// The status codes of the next responses. When the queue is empty, the status is 201.
     final Queue<Integer> answers = new ConcurrentLinkedQueue<>();
 
-    /// The `Location` of each answer.
+    /// The `Location` header of every response.
     volatile String location = "/";
 
     private final String serverKey;
@@ -85,7 +85,7 @@ public final class PushService implements AutoCloseable {
     private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
     private final Set<JsonNode> seen = new HashSet<>();
 
-    /// @param serverKey requests must be signed with it
+    /// Creates a device that accepts only requests signed with `serverKey`.
     Device(String serverKey) throws GeneralSecurityException {
       this.serverKey = serverKey;
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -109,7 +109,7 @@ public final class PushService implements AutoCloseable {
           });
     }
 
-    /// The payload of SET_PUSH.
+    /// Returns the payload of SET_PUSH for this device.
     String subscription() {
       Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
       return "{'endpoint':'%s','p256dh':'%s','auth':'%s'}"
@@ -127,7 +127,7 @@ public final class PushService implements AutoCloseable {
     /// Waits for the next request, and returns its message.
     JsonNode nextRequest() throws Exception {
       Request request = requests.poll(RawClient.PATIENCE_MS, TimeUnit.MILLISECONDS);
-      assertNotNull(request, "no push message came");
+      assertNotNull(request, "no push message arrived");
       String authorization = request.headers().getFirst("Authorization");
       assertTrue(authorization.endsWith("k=" + serverKey), authorization);
       JsonNode claims = verifiedClaims(authorization);
@@ -143,7 +143,7 @@ public final class PushService implements AutoCloseable {
       return JSON.readTree(decrypt(request.body(), keys, auth));
     }
 
-    /// Waits for the next message that is no repeat, as the service worker does.
+    /// Waits for the next message, skipping duplicates as the service worker does.
     JsonNode next() throws Exception {
       JsonNode message = nextRequest();
       return seen.add(message) ? message : next();
@@ -161,7 +161,7 @@ public final class PushService implements AutoCloseable {
     return Arrays.copyOfRange(encoded, KEY_PREFIX.length, encoded.length);
   }
 
-  /// The claims of an `Authorization` header whose signature is valid (RFC 8292).
+  /// Verifies the signature of an `Authorization` header (RFC 8292), and returns its claims.
   public static JsonNode verifiedClaims(String authorization) throws GeneralSecurityException {
     Matcher parts = VAPID.matcher(authorization);
     assertTrue(parts.matches(), authorization);
@@ -173,7 +173,7 @@ public final class PushService implements AutoCloseable {
     return JSON.readTree(base64.decode(parts.group(2)));
   }
 
-  /// Follows RFC 8291, section 3.4.
+  /// Decrypts a push message as specified in RFC 8291, section 3.4.
   public static String decrypt(byte[] body, KeyPair keys, byte[] auth)
       throws GeneralSecurityException {
     byte[] sender = Arrays.copyOfRange(body, 21, 86);

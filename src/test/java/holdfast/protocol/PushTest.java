@@ -26,10 +26,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Push notifications, from SET_PUSH to the device. An account gets them in the order of the
-/// messages, so a later one shows that an earlier message caused none.
+/// Tests push notifications from SET_PUSH to the device. Notifications arrive in message order, so
+/// receiving a later one proves that an earlier message caused none.
 final class PushTest {
-  /// A connected account is never notified here; `PushQueueTest` has the 20 seconds.
+  /// With this delay, a connected account is never notified. `PushQueueTest` covers the default
+  /// delay of 20 seconds.
   private static final PushSender.Settings SETTINGS =
       new PushSender.Settings(url -> "127.0.0.1".equals(url.getHost()), Duration.ofHours(1));
 
@@ -59,7 +60,7 @@ final class PushTest {
     }
   }
 
-  /// Another login session of the account.
+  /// Starts another login session of the account.
   private Person signIn(Person person) throws IOException {
     try (RawClient client = servers.client(Door.PRIMARY)) {
       return new Person(
@@ -95,7 +96,7 @@ final class PushTest {
   }
 
   @Test
-  void directMessageReachesEachDeviceWithAsMuchTextAsPreferred() throws Exception {
+  void directMessageReachesEachDeviceAndRespectsTheTextPreference() throws Exception {
     Person ann = servers.person("ann");
     Person bob = servers.person("bob");
     List<Device> devices = List.of(subscribe(bob), subscribe(signIn(bob)));
@@ -144,7 +145,7 @@ final class PushTest {
   }
 
   @Test
-  void connectedReceiverIsNotNotifiedOfWhatIsReadDeletedOrLeftMeanwhile() throws Exception {
+  void connectedUserIsNotNotifiedIfMessageIsReadOrDeletedOrRoomIsLeft() throws Exception {
     Person ann = servers.person("ann");
     Person bob = servers.person("bob");
     Person cat = servers.person("cat");
@@ -189,7 +190,7 @@ final class PushTest {
   }
 
   @Test
-  void failureIsRetriedRedirectIsNotFollowedAndGoneEndsTheSubscription() throws Exception {
+  void failureIsRetriedRedirectIsNotFollowedAndStatus410Unsubscribes() throws Exception {
     Person ann = servers.person("ann");
     Person bob = servers.person("bob");
     Device phone = subscribe(bob);
@@ -209,7 +210,7 @@ final class PushTest {
   }
 
   @Test
-  void nextPrimarySendsWhatWaitedOrWasUnansweredAndRepeatsNothingOlder(@TempDir Path folder)
+  void newPrimarySendsPendingNotificationsButNoOlderOnes(@TempDir Path folder)
       throws Exception {
     try (TestServers three = TestServers.startWithPush(folder, 3, SETTINGS)) {
       servers = three;
@@ -237,16 +238,18 @@ final class PushTest {
         boolean isSameTerm = ask(ann, "HELLO", "{}").path("term").asLong() == term;
         servers.server(primary).close();
         String repeated = bobs.nextRequest().path("text").asString();
-        // An earlier election may have come before the heartbeat.
+        // An earlier election may have preceded the heartbeat, in which case a duplicate is
+        // allowed.
         assertFalse(isSameTerm && repeated.equals("old"));
       }
       assertGets(cats, "waiting");
     }
   }
 
-  /// Bob is connected only to the primary, so his notification still waits when that dies.
+  /// Bob is connected only to the primary, so his notification is still pending when the primary
+  /// crashes.
   @Test
-  void replyRingsAClosedPageOnceAcrossAFailoverAndNeverAFormerMember(@TempDir Path folder)
+  void replyIsPushedOnceAcrossAFailoverAndNeverToAFormerMember(@TempDir Path folder)
       throws Exception {
     try (TestServers three = TestServers.startWithPush(folder, 3, SETTINGS)) {
       servers = three;
@@ -290,7 +293,7 @@ final class PushTest {
   }
 
   @Test
-  void onlyWhatIsUnreadInTheWebClientIsPushed() throws Exception {
+  void onlyMessagesThatTheWebClientShowsAsUnreadArePushed() throws Exception {
     Person ann = servers.person("ann");
     Person bob = servers.person("bob");
     Person eve = servers.person("eve");
@@ -308,7 +311,8 @@ final class PushTest {
     assertGets(phone, "for all");
   }
 
-  /// Waits until the backups have a report that the primary made after its last write.
+  /// Waits until the backups have received a status report that the primary sent after its last
+  /// write.
   private void awaitHeartbeat(int primary, List<Integer> backups) throws Exception {
     long index;
     try (RawClient operator = servers.operator(primary)) {

@@ -9,17 +9,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// A rate limit and the order of a connection's writes, at a primary and at a backup.
+/// Tests that a rate limit preserves the order of a connection's writes, on the primary and on a
+/// backup.
 final class RatesTest {
   @ParameterizedTest
   @EnumSource(Door.class)
-  void noWriteOvertakesARefusedOne(Door door) throws Exception {
+  void noWriteOvertakesARateLimitedWrite(Door door) throws Exception {
     TestServers servers = TestServers.shared();
     Person alice = servers.person("order");
     try (RawClient client = servers.as(alice, door)) {
       Callable<JsonNode> createRoom =
           () -> {
-            // Uses up the look-ups of names, which CREATE_ROOM needs, too.
+            // Exhaust the rate limit on name lookups, which also applies to CREATE_ROOM.
             for (int i = 0; i < 20; i++) {
               client.ask("EXISTS", "{'username':'nobody'}");
             }

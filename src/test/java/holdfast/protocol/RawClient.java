@@ -24,10 +24,10 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A client that relies on docs/PROTOCOL.md only: a socket, hand-written lines, and replies as
-/// parsed JSON. For one thread.
+/// A minimal client that relies only on docs/PROTOCOL.md. It sends hand-written lines over a
+/// socket, and returns replies as parsed JSON. Not thread-safe.
 public final class RawClient implements AutoCloseable {
-  /// The time limit for one frame. No test depends on it; it only ends tests that would hang.
+  /// The timeout for reading one frame. No test depends on it; it only stops tests that would hang.
   public static final int PATIENCE_MS = 60_000;
 
   private static final int BUSY_REPEATS_MAX = 20;
@@ -71,8 +71,8 @@ public final class RawClient implements AutoCloseable {
 
   /// Connects to the WebSocket of a server.
   ///
-  /// @param web the address of its page
-  /// @param receiveBuffer as below
+  /// @param web the URL of the server's web client
+  /// @param receiveBuffer SO_RCVBUF in bytes, or 0 for the system default
   public static RawClient connectByWeb(String web, int receiveBuffer) throws IOException {
     Socket socket = new Socket();
     if (receiveBuffer > 0) {
@@ -100,9 +100,10 @@ public final class RawClient implements AutoCloseable {
     return connect(port, 0);
   }
 
-  /// Connects to this port of the loopback.
+  /// Connects to this port on the loopback interface.
   ///
-  /// @param receiveBuffer bytes of SO_RCVBUF, for a slow client; 0: the system's default
+  /// @param receiveBuffer SO_RCVBUF in bytes, to simulate a slow client, or 0 for the system
+  ///     default
   public static RawClient connect(int port, int receiveBuffer) throws IOException {
     return connect(new Socket(), InetAddress.getLoopbackAddress(), port, receiveBuffer);
   }
@@ -135,12 +136,12 @@ public final class RawClient implements AutoCloseable {
     }
   }
 
-  /// Sets the time limit for one frame, in milliseconds.
+  /// Sets the timeout for reading one frame.
   public void patience(int milliseconds) throws IOException {
     socket.setSoTimeout(milliseconds);
   }
 
-  /// JSON as written in tests, with ' for ".
+  /// Replaces single quotes with double quotes. Tests write JSON with single quotes.
   public static String json(String text) {
     return text.replace('\'', '"');
   }
@@ -157,20 +158,20 @@ public final class RawClient implements AutoCloseable {
     bytes((text + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Sends a frame, with ' for ".
+  /// Sends a frame that is written with single quotes.
   public void frame(String text) throws IOException {
     line(json(text));
   }
 
-  /// Sends a request and returns its id. `payload` and `extras` (fields of the frame) are JSON with
-  /// ' for ".
+  /// Sends a request and returns its id. `payload` and `extras` (top-level fields of the frame) are
+  /// JSON with single quotes.
   public String send(String type, String payload, String... extras) throws IOException {
     String id = "r" + ++lastId;
     frame(request(type, id, payload, extras));
     return id;
   }
 
-  /// The line of a request.
+  /// Formats a request as one line.
   public static String request(String type, String id, String payload, String... extras) {
     StringBuilder line = new StringBuilder("{'type':'" + type + "','id':'" + id + "'");
     for (String extra : extras) {
@@ -179,7 +180,7 @@ public final class RawClient implements AutoCloseable {
     return line.append(",'payload':").append(payload).append('}').toString();
   }
 
-  /// Ends the sending side as its protocol says: on a WebSocket, with a close frame.
+  /// Half-closes the connection. On a WebSocket, sends a close frame first.
   public void closeSendingSide() throws IOException {
     if (out instanceof RawWebSocket.LineSink) {
       out.close();
@@ -189,25 +190,25 @@ public final class RawClient implements AutoCloseable {
 
   // ---- receiving
 
-  /// The next frame, or empty after the server has closed. Checks that it is one JSON object on one
-  /// line in UTF-8, within the size limit, with a string `type`.
+  /// Returns the next frame, or empty if the server has closed the connection. Asserts that the
+  /// frame is one line of UTF-8 within the size limit, and a JSON object with a string `type`.
   public Optional<JsonNode> nextOrEnd() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     int next = in.read();
     while (next >= 0 && next != '\n') {
       line.write(next);
-      assertTrue(line.size() <= FRAME_BYTES_MAX, "a line longer than a frame may be");
+      assertTrue(line.size() <= FRAME_BYTES_MAX, "the line exceeds the maximum frame size");
       next = in.read();
     }
     if (next < 0) {
-      assertEquals(0, line.size(), "the end came in the middle of a line");
+      assertEquals(0, line.size(), "the connection closed in the middle of a line");
       return Optional.empty();
     }
     byte[] bytes = line.toByteArray();
     String text = new String(bytes, StandardCharsets.UTF_8);
     assertFalse(text.contains("\uFFFD"), () -> "not UTF-8: " + text);
     JsonNode frame = JSON.readTree(text);
-    assertTrue(frame.isObject() && frame.path("type").isString(), () -> "no frame: " + text);
+    assertTrue(frame.isObject() && frame.path("type").isString(), () -> "not a frame: " + text);
     last = Optional.of(frame);
     return last;
   }
@@ -217,10 +218,10 @@ public final class RawClient implements AutoCloseable {
   }
 
   private String lastSeen() {
-    return last.map(frame -> "last came " + frame).orElse("nothing came");
+    return last.map(frame -> "last frame: " + frame).orElse("no frame received");
   }
 
-  /// The reply to the request with this id. Frames before it are kept.
+  /// Returns the reply to the request with this id. Frames that arrive before it are queued.
   public JsonNode reply(String id) throws IOException {
     while (!replies.containsKey(id)) {
       sort(next());
@@ -244,7 +245,8 @@ public final class RawClient implements AutoCloseable {
     }
   }
 
-  /// The next SEEN or PREFERENCE event. These are not part of the stream of events.
+  /// Returns the next SEEN or PREFERENCE event. These events are not part of the ordered event
+  /// stream.
   JsonNode ownChange() throws IOException {
     while (ownChanges.isEmpty()) {
       sort(next());
@@ -252,7 +254,8 @@ public final class RawClient implements AutoCloseable {
     return ownChanges.remove();
   }
 
-  /// The payload of the next PROFILE event. These have no order relative to other events.
+  /// Returns the payload of the next PROFILE event. These events are not ordered relative to
+  /// others.
   JsonNode profile() throws IOException {
     while (profiles.isEmpty()) {
       sort(next());
@@ -260,7 +263,8 @@ public final class RawClient implements AutoCloseable {
     return profiles.remove();
   }
 
-  /// The payload of the next PRESENCE event. These have no order relative to other events.
+  /// Returns the payload of the next PRESENCE event. These events are not ordered relative to
+  /// others.
   public JsonNode presence() throws IOException {
     while (presences.isEmpty()) {
       sort(next());
@@ -268,7 +272,8 @@ public final class RawClient implements AutoCloseable {
     return presences.remove();
   }
 
-  /// The next frame without an `id` that is neither a CLUSTER nor a PRESENCE event.
+  /// Returns the next frame without an `id`, skipping CLUSTER, PRESENCE, PROFILE, SEEN and
+  /// PREFERENCE events.
   public JsonNode push() throws IOException {
     while (true) {
       while (pushed.isEmpty()) {
@@ -281,25 +286,25 @@ public final class RawClient implements AutoCloseable {
     }
   }
 
-  /// The payload of the next event, which must have this type.
+  /// Returns the payload of the next event, which must have this type.
   public JsonNode event(String type) throws IOException {
     JsonNode frame = push();
     assertEquals(type, frame.path("type").asString(), frame::toString);
     return frame.path("payload");
   }
 
-  /// Checks that the server sends nothing more and closes the connection.
+  /// Asserts that the server sends nothing more and closes the connection.
   public void ended() throws IOException {
     Optional<JsonNode> frame = nextOrEnd();
-    assertTrue(frame.isEmpty(), () -> "no end, but " + frame);
+    assertTrue(frame.isEmpty(), () -> "expected end of stream, but got " + frame);
   }
 
-  /// Whether there is an unread PRESENCE event.
+  /// Returns true if a PRESENCE event is queued.
   public boolean hasPresence() {
     return !presences.isEmpty();
   }
 
-  /// Drops unread events, for a client that sends requests for a long time.
+  /// Discards queued events, so that a long-running client does not accumulate them.
   public void forgetEvents() {
     pushed.clear();
     presences.clear();
@@ -312,8 +317,9 @@ public final class RawClient implements AutoCloseable {
     return reply(send(type, payload, extras));
   }
 
-  /// Sends a request whose reply must be OK, and returns its payload. Repeats it while the server
-  /// is BUSY, which happens where hashing passwords takes long, or an earlier test's limit holds.
+  /// Sends a request whose reply must be OK, and returns its payload. Retries on BUSY and
+  /// RATE_LIMITED, which occur if password hashing is slow or an earlier test has exhausted a rate
+  /// limit.
   public JsonNode ok(String type, String payload, String... extras) throws IOException {
     JsonNode reply = ask(type, payload, extras);
     for (int i = 0; i < BUSY_REPEATS_MAX && isBusy(reply); i++) {
@@ -322,7 +328,8 @@ public final class RawClient implements AutoCloseable {
     return okPayload(reply);
   }
 
-  /// Returns a complete page of a search. A busy server ends one early, and says so.
+  /// Returns a complete page of search results. Retries while a busy server marks the page as
+  /// `unfinished`.
   JsonNode search(String payload, String... extras) {
     return await().until(() -> ok("SEARCH", payload, extras), page -> !page.has("unfinished"));
   }
@@ -351,7 +358,8 @@ public final class RawClient implements AutoCloseable {
     return errorPayload(code, ask(type, payload, extras));
   }
 
-  /// The payload of an ERROR. Checks that it has the form in docs/PROTOCOL.md.
+  /// Returns the payload of an ERROR. Asserts that it has this code and the format given in
+  /// docs/PROTOCOL.md.
   public static JsonNode errorPayload(String code, JsonNode reply) {
     assertEquals("ERROR", reply.path("type").asString(), reply::toString);
     JsonNode payload = reply.path("payload");

@@ -19,7 +19,8 @@ import java.net.URI;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// A WebSocket by RFC 6455 only: hand-written frames over a socket. For one thread.
+/// A minimal WebSocket client that relies only on RFC 6455, and writes frames by hand. Not
+/// thread-safe.
 final class RawWebSocket implements AutoCloseable {
   static final int TEXT = 1;
   static final int CLOSE = 8;
@@ -34,9 +35,9 @@ final class RawWebSocket implements AutoCloseable {
   private final DataInputStream in;
   private final DataOutputStream out;
 
-  /// A frame of the server.
+  /// A frame received from the server.
   record Frame(int opcode, byte[] payload) {
-    /// The reason of a CLOSE.
+    /// Returns the status code of a CLOSE frame.
     int code() {
       return ((payload[0] & 0xff) << 8) | (payload[1] & 0xff);
     }
@@ -49,7 +50,7 @@ final class RawWebSocket implements AutoCloseable {
     out = new DataOutputStream(socket.getOutputStream());
   }
 
-  /// Opens the WebSocket of the server at this address, as a page of it would.
+  /// Opens the WebSocket of the server at this URL, with the same origin as its web client.
   static RawWebSocket open(String web) throws IOException {
     URI address = URI.create(web);
     return open(new Socket(InetAddress.getLoopbackAddress(), address.getPort()), address, web);
@@ -121,7 +122,7 @@ final class RawWebSocket implements AutoCloseable {
     out.write(bytes.toByteArray());
   }
 
-  /// The next frame, or empty after the server has closed.
+  /// Returns the next frame, or empty if the server has closed the connection.
   Optional<Frame> read() throws IOException {
     int first = in.read();
     if (first < 0) {
@@ -129,12 +130,12 @@ final class RawWebSocket implements AutoCloseable {
     }
     assertEquals(FINAL, first & 0xf0, "the server sends whole messages without extensions");
     int length = in.readUnsignedByte();
-    assertTrue(length < MASKED, "a server masks nothing");
+    assertTrue(length < MASKED, "a server must not mask frames");
     long bytes = length == 126 ? in.readUnsignedShort() : length == 127 ? in.readLong() : length;
     return Optional.of(new Frame(first & 0x0f, in.readNBytes((int) bytes)));
   }
 
-  /// Text messages as lines, up to the CLOSE.
+  /// Returns a stream that has one line per text message, and ends at the CLOSE frame.
   InputStream lines() {
     return new InputStream() {
       private InputStream line = InputStream.nullInputStream();
@@ -172,7 +173,8 @@ final class RawWebSocket implements AutoCloseable {
     return new LineSink();
   }
 
-  /// Sends each line, which must be written at once, as a text message; at the end a close frame.
+  /// Sends each line as a text message, and a CLOSE frame when it is closed. Each line must be
+  /// written in a single call.
   final class LineSink extends OutputStream {
     @Override
     public void write(int one) {

@@ -25,24 +25,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Clients that cannot resume, because the missed events are no longer known: they are told to
-/// reload.
+/// Tests that clients are told to reload if the events that they missed are no longer available.
 @Tag("slow")
 @Order(1)
 final class ReloadTest {
 
-  /// Three times the longest election time-out, which is the minimum.
+  /// The minimum allowed value: three times the maximum election timeout.
   private static final String TAKEOVER = "survivor.takeover=4500ms";
 
   @TempDir private Path folder;
 
-  /// How far a server has sent events.
+  /// A position in the event stream.
   ///
   /// @param cursor the cursor of the last event
-  /// @param index the index of the command that caused it
+  /// @param index the index of the command that caused that event
   private record Place(String cursor, String index) {}
 
-  /// Sends a message to herself at that server.
+  /// Sends a message from alice to herself through server `number`, and returns its position.
   private static Place say(TestServers servers, Person alice, int number) throws IOException {
     try (RawClient client = servers.as(alice, number)) {
       JsonNode sent = client.ok("SEND", "{'to':'@%s','text':'x'}".formatted(alice.name()));
@@ -51,22 +50,23 @@ final class ReloadTest {
     }
   }
 
-  /// Checks that the place belongs to a timeline that server `number` knows to be lost, so that the
-  /// client starts again.
+  /// Asserts that server `number` treats `position` as part of a lost timeline, and tells the
+  /// client to reset.
   private static void assertLost(TestServers servers, Person alice, int number, Place place)
       throws IOException {
-    // Events of messages sent elsewhere may still be in flight to this server, but not after the
-    // event of her own.
+    // Flush events that are still in flight to this server: they all precede the event of this
+    // message.
     say(servers, alice, number);
     try (RawClient client = servers.client(number)) {
       JsonNode login = client.ok("LOGIN", withCursor(alice, place.cursor()));
       assertTrue(login.path("reset").asBoolean(), login::toString);
-      // Events start here.
+      // After a reset, events start at the current position.
       Place fresh = say(servers, alice, number);
       assertEquals(fresh.cursor(), client.event("MESSAGE").path("cursor").asString());
       JsonNode synced = client.ok("SYNC", "{'cursor':'%s'}".formatted(place.cursor()));
       assertReset(synced);
-      // A command of that timeline is lost or was applied here, too, so nobody waits long for it.
+      // A command of the lost timeline is either lost or applied here too, so the read must not
+      // block.
       client.ok("ROOMS", "{}", "'min_index':'%s'".formatted(place.index()));
       assertGoesOn(servers, alice, number, new Place(login.path("cursor").asString(), ""));
     }
@@ -78,7 +78,7 @@ final class ReloadTest {
     assertFalse(synced.path("cursor").isString(), synced::toString);
   }
 
-  /// Checks that the missed messages come first, then the new ones.
+  /// Asserts that a client can resume from `position` without a reset.
   private static void assertGoesOn(TestServers servers, Person alice, int number, Place place)
       throws IOException {
     Place now = say(servers, alice, number);
@@ -101,7 +101,7 @@ final class ReloadTest {
     return "{'token':'%s','cursor':'%s'}".formatted(person.token(), cursor);
   }
 
-  /// A read waits up to three seconds for a primary.
+  /// Waits until server `number` has a primary. Each read waits up to three seconds for one.
   private static void awaitAPrimary(TestServers servers, Person alice, int number)
       throws IOException {
     try (RawClient client = servers.client(number)) {
@@ -110,7 +110,7 @@ final class ReloadTest {
     }
   }
 
-  /// Waits until a server has installed the state of a later timeline and has restarted with it.
+  /// Starts a server, waits until it has installed the state of a later timeline, and restarts it.
   private static void awaitTakenIn(TestServers servers, int number) throws Exception {
     servers.restart(number);
     assertEquals(Server.RESTART, servers.server(number).awaitExit());
@@ -119,7 +119,7 @@ final class ReloadTest {
   }
 
   @Test
-  void inARecoveredClusterEveryEarlierCursorGivesReset() throws Exception {
+  void cursorFromBeforeARecoveryCausesReset() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       Person alice = servers.person("alice");
       Place before = say(servers, alice, servers.primary());
@@ -140,9 +140,9 @@ final class ReloadTest {
     }
   }
 
-  /// Both restored clusters give the same ids to different commands.
+  /// The two restored clusters assign the same ids to different commands.
   @Test
-  void aClusterRestoredTwiceGivesResetForACursorFromBetween() throws Exception {
+  void cursorFromBetweenTwoRestoresCausesReset() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       Person alice = servers.person("alice");
       Path directory = servers.config().directory(new ServerId(servers.primary()));
@@ -158,7 +158,7 @@ final class ReloadTest {
       restore(servers, backup);
       Person second = new Person(alice.name(), signIn(servers, first));
       for (Door door : Door.values()) {
-        // Before this history has as many commands as the other one had, and after.
+        // Check both before and after this history grows as long as the previous one.
         for (int i = 0; i < 10; i++) {
           assertLost(servers, second, servers.number(door), between);
         }
@@ -166,7 +166,7 @@ final class ReloadTest {
     }
   }
 
-  /// Founds a cluster from a stopped server's directory.
+  /// Bootstraps a cluster from a stopped server's directory.
   private static void restore(TestServers servers, Path backup) throws Exception {
     ServerConfig config = servers.config();
     Recovery.look(List.of(backup)).begin(config, NewCluster.here(config), Instant.now());
@@ -176,7 +176,7 @@ final class ReloadTest {
     servers.awaitPrimary();
   }
 
-  /// Tokens of the previous cluster are not valid.
+  /// Signs in with the password, after asserting that the token of the previous cluster is invalid.
   private static String signIn(TestServers servers, Person person) throws IOException {
     try (RawClient client = servers.client(Door.BACKUP)) {
       client.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(person.token()));
@@ -185,11 +185,11 @@ final class ReloadTest {
     }
   }
 
-  /// Two servers go on alone, one after the other, and the second has heard nothing from the first.
-  /// If they met, the timeline whose founder has the greater number would win; they do not meet.
+  /// Two servers go solo, one after the other, and never communicate. If they did, the timeline
+  /// created by the server with the higher id would win.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aCursorOfALostTimelineStartsAgainAndOthersContinue(boolean greaterIsLeft) throws Exception {
+  void cursorOfALostTimelineIsResetAndOtherCursorsResume(boolean greaterIsLeft) throws Exception {
     try (TestServers servers =
         TestServers.start(folder, 3, TAKEOVER, "election.timeout=1s-1500ms")) {
       Person alice = servers.person("alice");
@@ -218,7 +218,7 @@ final class ReloadTest {
     }
   }
 
-  /// Waits until each of the two knows that there are two voters.
+  /// Waits until both remaining servers know that there are only two voters.
   private static void awaitTwoVoters(TestServers servers, Person alice, int primary)
       throws IOException {
     try (RawClient client = servers.as(alice, primary)) {

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Accounts and rooms for one request of each kind. The requests are independent of each other, so
-/// they can be sent in any order and all at once.
+/// The accounts and rooms needed to send one write of each kind. The writes are independent of each
+/// other, so they can be sent concurrently and in any order.
 ///
-/// @param owner the owner of all rooms; has sent four messages in `talk`
-/// @param member a member of `talk`, `toLeave` and `toBeKicked`; blocked by the owner
-/// @param changer its password is to be changed
-/// @param leaver is to log out everywhere
-/// @param gone its account is to be deleted
+/// @param owner the owner of all rooms, who has sent four messages in `chatRoom`
+/// @param member a member of `chatRoom`, `toLeave` and `toBeKicked`, whom the owner blocks
+/// @param changer the user who changes their password
+/// @param leaver the user who signs out everywhere
+/// @param gone the user who deletes their account
 record RequestFixture(
     Person owner,
     Person member,
@@ -31,7 +31,7 @@ record RequestFixture(
     String toMake) {
   static final String NEW_PASSWORD = "another horse";
 
-  /// The events that the owner gets, one for each write.
+  /// The number of events of each kind that the writes cause for the owner.
   static final Map<String, Integer> HEARD_BY_OWNER =
       Map.ofEntries(
           Map.entry("ROOM created", 2),
@@ -86,7 +86,7 @@ record RequestFixture(
     return world;
   }
 
-  /// One of the invite codes for `talk`.
+  /// Returns one of the invite codes for `chatRoom`.
   String code(String which) {
     return "kibomu-tasole-%s-%s".formatted(which, talk.substring(1));
   }
@@ -103,9 +103,9 @@ record RequestFixture(
     return "{'conversation':'%s','seq':%d%s}".formatted(talk, seq, more);
   }
 
-  /// Each kind of write once. All must succeed.
+  /// Returns one write of each kind. All must succeed.
   List<Ask> writes() {
-    // Nobody hears of this ban, because the account is no member.
+    // This ban causes no event, because the account is not a member.
     String banned = "{'room':'%s','username':'%s'}".formatted(talk, leaver.name());
     List<Ask> writes =
         List.of(
@@ -119,7 +119,7 @@ record RequestFixture(
             Ask.of(owner, "SET_ROOM", "{'room':'%s','title':'Büro'}".formatted(talk)),
             Ask.of(member, "JOIN_ROOM", in(toJoin)),
             Ask.of(member, "LEAVE_ROOM", in(toLeave)),
-            // The member blocks the owner.
+            // Invite `leaver`, because `member` blocks the owner.
             Ask.of(
                 owner,
                 "INVITE",
@@ -165,14 +165,15 @@ record RequestFixture(
     return writes.stream().map(ask -> ask.repeatable("the " + ask.type())).toList();
   }
 
-  /// Those of them that can be sent to two servers at once, because they end no login.
+  /// Returns the writes that can be sent to two servers concurrently: those that do not end a login
+  /// session.
   List<Ask> writesForTwo() {
     Set<String> endLogins = Set.of("SET_PASSWORD", "LOGOUT", "DELETE_ACCOUNT");
     return writes().stream().filter(ask -> !endLogins.contains(ask.type())).toList();
   }
 
-  /// Repeats of all writes, after all were done, from accounts that have logged in since.
-  /// DELETE_ACCOUNT is missing, because nobody is left to repeat it.
+  /// Returns retries of all writes, to be sent after the writes have completed. Senders who were
+  /// signed out log in again. DELETE_ACCOUNT is omitted, because its sender no longer exists.
   List<Ask> repeats(TestServers servers, int number) throws IOException {
     Person changed = signIn(servers, number, changer, NEW_PASSWORD);
     Person back = signIn(servers, number, leaver, TestServers.PASSWORD);

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Names that clients choose cannot take over built-in ones.
+/// Tests that clients cannot use reserved account names or request ids.
 final class ReservedNamesTest {
   @ParameterizedTest
   @CsvSource({
@@ -28,7 +28,7 @@ final class ReservedNamesTest {
     }
   }
 
-  /// With that id, a guest could keep the servers from ending the visit.
+  /// A guest who used that id could prevent the servers from deleting the guest account.
   @Test
   void aClientCannotUseTheRequestIdThatDeletesAGuest() throws Exception {
     TestServers servers = TestServers.shared();

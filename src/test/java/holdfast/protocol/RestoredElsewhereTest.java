@@ -21,16 +21,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// A cluster restored on one machine, while the other machines have empty directories or those of
-/// the previous cluster.
+/// Tests a cluster that is restored on one machine, while the other machines have empty data
+/// directories or those of the previous cluster.
 @Tag("slow")
 @Order(1)
 final class RestoredElsewhereTest {
   @TempDir Path folder;
 
-  /// Server 3 still has the old state, and the empty server 2 meets it first.
+  /// Server 3 still has the old state, and the empty server 2 connects to it first.
   @Test
-  void anEmptyServerFollowsTheRestoredOneAlthoughAnOldOneRefusesIt() throws Exception {
+  void emptyServerJoinsTheRestoredClusterAlthoughAnOldServerRejectsIt() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       Person alice = servers.person("alice");
       ServerConfig config = servers.config();
@@ -52,7 +52,7 @@ final class RestoredElsewhereTest {
         assertTrue(why.contains("restored") && !why.contains("`replace 2"), why);
       }
       servers.restart(1);
-      assertEquals(Server.RESTART, servers.server(2).awaitExit(), "it is given the database");
+      assertEquals(Server.RESTART, servers.server(2).awaitExit(), "expected a snapshot");
       servers.server(2).stop();
       servers.restart(2);
       try (RawClient client = servers.client(2)) {
@@ -74,9 +74,9 @@ final class RestoredElsewhereTest {
     }
   }
 
-  /// The remaining member refuses both. They must not found an empty cluster.
+  /// The remaining member rejects both servers. They must not bootstrap an empty cluster.
   @Test
-  void twoMembersThatLostTheirDisksFoundNoCluster() throws Exception {
+  void twoMembersThatLostTheirDisksDoNotBootstrapACluster() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       servers.person("alice");
       ServerConfig config = servers.config();

@@ -27,16 +27,19 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Servers of other versions that dial a server of this one: 1.0.0, and a made-up next version.
+/// Tests peer links from other versions to a server of this version. The test impersonates 1.0.0
+/// and a hypothetical next version.
 final class RollingUpgradeTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
   @TempDir Path folder;
 
-  /// @param by the server that was dialled
+  /// The result of a handshake.
+  ///
+  /// @param by the identity of the server that was dialled
   private record Verdict(String text, Optional<PeerIdentity> by) {}
 
-  /// Takes only the first verdict on a link.
+  /// Records the result of the first handshake on a link.
   private static final class Dialler implements PeerLinks.Handler {
     private final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
 
@@ -82,7 +85,7 @@ final class RollingUpgradeTest {
     }
   }
 
-  /// The links of server `from`, which dial server `to`.
+  /// Returns peer links that impersonate server `from` and dial server `to`.
   private static PeerLinks links(
       TestServers servers, PeerIdentity shown, int from, int to, Dialler dialler) throws Exception {
     ClusterSecret secret = LocalSecret.forCommand(servers.config());
@@ -113,14 +116,15 @@ final class RollingUpgradeTest {
   private static PeerIdentity takePlaceOf(TestServers servers, int number) throws Exception {
     // Waits until the server has joined the cluster.
     servers.as(servers.person("alice"), number).close();
-    // A server shows its identity to a stranger that it refuses.
+    // A server reveals its identity even to an unknown peer that it rejects.
     PeerIdentity stranger = TestIdentities.of(Optional.empty(), "key", "boot");
     PeerIdentity identity = dial(servers, stranger, 9, number).by().orElseThrow();
     servers.server(number).close();
     return identity;
   }
 
-  /// The next version of `server`, whose log may have commands of the version `inUse`.
+  /// Returns the identity of `server` after an upgrade to the next version. Its log may contain
+  /// commands up to version `inUse`.
   private static PeerIdentity upgraded(PeerIdentity server, int inUse) {
     return new PeerIdentity(
         server.clusterId(),
@@ -133,7 +137,7 @@ final class RollingUpgradeTest {
   }
 
   @Test
-  void theNextVersionIsLinkedUntilItsCommandsAreInUse() throws Exception {
+  void nextVersionCanConnectUntilItsCommandsAreInUse() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       PeerIdentity three = takePlaceOf(servers, 3);
 

@@ -8,7 +8,7 @@ import holdfast.protocol.TestServers.Person;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// Titles, read-only and archived rooms, and groups.
+/// Tests room titles, read-only and archived rooms, and groups.
 final class RoomOptionsTest {
   private static final String LINEARIZABLE = "'read':'linearizable'";
 

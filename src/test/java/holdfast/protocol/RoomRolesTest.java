@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// Invitations, kicks, roles and topics, at a primary and through a backup.
+/// Tests invitations, kicks, roles, topics and pins, on the primary and on a backup.
 final class RoomRolesTest {
   private static TestServers servers;
   private static Person alice;
@@ -105,7 +105,7 @@ final class RoomRolesTest {
       b.error("FORBIDDEN", "INVITE", about(name, carol));
       a.error("NO_SUCH_USER", "INVITE", "{'room':'%s','username':'nobody-x'}".formatted(name));
       a.error("NO_SUCH_ROOM", "INVITE", about("#nowhere-at-all", carol));
-      // The invitation was cancelled before it was used.
+      // A kick revokes an unused invitation.
       a.ok("INVITE", about(name, carol));
       a.ok("KICK", about(name, carol));
       try (RawClient c = servers.as(carol, door)) {
@@ -120,7 +120,7 @@ final class RoomRolesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aKickedAccountIsRefusedFromItsNextRequestOn(Door door) throws IOException {
+  void kickedAccountLosesAccessImmediately(Door door) throws IOException {
     String name = fresh();
     try (RawClient a = servers.as(alice, door);
         RawClient b = servers.as(bob, 2)) {
@@ -134,10 +134,10 @@ final class RoomRolesTest {
       assertChange(b, name, "kicked", bob, alice);
       b.error("NOT_A_MEMBER", "SEND", "{'to':'%s','text':'?'}".formatted(name));
       a.ok("SEND", "{'to':'%s','text':'he is gone'}".formatted(name));
-      // He gets no more events of the room: the next one is about something else.
+      // Bob gets no more events of the room: his next event is a direct message.
       b.ok("SEND", "{'to':'@%s','text':'why?'}".formatted(alice.name()));
       assertEquals("why?", b.event("MESSAGE").path("text").asString());
-      // Anybody can join a public room.
+      // A kicked user can rejoin a public room.
       b.ok("JOIN_ROOM", room(name));
       assertEquals(Map.of(alice.name(), "owner", bob.name(), "member"), roles(b, name));
     }
@@ -145,7 +145,7 @@ final class RoomRolesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void membersAreToldOfPinnedMessagesAndFindThem(Door door) throws IOException {
+  void membersAreNotifiedOfPinsAndCanListThem(Door door) throws IOException {
     String name = fresh();
     try (RawClient a = servers.as(alice, door);
         RawClient b = servers.as(bob, 1)) {
@@ -173,7 +173,7 @@ final class RoomRolesTest {
 
   @Tag("slow")
   @Test
-  void savedMessagesArePrivateAndThoseThatCannotBeReadMakeRoom() throws Exception {
+  void savedMessagesArePrivateAndUnreadableOnesDoNotCountTowardsTheLimit() throws Exception {
     String name = fresh();
     int limit = 200;
     String save = "{'conversation':'" + name + "','seq':%d,'remove':%b}";
@@ -220,7 +220,7 @@ final class RoomRolesTest {
   @Test
   void pinsThatAreTooLongForOneFrameComeInPages() throws IOException {
     String name = fresh();
-    // In UTF-8, twelve of them take more than a frame.
+    // In UTF-8, twelve such messages exceed one frame.
     String text = "\u6f22".repeat(8_000);
     try (RawClient a = servers.as(alice, 1)) {
       a.ok("CREATE_ROOM", room(name));
@@ -329,7 +329,7 @@ final class RoomRolesTest {
     }
   }
 
-  /// The next message, which must not be preceded by a room event. Skips notes of earlier rounds.
+  /// Returns the next event, which must be a message and not a room event.
   private static JsonNode lastOf(RawClient client) throws IOException {
     return client.event("MESSAGE");
   }

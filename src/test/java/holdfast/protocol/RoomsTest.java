@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// Rooms from creation to closing, at a primary and through a backup.
+/// Tests the life cycle of rooms, on the primary and on a backup.
 final class RoomsTest {
   private static TestServers servers;
   private static Person alice;
@@ -103,7 +103,7 @@ final class RoomsTest {
       b.ok("JOIN_ROOM", room(name));
       assertRoomEvent(a.event("ROOM"), name, "joined", bob, bob);
       assertRoomEvent(b.event("ROOM"), name, "joined", bob, bob);
-      // The second time: OK, without an event.
+      // Joining again succeeds and causes no event.
       b.ok("JOIN_ROOM", room(name));
       assertEquals(Map.of(alice.name(), "owner", bob.name(), "member"), roles(b, name));
       JsonNode history = b.ok("HISTORY", "{'conversation':'" + name + "'}");
@@ -131,7 +131,7 @@ final class RoomsTest {
       b.error("NO_SUCH_ROOM", "SEND", say(name, "x"));
       b.error("NO_SUCH_ROOM", "HISTORY", "{'conversation':'" + name + "'}");
       b.error("NO_SUCH_ROOM", "MEMBERS", room(name));
-      // Its name is available, for a new history.
+      // The name can be reused, and the new room has an empty history.
       b.ok("CREATE_ROOM", room(name));
       assertEquals(1, b.ok("SEND", say(name, "new")).path("seq").asInt());
       JsonNode anew = b.ok("HISTORY", "{'conversation':'" + name + "'}");
@@ -157,9 +157,10 @@ final class RoomsTest {
         assertEquals(
             b.error("NO_SUCH_ROOM", type, ask.formatted(none)).toString().replace(none, name),
             b.error("NO_SUCH_ROOM", type, ask.formatted(name)).toString(),
-            "nobody learns that it exists");
+            "the error must not reveal that the room exists");
       }
-      // Whoever leaves a private room while paging gets the first page again.
+      // Paging after an inaccessible private room is not an error, because the user may have just
+      // left it.
       b.ok("CONVERSATIONS", "{'after':'" + name + "'}");
       b.error("ROOM_EXISTS", "CREATE_ROOM", room(name));
       assertEquals(0, b.ok("ROOMS", "{'pattern':'" + name + "'}").path("rooms").size());
@@ -167,7 +168,7 @@ final class RoomsTest {
       assertEquals("true", own.path("private").toString());
       assertEquals("secret", own.path("topic").asString());
       assertEquals(Map.of(alice.name(), "owner"), roles(a, name));
-      // Joining again as a member is not a request for admission.
+      // A member can join again without an invitation.
       a.ok("JOIN_ROOM", room(name));
     }
   }
@@ -187,8 +188,7 @@ final class RoomsTest {
       made.sort(null);
       b.ok("JOIN_ROOM", room(made.get(0)));
       c.ok("JOIN_ROOM", room(made.get(0)));
-      // Alice's and carol's writes came on other connections; the last one of them confirms them
-      // all.
+      // Use a linearizable read, because alice and carol wrote on other connections.
       JsonNode page =
           b.ok("ROOMS", "{'pattern':'%s*','limit':2}".formatted(stem), "'read':'linearizable'");
       assertTrue(page.path("more").asBoolean());

@@ -48,7 +48,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
-/// Rows that change on a disk are found and repaired from the majority, and nothing else is.
+/// Tests that the scrubber detects rows that were corrupted on disk and repairs them from the
+/// majority, without false alarms.
 @Tag("slow")
 @Order(1)
 final class ScrubTest {
@@ -58,7 +59,7 @@ final class ScrubTest {
   private static final Scrubber.Settings ON_CHECK =
       new Scrubber.Settings(Duration.ofDays(1), Duration.ofDays(1), 0);
 
-  /// These fill more than one slice.
+  /// Enough messages to fill more than one slice.
   private static final int MESSAGES = 48;
 
   private static final String FILLER = "\ud83d\ude00".repeat(8_000);
@@ -87,7 +88,7 @@ final class ScrubTest {
   }
 
   @Test
-  void checkLeadsToTheRepairOfABackup() throws Exception {
+  void checkTriggersTheRepairOfABackup() throws Exception {
     start(ON_CHECK);
     int backup = servers.backup();
     forge(backup, MESSAGES);
@@ -99,7 +100,7 @@ final class ScrubTest {
   }
 
   @Test
-  void damagedPrimaryHandsOverAndIsRepaired() throws Exception {
+  void corruptPrimaryHandsOverAndIsRepaired() throws Exception {
     start(OFTEN);
     int primary = servers.primary();
     forge(primary, 1);
@@ -112,7 +113,7 @@ final class ScrubTest {
     start(OFTEN);
     int backup = servers.backup();
     servers.server(backup).close();
-    // A start reads a small database completely.
+    // Enlarge the database, because a small one is verified completely at startup.
     try (Connection connection = connect(backup);
         Statement statement = connection.createStatement()) {
       statement.execute("CREATE TABLE filler AS SELECT zeroblob(40000000)");
@@ -133,7 +134,7 @@ final class ScrubTest {
   }
 
   @Test
-  void aWrongIndexIsRebuiltFromRowsThatTheOthersConfirm() throws Exception {
+  void corruptIndexIsRebuiltFromRowsThatTheOthersConfirm() throws Exception {
     start(new Scrubber.Settings(Duration.ZERO, Duration.ofDays(1), 0));
     int backup = servers.backup();
     texts(MESSAGES);
@@ -150,9 +151,10 @@ final class ScrubTest {
     assertFalse(Files.exists(database(backup).resolveSibling("snapshot.installed")));
   }
 
-  /// Each slice has a majority, but a snapshot of the primary would spread its damage.
+  /// Each slice has a majority, but a snapshot of the primary would spread the primary's
+  /// corruption.
   @Test
-  void twoOfThreeWithDifferentDamageAreReportedAndNotRepaired() throws Exception {
+  void twoOfThreeWithDifferentCorruptionAreReportedAndNotRepaired() throws Exception {
     start(ON_CHECK);
     int primary = servers.primary();
     int backup = primary % 3 + 1;
@@ -167,7 +169,7 @@ final class ScrubTest {
     assertEquals(1, texts(MESSAGES).stream().filter("forged"::equals).count());
   }
 
-  /// What is the matter with the third server while another one is damaged.
+  /// The state of the third server while another server is corrupt.
   enum Third {
     AWAY,
     BEHIND,
@@ -177,7 +179,7 @@ final class ScrubTest {
 
   @Tag("nightly")
   @Test
-  void doubtAboutThePrimaryNeitherStopsWritesNorCostsTheRightRows() throws Exception {
+  void suspectedPrimaryNeitherStopsWritesNorOverwritesCorrectRows() throws Exception {
     damageBeside(Door.PRIMARY, Third.BEHIND);
   }
 
@@ -192,7 +194,7 @@ final class ScrubTest {
     "BACKUP, WITHOUT_DATABASE",
     "BACKUP, REPLACED"
   })
-  void oneIsDamagedAndOneIsMissing(Door damaged, Third third) throws Exception {
+  void clusterRecoversWithOneCorruptAndOneMissingServer(Door damaged, Third third) throws Exception {
     damageBeside(damaged, third);
   }
 
@@ -218,7 +220,7 @@ final class ScrubTest {
       await("a third voter in sync").until(() -> status().path("failures_tolerated").asInt() == 1);
       long rounds = rounds(Scrubber.Counts::differing);
       await("rounds with the copy").until(() -> rounds(Scrubber.Counts::differing) > rounds + 2);
-      assertTrue(warning().contains("no majority shows"), "a copy is no witness");
+      assertTrue(warning().contains("no majority shows"), "an unconfirmed snapshot must not vote");
       choose(intact, damaged);
     }
     List<Integer> members = List.of(damaged, intact, third);
@@ -230,7 +232,7 @@ final class ScrubTest {
     assertFalse(Files.exists(beside(intact, "replaced.db")));
   }
 
-  /// Stops a server. Unless it is only away, the log will not bring it up to date.
+  /// Stops a server. Unless its state is `AWAY`, it cannot catch up from the log afterwards.
   private void leave(int number, Third state) throws Exception {
     await("a compaction").until(() -> !Files.exists(beside(number, "log/0000000001")));
     assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
@@ -253,7 +255,8 @@ final class ScrubTest {
     }
   }
 
-  /// Does what the warning says.
+  /// Follows the advice of the warning: inspects the differing row, and accepts the intact
+  /// database.
   private void choose(int intact, int damaged) throws Exception {
     String row = "table message, row " + value(intact, "SELECT id FROM message WHERE seq = 1");
     String named = run(1, "check");
@@ -264,7 +267,8 @@ final class ScrubTest {
     run(0, "check", "--accept=" + intact, "--yes");
   }
 
-  /// Restarts the servers that get snapshots until all have the right row and `isDone`.
+  /// Restarts servers as they receive snapshots, until all have the correct row and `isDone`
+  /// returns true.
   private void repairUntil(List<Integer> members, Callable<Boolean> isDone) throws Exception {
     Map<Integer, CompletableFuture<Integer>> exits = new HashMap<>();
     await("the repair")
@@ -280,11 +284,11 @@ final class ScrubTest {
         });
   }
 
-  /// A copy would get an index that confirms the wrong conversation, or could not be indexed at
-  /// all.
+  /// A snapshot of this primary would get an index that confirms the wrong conversation, or could
+  /// not be indexed at all.
   @ParameterizedTest
   @ValueSource(strings = {"high = high + 1", "seq = seq + 64"})
-  void aPrimaryWhoseIndexContradictsARowLetsAnotherServerSendTheCopy(String flip) throws Exception {
+  void primaryWhoseIndexContradictsARowLetsAnotherServerSendTheSnapshot(String flip) throws Exception {
     start(ON_CHECK, "log.keep=1MiB");
     Person bob = servers.person("bob");
     int primary = servers.primary();
@@ -304,12 +308,12 @@ final class ScrubTest {
   }
 
   @Test
-  void anInvalidRowThatAllServersHaveCondemnsNoDatabase() throws Exception {
+  void invalidRowOnAllServersMarksNoDatabaseAsCorrupt() throws Exception {
     start(ON_CHECK);
     for (int number = 1; number <= 3; number++) {
       change(number, "UPDATE message SET notice = 99 WHERE seq = " + MESSAGES);
     }
-    await("a server to spare").until(() -> status().path("failures_tolerated").asInt() == 1);
+    await("one tolerated failure").until(() -> status().path("failures_tolerated").asInt() == 1);
     int primary = servers.primary();
     try (RawClient client = servers.as(alice, primary)) {
       JsonNode reply = client.ask("HISTORY", "{'conversation':'@%s'}".formatted(alice.name()));
@@ -321,7 +325,7 @@ final class ScrubTest {
   }
 
   @Test
-  void theLastDatabaseIsCopiedOnlyAtTheOperatorsWordIfItIsKnownToBeDamaged() throws Exception {
+  void corruptLastDatabaseIsCopiedOnlyAfterTheOperatorAcceptsIt() throws Exception {
     start(OFTEN, "log.keep=1MiB");
     int damaged = servers.backup();
     int lost = damaged % 3 + 1;
@@ -330,7 +334,7 @@ final class ScrubTest {
     forge(damaged, 1);
     await("the mark").until(() -> Files.exists(beside(damaged, "holdfast.db-untrusted")));
     servers.endAll();
-    // The others are gone before the snapshot is complete.
+    // Simulate that the other servers stopped before their snapshot was complete.
     Files.deleteIfExists(beside(damaged, "snapshot-ready.db"));
     Files.delete(database(lost));
     servers.restart(damaged);
@@ -351,7 +355,7 @@ final class ScrubTest {
   }
 
   @Test
-  void anotherRunningDigestLeadsToARound() throws Exception {
+  void differingRunningDigestTriggersAScrub() throws Exception {
     start(ON_CHECK);
     int backup = servers.backup();
     servers.server(backup).close();
@@ -377,7 +381,7 @@ final class ScrubTest {
   }
 
   @Test
-  void aCopyThatWasNeverComparedDoesNotOutvoteAServerThatWasAway() throws Exception {
+  void unconfirmedSnapshotDoesNotOutvoteAServerThatWasDown() throws Exception {
     start(ON_CHECK, "log.keep=1MiB");
     await("a compaction").until(() -> !Files.exists(database(3).resolveSibling("log/0000000001")));
     assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
@@ -393,7 +397,7 @@ final class ScrubTest {
   }
 
   @Test
-  void roundsEndWithoutAlarmUnderConstantChanges() throws Exception {
+  void scrubsRaiseNoFalseAlarmUnderContinuousWrites() throws Exception {
     start(OFTEN);
     AtomicBoolean isOver = new AtomicBoolean();
     FutureTask<Integer> writer = new FutureTask<>(() -> writeUntil(isOver));
@@ -408,7 +412,8 @@ final class ScrubTest {
     assertEquals(0, rounds(Scrubber.Counts::differing));
   }
 
-  /// Changes messages, reactions and a small table, many at a time. Refusals do not matter.
+  /// Sends pipelined writes that change messages, reactions and a small table. Ignores rejections,
+  /// and returns the number of successful writes.
   private int writeUntil(AtomicBoolean isOver) throws IOException {
     String there = "'conversation':'@%s'".formatted(alice.name());
     int done = 0;
@@ -439,7 +444,8 @@ final class ScrubTest {
         .sum();
   }
 
-  /// Asks the primary for checks until `condition` holds. An election ends a round.
+  /// Sends CHECK to the primary until `condition` holds. One CHECK is not enough, because an
+  /// election aborts a scrub.
   private void checkUntil(String what, Callable<Boolean> condition) throws Exception {
     await(what)
         .pollInterval(CHECK_INTERVAL)
@@ -461,7 +467,7 @@ final class ScrubTest {
     return status().path("warning").asString("");
   }
 
-  /// Runs a command that must end with `status`, and returns what it printed.
+  /// Runs a command that must exit with `status`, and returns its output.
   private String run(int status, String... arguments) {
     StringWriter printed = new StringWriter();
     CommandLine line = HoldfastCommand.commandLine();
@@ -507,7 +513,7 @@ final class ScrubTest {
     change(number, "UPDATE message SET text = 'forged' WHERE seq = " + seq);
   }
 
-  /// Changes a message behind the server's back, as soon as it has the message.
+  /// Updates a message directly in the database file, as soon as the server has stored it.
   private void change(int number, String update) throws Exception {
     try (Connection connection = connect(number);
         Statement statement = connection.createStatement()) {
@@ -515,7 +521,7 @@ final class ScrubTest {
     }
   }
 
-  /// The text of a message on each server.
+  /// Returns the text of message `seq` on each server.
   private List<String> texts(int seq) throws Exception {
     String query = "SELECT coalesce(max(text), '') FROM message WHERE seq = " + seq;
     Callable<List<String>> all = () -> List.of(value(1, query), value(2, query), value(3, query));

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// SEARCH, TYPING and `ack` primary, at a primary and through a backup.
+/// Tests SEARCH, TYPING and `ack: primary`, on the primary and on a backup.
 final class SearchAndTypingTest {
   private static TestServers servers;
   private static Person alice;
@@ -45,7 +45,7 @@ final class SearchAndTypingTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aMessageIsFoundAtOnceByAccountsThatMaySeeIt(Door door) throws IOException {
+  void messageIsFoundImmediatelyAndOnlyByAccountsThatMaySeeIt(Door door) throws IOException {
     String word = TestServers.freshName("octopus").replace("-", "");
     String room = "#" + TestServers.freshName("search");
     try (RawClient writer = servers.as(alice, door);
@@ -74,7 +74,7 @@ final class SearchAndTypingTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void pagesOfASearchFollowEachOther(Door door) throws IOException {
+  void searchResultsArePaged(Door door) throws IOException {
     String word = TestServers.freshName("page").replace("-", "");
     Person self = servers.person("self");
     try (RawClient client = servers.as(self, door)) {
@@ -93,7 +93,7 @@ final class SearchAndTypingTest {
   }
 
   @Test
-  void anyTextIsTreatedAsWords() throws IOException {
+  void querySyntaxInSearchTextIsTreatedAsWords() throws IOException {
     try (RawClient client = servers.as(alice, 1)) {
       for (String query :
           List.of("a\\\" OR b", "NEAR(a b)", "x:y", "a AND", "'; DROP", "-a", "a\\u0000b", "(")) {
@@ -119,7 +119,7 @@ final class SearchAndTypingTest {
       for (RawClient other : List.of(here, there)) {
         other.ok("JOIN_ROOM", "{'room':'" + room + "'}");
       }
-      // Both have received all JOINED events, so both are members on their servers.
+      // Once a client receives this message, its server has applied both joins.
       say(there, room, "all here");
       for (RawClient client : List.of(typist, here, there)) {
         JsonNode frame = client.push();
@@ -139,7 +139,7 @@ final class SearchAndTypingTest {
       typist.error("NO_SUCH_USER", "TYPING", "{'conversation':'@no-such'}");
       typist.error("BAD_REQUEST", "TYPING", "{}");
       say(typist, room, "said");
-      assertEquals("said", typist.event("MESSAGE").path("text").asString(), "no word to oneself");
+      assertEquals("said", typist.event("MESSAGE").path("text").asString(), "unexpected own event");
     }
   }
 
@@ -157,7 +157,7 @@ final class SearchAndTypingTest {
   }
 
   @Test
-  void continuousTypingIsSentAtIntervals() throws IOException {
+  void continuousTypingIsThrottled() throws IOException {
     try (RawClient typist = servers.as(alice, 1);
         RawClient other = servers.as(bob, 1)) {
       for (int i = 0; i < 100; i++) {
@@ -170,7 +170,7 @@ final class SearchAndTypingTest {
         told++;
         frame = other.push();
       }
-      assertTrue(told >= 1 && told < 100, "told " + told + " times");
+      assertTrue(told >= 1 && told < 100, told + " TYPING events");
     }
   }
 
@@ -178,7 +178,7 @@ final class SearchAndTypingTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void withAckPrimaryTheReplyIsAcceptedAndARepeatReturnsTheOutcome(Door door) throws IOException {
+  void ackPrimaryReturnsAcceptedAndARetryReturnsTheOutcome(Door door) throws IOException {
     Person self = servers.person("self");
     String message = "{'to':'@" + self.name() + "','text':'soon'}";
     try (RawClient client = servers.as(self, door)) {
@@ -193,7 +193,7 @@ final class SearchAndTypingTest {
       client.error("BAD_REQUEST", "SEND", message, "'ack':'none'");
       String name = TestServers.freshName("new");
       JsonNode registered = client.ok("REGISTER", TestServers.credentials(name), "'ack':'primary'");
-      assertEquals(name, registered.path("username").asString(), "judged before it is answered");
+      assertEquals(name, registered.path("username").asString(), "REGISTER must return its outcome");
     }
   }
 }

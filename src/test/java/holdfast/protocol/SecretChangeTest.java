@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The secret of a running cluster is replaced, one server after the other.
+/// Tests a rolling change of the secret of a running cluster.
 @Order(1)
 final class SecretChangeTest {
   private static final int SERVERS = 2;
@@ -47,7 +47,7 @@ final class SecretChangeTest {
         .orElseThrow();
   }
 
-  /// Somebody who was told the cluster's key, and stays connected.
+  /// Opens a client that pins the cluster key and stays connected.
   private ChatClient open(String key) {
     List<HostPort> addresses =
         List.of(
@@ -65,9 +65,10 @@ final class SecretChangeTest {
     return ClusterStatus.askCluster(servers.config(), LONG);
   }
 
-  /// Has all servers read `secrets`, one after the other. Everything works with each, at any time.
+  /// Restarts the servers one by one with `secrets`. After each restart, verifies that users and
+  /// operators can log in on every server. Returns the latest token.
   ///
-  /// @param outdated the servers that know only the old one, after each restart
+  /// @param outdated for each restart, the servers that still know only the old secret
   private String change(String secrets, String token, List<Set<ServerId>> outdated)
       throws Exception {
     String last = token;
@@ -76,7 +77,7 @@ final class SecretChangeTest {
       Files.writeString(folder.resolve("secret"), secrets);
       servers.reload();
       servers.restart(changed);
-      // They are linked: two of two make a quorum.
+      // A primary proves that the servers are linked, because the quorum needs both.
       servers.awaitPrimary();
       for (int server = 1; server <= SERVERS; server++) {
         last = login(server, last);
@@ -90,7 +91,7 @@ final class SecretChangeTest {
 
   @Test
   @Tag("nightly")
-  void nobodyNoticesThatTheSecretIsReplaced() throws Exception {
+  void secretIsRotatedWithoutDisruptingClients() throws Exception {
     Files.writeString(folder.resolve("secret"), OLD);
     try (TestServers started =
         TestServers.start(folder, SERVERS, "cluster.secret.file=" + folder.resolve("secret"))) {
@@ -98,7 +99,7 @@ final class SecretChangeTest {
       TestServers.Person alice = servers.person("alice");
       String first = alice.token();
       String oldKey = key(1);
-      assertEquals(first, login(2, first), "a token stays as it is");
+      assertEquals(first, login(2, first), "the token must not change");
       try (ChatClient client = open(oldKey)) {
         ChatClient.await(client.login(alice.name(), TestServers.PASSWORD));
         Files.writeString(folder.resolve("secret"), NEW);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// Where an account is signed in, and how that ends.
+/// Tests listing and ending the login sessions of an account.
 final class SessionsTest {
   private static TestServers servers;
 
@@ -28,7 +28,8 @@ final class SessionsTest {
     return client.ok("LOGIN", TestServers.credentials(person.name())).path("token").asString();
   }
 
-  /// The session of `program`. It is logged a moment after the login: this waits for it.
+  /// Waits for the session of `program`, which reaches the log shortly after the login, and returns
+  /// it.
   private static JsonNode session(RawClient asker, String request, String payload, String program) {
     Callable<Optional<JsonNode>> session =
         () ->
@@ -42,7 +43,7 @@ final class SessionsTest {
   }
 
   @Test
-  void aLostPhoneIsSignedOutAndNothingElse() throws Exception {
+  void endingOneSessionLeavesTheOthersSignedIn() throws Exception {
     TestServers.Person alice = servers.person("alice");
     try (RawClient laptop = servers.client(1);
         RawClient phone = servers.client(2)) {
@@ -66,7 +67,8 @@ final class SessionsTest {
     }
   }
 
-  /// Of many sessions the oldest are forgotten, but valid.
+  /// If an account has many sessions, the oldest are no longer listed, but their tokens remain
+  /// valid.
   @Test
   void signingOutWorksAfterManySignIns() throws Exception {
     TestServers.Person alice = servers.person("alice");
@@ -78,7 +80,7 @@ final class SessionsTest {
         String ticket = laptop.ok("TICKET", TestServers.PASSWORD_ONLY).path("ticket").asString();
         script.ok("LOGIN", "{'ticket':'%s'}".formatted(ticket));
       }
-      // The last login, too, is logged a moment after its answer.
+      // The last login reaches the log shortly after its response.
       await().until(() -> !laptop.ok("SESSIONS", "{}").toString().contains("laptop/5"));
       laptop.ok("LOGOUT", "{'end':true}");
       laptop.error("BAD_CREDENTIALS", "LOGIN", token);
@@ -99,7 +101,7 @@ final class SessionsTest {
   }
 
   @Test
-  void aNewPasswordEndsTheOthersAndThisOneGoesOn() throws Exception {
+  void passwordChangeEndsAllOtherSessions() throws Exception {
     TestServers.Person alice = servers.person("alice");
     try (RawClient here = servers.client(1);
         RawClient there = servers.client(2)) {
@@ -120,7 +122,7 @@ final class SessionsTest {
   }
 
   @Test
-  void operatorsSeeAndEndThem() throws Exception {
+  void operatorCanListAndEndSessions() throws Exception {
     TestServers.Person bob = servers.person("bob");
     String name = "'username':'%s'".formatted(bob.name());
     try (RawClient client = servers.client(1);

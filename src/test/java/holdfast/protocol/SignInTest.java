@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// HELLO, STATUS, REGISTER, LOGIN and LOGOUT, at a primary and through a backup.
+/// Tests HELLO, STATUS, REGISTER, LOGIN and LOGOUT, on the primary and on a backup.
 final class SignInTest {
   private static TestServers servers;
 
@@ -56,14 +56,14 @@ final class SignInTest {
         int id = Integer.parseInt(server.path("server_id").asString());
         assertEquals(servers.port(id), server.path("client_port").asInt());
       }
-      // A second HELLO has the same answer.
+      // A second HELLO lists the same servers.
       assertEquals(hello.path("servers"), client.ok("HELLO", "{}").path("servers"));
     }
   }
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void electionsEndWithThePresentPrimary(Door door) throws IOException {
+  void electionHistoryEndsWithTheCurrentPrimary(Door door) throws IOException {
     try (RawClient client = servers.client(door)) {
       long term = client.ok("STATUS", "{}").path("term").asLong();
       JsonNode reply = client.ok("ELECTIONS", "{}");
@@ -90,7 +90,7 @@ final class SignInTest {
       int primaries = 0;
       for (JsonNode row : status.path("servers")) {
         Set<String> names = new TreeSet<>(names(row));
-        // On a busy machine answers take long, and the row says so.
+        // These fields appear only if responses are slow, as on a busy machine.
         names.removeAll(Set.of("round_trip_ms", "election_timeout_ms"));
         assertEquals(
             new TreeSet<>(
@@ -223,7 +223,7 @@ final class SignInTest {
           List.of("x", "h1.", "h1.AAAA", person.token() + "A", person.token().substring(1))) {
         client.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(token));
       }
-      // With any bit changed.
+      // Changing any character invalidates the token.
       for (int place : List.of(5, 12, 20, person.token().length() - 3)) {
         char other = person.token().charAt(place) == 'A' ? 'B' : 'A';
         String forged =
@@ -249,7 +249,7 @@ final class SignInTest {
       assertEquals("me", client.event("MESSAGE").path("text").asString());
       client.ok("LOGIN", "{'token':'%s'}".formatted(bob.token()));
       writer.ok("SEND", "{'to':'@%s','text':'to alice'}".formatted(alice.name()));
-      // Bob's own view of it, and no event for alice.
+      // The client sees the message as bob, and no longer gets alice's events.
       JsonNode event = client.event("MESSAGE");
       assertEquals("@" + alice.name(), event.path("conversation").asString());
       try (RawClient other = servers.as(alice, 1)) {
@@ -275,7 +275,7 @@ final class SignInTest {
       RawClient.okPayload(client.reply(login));
       assertEquals(1, RawClient.okPayload(client.reply(first)).path("seq").asInt());
       assertEquals(2, RawClient.okPayload(client.reply(second)).path("seq").asInt());
-      // It waits 250 ms at most for the messages before it.
+      // HISTORY waits at most 250 ms for the preceding messages, so its content is not checked.
       RawClient.okPayload(client.reply(history));
       RawClient.okPayload(client.reply(logout));
       RawClient.errorPayload("NOT_LOGGED_IN", client.reply(late));
@@ -284,7 +284,7 @@ final class SignInTest {
 
   // ---- LOGOUT
 
-  /// Otherwise it would end a later LOGIN of another account.
+  /// Otherwise the LOGOUT would end a later LOGIN of another account.
   @ParameterizedTest
   @EnumSource(Door.class)
   void requestsAfterALogoutOfAllAreHandledAfterIt(Door door) throws IOException {
@@ -324,7 +324,7 @@ final class SignInTest {
     }
   }
 
-  /// Also right after the LOGIN, when the cluster does not know the session yet.
+  /// This must also work right after LOGIN, before the session has reached the log.
   @ParameterizedTest
   @EnumSource(Door.class)
   void logoutWithEndInvalidatesTheTokenOfThisLoginOnly(Door door) throws IOException {
@@ -406,9 +406,9 @@ final class SignInTest {
         leaving.ok("LOGIN", credentials(name));
         said =
             leaving.ok("SEND", "{'to':'@%s','text':'bye'}".formatted(name)).path("time").asLong();
-        assertEquals(registered, lastSeen(asker, name), "it is when one left, not when one came");
+        assertEquals(registered, lastSeen(asker, name), "last_seen must not change at login");
       }
-      // It enters the log within a second.
+      // The last-seen time reaches the log within a second.
       long left = await().until(() -> lastSeen(asker, name), time -> time != registered);
       assertTrue(left >= said, "left at " + left + ", but wrote at " + said);
       try (RawClient back = servers.client(1)) {

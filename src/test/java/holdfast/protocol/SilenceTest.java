@@ -15,10 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Connections that are silent for `idle.timeout` are closed, at a primary and at a backup.
+/// Tests that connections are closed after being idle for `idle.timeout`, on the primary and on a
+/// backup.
 @Tag("slow")
 final class SilenceTest {
-  /// Short enough for the test, but long compared with a pause of a busy machine.
+  /// Short enough for the test, but long compared with a stall of a busy machine.
   private static final String SHORT = "idle.timeout=5s";
 
   @TempDir private Path folder;
@@ -27,7 +28,7 @@ final class SilenceTest {
   private record Pair(RawClient silent, RawClient speaking) {}
 
   @Test
-  void onlyTheSilentConnectionIsClosed() throws Exception {
+  void onlyTheIdleConnectionIsClosed() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3, SHORT)) {
       List<Pair> pairs = new ArrayList<>();
       for (Door door : Door.values()) {
@@ -55,7 +56,8 @@ final class SilenceTest {
     }
   }
 
-  /// A closed laptop does not sign out. Its client has told how long it is silent at most.
+  /// A suspended laptop does not sign out, so its client announces the longest time that it stays
+  /// silent.
   @Test
   void aClientSilentForLongerThanAnnouncedIsOffline() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
@@ -74,7 +76,7 @@ final class SilenceTest {
     }
   }
 
-  /// Whether the server has closed the connection without sending anything.
+  /// Returns true if the server has closed the connection. Fails if the server sends a frame.
   private static boolean hasEnded(RawClient client) {
     try {
       assertEquals(Optional.empty(), client.nextOrEnd());

@@ -43,18 +43,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/// Single sign-on over the protocol. Each sign-in begins at server 1, and most end at another one.
+/// Tests single sign-on over the protocol. Each sign-in starts on server 1, and most finish on
+/// another server.
 final class SingleSignOnTest {
   private static final String FLOW = "'verifier':'%s','redirect_uri':'https://chat.example.org/'";
 
   @TempDir static Path folder;
 
-  /// How far all clocks are ahead, ms.
+  /// The offset of all clocks, in milliseconds.
   private static final AtomicLong ahead = new AtomicLong();
 
   private static final InstantSource clock = () -> Instant.now().plusMillis(ahead.get());
 
-  /// What any thread has logged, with stack traces.
+  /// The log output of all threads, including stack traces.
   private static final Queue<String> logged = new ConcurrentLinkedQueue<>();
 
   private static final AppenderBase<ILoggingEvent> appender =
@@ -109,7 +110,7 @@ final class SingleSignOnTest {
     provider.close();
   }
 
-  /// The claims of a new member of the staff.
+  /// Returns the claims of a new user in the group `staff`.
   private static Map<String, Object> staff(String name) {
     return new HashMap<>(
         Map.of(
@@ -121,7 +122,7 @@ final class SingleSignOnTest {
             List.of("staff")));
   }
 
-  /// Visits the provider, and returns the fields of SSO_TOKEN.
+  /// Authenticates with the provider, and returns the payload fields for SSO_TOKEN.
   private static String visit(
       Map<String, Object> claims, Map<String, Object> userinfo, Signature signature)
       throws Exception {
@@ -161,8 +162,8 @@ final class SingleSignOnTest {
     return "{'username':'%s','password':'%s'}".formatted(name, password);
   }
 
-  /// Advances all clocks, and waits until every server has the new time. The primary comes first:
-  /// until it has the time, its heartbeats set the backups back.
+  /// Advances all clocks, and waits until every server has the new time. It waits for the primary
+  /// first, because the primary's heartbeats would reset the backups to the old time.
   private static void advance(Duration time) throws IOException {
     Person witness = servers.person("witness");
     long wanted = clock.millis() + time.toMillis();
@@ -174,7 +175,8 @@ final class SingleSignOnTest {
     }
   }
 
-  /// Returns a time shortly after the one that the client's server has; see `LoginTickets`.
+  /// Returns the expiry time of a new ticket, which is shortly after the server's current time; see
+  /// `LoginTickets`.
   private static long expiryOfNewTicket(RawClient client) throws IOException {
     String ticket = client.ok("TICKET", TestServers.PASSWORD_ONLY).path("ticket").asString();
     byte[] fields = Base64.getUrlDecoder().decode(ticket.substring("t1.".length()));
@@ -202,7 +204,7 @@ final class SingleSignOnTest {
   }
 
   @Test
-  void aStrangerWithTheNameOfAnAccountMustChooseAnother() throws Exception {
+  void newUserWhoseNameIsTakenMustChooseAnother() throws Exception {
     Map<String, Object> claims = staff(servers.person("anna").name());
     refuse("USERNAME_TAKEN", visit(claims));
     for (String name : List.of("holdfast", "NickServ", "all", "山田")) {
@@ -229,7 +231,7 @@ final class SingleSignOnTest {
 
   @ParameterizedTest
   @MethodSource("invalidTokens")
-  void anInvalidIdTokenIsRefused(String reason, Map<String, Object> wrong, Signature signature)
+  void invalidIdTokenIsRejected(String reason, Map<String, Object> wrong, Signature signature)
       throws Exception {
     Map<String, Object> claims = staff("forger");
     claims.putAll(wrong);
@@ -254,7 +256,7 @@ final class SingleSignOnTest {
   }
 
   @Test
-  void onlyPeopleWhomTheOperatorAllowsEnterEvenWhileRegistrationIsClosed() throws Exception {
+  void onlyAllowedUsersCanSignInEvenWhileRegistrationIsClosed() throws Exception {
     Map<String, Object> claims = staff("visitor");
     claims.put("groups", List.of("staffers"));
     try (RawClient operator = servers.operator(1)) {
@@ -270,7 +272,7 @@ final class SingleSignOnTest {
       refuse("PROVIDER_FAILED", visit(claims, staff("other"), Signature.VALID));
       finish(
           visit(claims, Map.of("email", "V@Example.org", "email_verified", true), Signature.VALID));
-      // An account is no admission.
+      // Having an account does not bypass the allow list.
       refuse("FORBIDDEN", visit(claims));
       operator.ok("SET_REGISTRATION", "{'registration':'open'}");
     }
@@ -295,7 +297,7 @@ final class SingleSignOnTest {
         RawClient second = servers.as(servers.person("second"), 2);
         RawClient operator = servers.operator(2)) {
       String link = "{%s,'link':true,'password':'" + TestServers.PASSWORD + "'}";
-      // A recent token is not enough, and a rejection does not spend the code.
+      // A recent token is not enough, and a rejection does not consume the code.
       String fields = visit(claims);
       page.error("BAD_REQUEST", "SSO_TOKEN", "{%s,'link':true}".formatted(fields));
       page.error(
@@ -334,7 +336,7 @@ final class SingleSignOnTest {
   }
 
   @Test
-  void anAdministratorReauthenticatesAtTheProviderAndResetsNoSingleSignOn() throws Exception {
+  void administratorMustReauthenticateAndCannotResetSingleSignOnAccounts() throws Exception {
     Map<String, Object> claims = staff("chief");
     claims.put("auth_time", clock.instant().getEpochSecond() - 3_600);
     Person chief = finish(visit(claims));
@@ -355,7 +357,7 @@ final class SingleSignOnTest {
   }
 
   @Test
-  void anAppPasswordCanBeEndedAndExpiresWithTheSignInAfterTwoWeeks() throws Exception {
+  void appPasswordCanBeRevokedAndExpiresWithTheSignInAfterTwoWeeks() throws Exception {
     Person person = finish(visit(staff("irc.user")));
     Person withPassword = servers.person("lasting");
     try (RawClient page = servers.as(person, 3);
@@ -425,7 +427,7 @@ final class SingleSignOnTest {
   }
 
   @Test
-  void aStrangerCausesALimitedNumberOfRequestsAndLocksOutNobodyElse() throws Exception {
+  void attackerCausesFewProviderRequestsAndLocksOutNoOtherUser() throws Exception {
     String flow = FLOW.formatted("v".repeat(43));
     int before = provider.requests.get();
     try (RawClient stranger = RawClient.connectFrom("127.0.0.9", servers.port(2))) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// What clients see when a server is asked to stop.
+/// Tests what clients see during a graceful shutdown.
 final class StoppingTest {
   @TempDir private Path folder;
 
@@ -60,7 +60,7 @@ final class StoppingTest {
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void lateRequestsAreRefusedAndEarlierOnesAnswered(int count) throws Exception {
+  void lateRequestsAreRejectedAndEarlierOnesAnswered(int count) throws Exception {
     try (TestServers servers = TestServers.start(folder, count)) {
       Person alice = servers.person("alice");
       int number = count == 1 ? 1 : servers.backup();
@@ -68,8 +68,9 @@ final class StoppingTest {
       try (RawClient slow = servers.as(alice, number);
           RawClient late = servers.as(alice, number)) {
         JsonNode first = slow.ok("SEND", say, "'request_id':'1'");
-        // Reads of an index that does not exist yet: eight at a time wait two seconds each, so the
-        // last ones are still waiting when new requests are refused.
+        // These reads wait for an index that does not exist yet. Eight run at a time and each waits
+        // two seconds, so the last ones are still pending when the server starts to reject
+        // requests.
         String ahead = "'min_index':'" + first.path("index").asString() + "00'";
         Thread stop = Thread.ofPlatform().start(servers.server(number)::stop);
         slow.event("MESSAGE");
@@ -87,7 +88,7 @@ final class StoppingTest {
         late.error("SHUTTING_DOWN", "REGISTER", TestServers.credentials("late"));
         late.error("SHUTTING_DOWN", "TYPING", "{'conversation':'@%s'}".formatted(alice.name()));
         late.error("SHUTTING_DOWN", "ADMIN", "{}");
-        // A repeat still gets the outcome of a finished write.
+        // A retry still gets the outcome of a completed write.
         assertEquals(first, late.ok("SEND", say, "'request_id':'1'"));
         late.ok("PING", "{}");
         for (String id : waiting) {
@@ -100,9 +101,10 @@ final class StoppingTest {
     }
   }
 
-  /// A test's timeout is such an interrupt. The replica thread must end before its store is closed.
+  /// A test timeout causes such an interrupt. The replica thread must exit before its store is
+  /// closed.
   @Test
-  void anInterruptedThreadClosesAServerInOrder(@TempDir Path own) throws Exception {
+  void interruptedThreadClosesAServerCleanly(@TempDir Path own) throws Exception {
     try (TestServers one = TestServers.start(own, 1)) {
       TestServers.Person alice = one.person("alice");
       try (RawClient client = one.as(alice, 1)) {

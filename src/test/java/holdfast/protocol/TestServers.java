@@ -37,18 +37,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Servers of one cluster in this process, on free loopback ports, in a folder of the test.
+/// An in-process cluster for tests. Its servers listen on free loopback ports, and store their data
+/// in the test's directory.
 public final class TestServers implements AutoCloseable {
   public static final String PASSWORD = "correct horse";
 
-  /// The payload of a request for which an account repeats its password.
+  /// The payload of a request that requires the user to confirm the password.
   static final String PASSWORD_ONLY = "{'password':'" + PASSWORD + "'}";
 
-  /// Long time-outs, so that a busy machine does not cause an election in a test about something
-  /// else.
+  /// A long election timeout, so that a busy machine does not cause an election in an unrelated
+  /// test.
   private static final String CALM = "election.timeout=2s-3s";
 
-  /// Real hashes would take most of the time of all tests.
+  /// The memory cost of a password hash. With the real cost, hashing would dominate the run time of
+  /// the tests.
   private static final int HASH_KIB = 64;
 
   /// Writing the default 56 MiB of zeros would be most of the cost of starting a server.
@@ -60,7 +62,7 @@ public final class TestServers implements AutoCloseable {
 
   private static final AtomicInteger names = new AtomicInteger();
 
-  /// The server to which a test connects, by its role.
+  /// Selects the server that a test connects to, by its current role.
   enum Door {
     PRIMARY,
     BACKUP
@@ -69,7 +71,7 @@ public final class TestServers implements AutoCloseable {
   /// An account with one of its tokens.
   public record Person(String name, String token) {}
 
-  /// See `shared`.
+  /// The cluster that `shared()` returns, once it has been started.
   private static Optional<TestServers> shared = Optional.empty();
 
   private final List<Server> servers = new ArrayList<>();
@@ -78,8 +80,8 @@ public final class TestServers implements AutoCloseable {
   private List<Server.Dependencies> surroundings = List.of();
   private List<String> sets = List.of();
 
-  /// Three servers for all tests of this process that need no settings, leave every server running
-  /// and work with fresh names.
+  /// Returns a three-server cluster that all tests of this process share. A test may use it if it
+  /// needs no special settings, stops no server, and uses only fresh names.
   static synchronized TestServers shared() throws Exception {
     if (shared.isEmpty()) {
       Path folder = TempDirectories.create("shared-servers");
@@ -103,14 +105,15 @@ public final class TestServers implements AutoCloseable {
     return startAt(folder, FreePorts.take(2 * count), sets);
   }
 
-  /// Starts servers whose data `prepare` makes from their configuration file.
+  /// Starts servers after `prepare` has created their data. `prepare` receives the path of the
+  /// configuration file.
   static TestServers startPrepared(Path folder, int count, Consumer<Path> prepare, String... sets)
       throws Exception {
     return start(
         folder, FreePorts.take(2 * count), Collections.nCopies(count, CHEAP), prepare, sets);
   }
 
-  /// Starts a server for each of the wall clocks.
+  /// Starts one server per wall clock.
   static TestServers startWithClocks(Path folder, List<InstantSource> clocks, String... sets)
       throws Exception {
     return start(
@@ -163,7 +166,8 @@ public final class TestServers implements AutoCloseable {
     return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings), sets);
   }
 
-  /// Starts servers at these ports: for each its client port, then its peer port.
+  /// Starts servers on these ports: the client port and peer port of server 1, then those of server
+  /// 2, and so on.
   static TestServers startAt(Path folder, List<Integer> ports, String... sets) throws Exception {
     return start(folder, ports, Collections.nCopies(ports.size() / 2, CHEAP), sets);
   }
@@ -227,12 +231,12 @@ public final class TestServers implements AutoCloseable {
     }
   }
 
-  /// Waits until the client's server knows the primary, which it returns.
+  /// Waits until the client's server knows the primary, and returns the primary's id.
   private static String awaitPrimary(RawClient client) {
     Callable<String> named =
         () -> {
           if (primaryOf(client).isEmpty()) {
-            // Any account will do: the read is answered once there is a primary.
+            // A LOGIN for an unknown account blocks until there is a primary.
             client.ask("LOGIN", "{'username':'nobody','password':'none'}");
           }
           return primaryOf(client);
@@ -240,12 +244,12 @@ public final class TestServers implements AutoCloseable {
     return await("a primary").until(named, primary -> !primary.isEmpty());
   }
 
-  /// The primary that the client's server names. Empty if it knows none.
+  /// Returns the primary that the client's server reports, or an empty string if it knows none.
   private static String primaryOf(RawClient client) throws IOException {
     return client.ask("HELLO", "{}").path("payload").path("primary").asString("");
   }
 
-  /// Adds one more server with the next number, through server `seed`.
+  /// Adds a server with the next free number. It joins through server `seed`.
   void join(int seed) throws Exception {
     List<Integer> ports = FreePorts.take(2);
     clientPorts.add(ports.get(0));
@@ -259,7 +263,7 @@ public final class TestServers implements AutoCloseable {
                 "127.0.0.1:" + config.server(new ServerId(seed)).peerPort())));
   }
 
-  /// Replaces server `number`, which has ended, by a new one with the next number.
+  /// Replaces the stopped server `number` with a new server that has the next free number.
   void replace(int number) throws Exception {
     List<Integer> ports = FreePorts.take(2);
     int next = servers.size() + 1;
@@ -280,12 +284,12 @@ public final class TestServers implements AutoCloseable {
     servers.add(Server.start(config, new ServerId(next), surroundings.getFirst()));
   }
 
-  /// Reads the configuration again, for the next restarts.
+  /// Reloads the configuration, which applies to later restarts.
   void reload() throws ConfigException {
     config = ServerConfig.load(config.file(), Map.of(), sets);
   }
 
-  /// Restarts server `number`, which has ended.
+  /// Restarts the stopped server `number`.
   void restart(int number) throws StartException {
     servers.set(number - 1, startServer(number, surroundings.getFirst()));
   }
@@ -298,7 +302,7 @@ public final class TestServers implements AutoCloseable {
     return servers.size();
   }
 
-  /// The client port of server `number`, from 1.
+  /// Returns the client port of server `number`, counting from 1.
   public int port(int number) {
     return clientPorts.get(number - 1);
   }
@@ -307,13 +311,14 @@ public final class TestServers implements AutoCloseable {
     return config;
   }
 
-  /// Server `number`, from 1.
+  /// Returns server `number`, counting from 1.
   public Server server(int number) {
     return servers.get(number - 1);
   }
 
-  /// How many slow consumers server `number` has disconnected. Needs `http.address`. A test that
-  /// sees this number rise must read at once: the server waits only seconds for its last frame.
+  /// Returns the number of slow consumers that server `number` has disconnected. Requires
+  /// `http.address`. A test that sees this number rise must read immediately, because the server
+  /// waits only a few seconds to deliver its last frame.
   long slowConsumers(int number) throws IOException {
     String prefix = "holdfast_replies_total{result=\"SLOW_CONSUMER\"} ";
     try (InputStream metrics = server(number).metrics().orElseThrow().toURL().openStream()) {
@@ -326,7 +331,7 @@ public final class TestServers implements AutoCloseable {
     }
   }
 
-  /// A connection to server `number` with operator authentication.
+  /// Returns a connection to server `number` that is authenticated as an operator.
   RawClient operator(int number) throws Exception {
     ServerId id = new ServerId(number);
     RawClient client = client(number);
@@ -340,7 +345,7 @@ public final class TestServers implements AutoCloseable {
     return RawClient.connect(port(number));
   }
 
-  /// The number of the primary, as reported by the first server that answers.
+  /// Returns the number of the primary, as reported by the first server that is running.
   public int primary() throws IOException {
     try (RawClient client = anyClient()) {
       return Integer.parseInt(awaitPrimary(client));
@@ -352,13 +357,13 @@ public final class TestServers implements AutoCloseable {
       try {
         return RawClient.connect(port);
       } catch (ConnectException e) {
-        // Dead: try the next one.
+        // This server is down: try the next one.
       }
     }
-    throw new ConnectException("all servers are dead");
+    throw new ConnectException("all servers are down");
   }
 
-  /// A server that is not the primary.
+  /// Returns the number of a server that is not the primary.
   public int backup() throws IOException {
     return primary() % servers.size() + 1;
   }
@@ -374,17 +379,17 @@ public final class TestServers implements AutoCloseable {
     return client(number(door));
   }
 
-  /// A name that no other test uses.
+  /// Returns a name that no other test uses.
   static String freshName(String stem) {
     return stem + "-" + names.incrementAndGet();
   }
 
-  /// Makes an account with a fresh name.
+  /// Registers an account with a fresh name.
   public Person person(String stem) throws IOException {
     return register(freshName(stem));
   }
 
-  /// Makes an account with exactly this name, on servers that no other test uses.
+  /// Registers an account with exactly this name. Do not use it on the shared cluster.
   Person register(String name) throws IOException {
     try (RawClient client = client(1)) {
       client.ok("REGISTER", credentials(name));
@@ -396,8 +401,8 @@ public final class TestServers implements AutoCloseable {
     return "{'username':'%s','password':'%s'}".formatted(name, PASSWORD);
   }
 
-  /// A connection to server `number`, logged in. It first waits until that server has caught up, so
-  /// that it gets no events of earlier writes.
+  /// Returns a connection to server `number` that is logged in as `user`. It first waits until that
+  /// server has caught up, so that the connection gets no events of earlier writes.
   RawClient as(Person person, int number) throws IOException {
     try (RawClient before = client(number)) {
       before.ok("LOGIN", "{'token':'%s'}".formatted(person.token()));
@@ -412,7 +417,7 @@ public final class TestServers implements AutoCloseable {
     return as(person, number(door));
   }
 
-  /// Ends all servers. Each may be restarted.
+  /// Closes all servers. They can be restarted.
   void endAll() {
     servers.forEach(Server::close);
   }

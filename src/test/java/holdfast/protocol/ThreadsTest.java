@@ -14,7 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// Threads, who is notified, and the list of mentions, in a room of ann, bob and cat.
+/// Tests message threads, notifications and the list of mentions, in a room whose members are ann,
+/// bob and cat.
 final class ThreadsTest {
   private static final String LINEARIZABLE = "'read':'linearizable'";
 
@@ -60,7 +61,7 @@ final class ThreadsTest {
     return member;
   }
 
-  /// Sends a message, and returns its event as ann gets it.
+  /// Sends a message, and returns the event that ann receives for it.
   private JsonNode say(Member sender, String text, String more) throws IOException {
     sender.read("HISTORY", "{'conversation':'%s','limit':1}".formatted(room));
     sender.ok("SEND", "{'to':'%s','text':'%s'%s}".formatted(room, text, more));
@@ -130,7 +131,7 @@ final class ThreadsTest {
   }
 
   @Test
-  void aTimelineHasOnlyThoseRepliesThatAreBroadcasts() throws IOException {
+  void timelineIncludesOnlyBroadcastReplies() throws IOException {
     say(ann, "question");
     assertFalse(reply(bob, 1, "answer").has("broadcast"));
     assertTrue(say(bob, "for all", ",'reply_to':1,'broadcast':true").path("broadcast").asBoolean());
@@ -150,7 +151,7 @@ final class ThreadsTest {
   }
 
   @Test
-  void unreadMessagesFollowThePreferencesAndOtherDevicesAreTold() throws IOException {
+  void unreadMessagesFollowThePreferencesAndOtherDevicesAreNotified() throws IOException {
     say(ann, "one");
     say(bob, "@%s two".formatted(cat.name()));
     say(ann, "three");
@@ -169,7 +170,7 @@ final class ThreadsTest {
   }
 
   @Test
-  void theSenderLearnsWhomAMessageCannotReach() throws Exception {
+  void senderCanListTheUsersThatAMessageCannotReach() throws Exception {
     String outsider = servers.person("dan").name();
     say(cat, "bye");
     try (RawClient operator = servers.operator(servers.primary())) {
@@ -190,7 +191,7 @@ final class ThreadsTest {
   }
 
   @Test
-  void aReplyNotifiesTheThreadExceptThoseWhoMutedItOrLeft() throws IOException {
+  void replyNotifiesThreadParticipantsUnlessTheyMutedItOrLeft() throws IOException {
     say(ann, "question");
     assertNotifies(reply(bob, 1, "answer"), ann);
     assertNotifies(reply(cat, 1, "another"), ann, bob);
@@ -211,7 +212,7 @@ final class ThreadsTest {
   }
 
   @Test
-  void namesInCodeAndLinksNotifyNobodyAndTheResultStaysWithTheMessage() throws IOException {
+  void namesInCodeAndLinksDoNotNotifyAndEditsKeepTheAudience() throws IOException {
     JsonNode quiet =
         say(ann, "`@all` `@%s` https://example.org/@%s".formatted(bob.name(), cat.name()));
     assertNotifies(quiet);
@@ -230,7 +231,7 @@ final class ThreadsTest {
   }
 
   @Test
-  void aMentionStaysUnreadUntilItIsSeenWhereverTheReadPositionIs() throws IOException {
+  void mentionStaysUnreadUntilSeenRegardlessOfTheReadPosition() throws IOException {
     say(bob, "question");
     reply(ann, 1, "answer");
     say(ann, "@here lunch");
@@ -271,7 +272,7 @@ final class ThreadsTest {
   }
 
   @Test
-  void searchUnderstandsFromAndIn() throws IOException {
+  void searchSupportsFromAndInFilters() throws IOException {
     say(ann, "squid");
     say(bob, "squid");
     say(bob, "whale");
@@ -284,7 +285,7 @@ final class ThreadsTest {
   }
 
   @Test
-  void searchFindsOnesOwnRoomByAnUnambiguousTitle() throws IOException {
+  void searchResolvesAnUnambiguousRoomTitle() throws IOException {
     say(ann, "squid");
     ann.ok("SET_ROOM", "{'room':'%s','title':'Отдел 2'}".formatted(room));
     bob.ok("CREATE_ROOM", "{'room':'%s-b','private':true}".formatted(room));
@@ -307,7 +308,7 @@ final class ThreadsTest {
   }
 
   @Test
-  void theLongestEmojiOfAKeyboardAreReactions() throws IOException {
+  void longestEmojiSequencesAreValidReactions() throws IOException {
     say(ann, "we won");
     List<String> emoji =
         List.of("👍🏽", "👩🏽‍❤️‍💋‍👨🏿", "🏴󠁧󠁢󠁳󠁣󠁴󠁿", "🇱🇹", "#️⃣", "🏳️‍⚧️");

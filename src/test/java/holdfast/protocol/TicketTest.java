@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// One-time tickets, which bring another device in.
+/// Tests one-time tickets, which sign in another device.
 final class TicketTest {
   private static final long QUIET_MS = 600_000;
 
   @TempDir static Path folder;
 
-  /// How far the servers' clocks are ahead, ms.
+  /// The offset of the servers' clocks, in milliseconds.
   private static final AtomicLong ahead = new AtomicLong();
 
   private static TestServers servers;
@@ -48,7 +48,7 @@ final class TicketTest {
   }
 
   @Test
-  void aTicketBeginsOneSessionOnWhicheverServerItIsUsed() throws Exception {
+  void ticketStartsExactlyOneSessionOnAnyServer() throws Exception {
     TestServers.Person alice = servers.person("alice");
     try (RawClient desk = servers.as(alice, 1);
         RawClient phone = servers.client(2);
@@ -70,7 +70,7 @@ final class TicketTest {
   }
 
   @Test
-  void aStolenDeviceSignsInNoOther() throws Exception {
+  void stolenDeviceCannotCreateALastingSession() throws Exception {
     TestServers.Person alice = servers.person("alice");
     try (RawClient laptop = servers.as(alice, 1);
         RawClient thief = servers.client(2);
@@ -101,7 +101,7 @@ final class TicketTest {
   }
 
   @Test
-  void aLostAnswerLocksNobodyOut() throws Exception {
+  void ticketLoginCanBeRetriedAfterALostResponse() throws Exception {
     TestServers.Person alice = servers.person("alice");
     try (RawClient desk = servers.as(alice, 1);
         RawClient phone = servers.client(2);
@@ -114,9 +114,9 @@ final class TicketTest {
     }
   }
 
-  /// The cluster's time goes on, so a ticket has its minute however long nobody wrote.
+  /// The cluster time advances without writes, so a new ticket is always valid for a full minute.
   @Test
-  void ticketHasItsMinuteAlsoWhereNobodyWrites() throws Exception {
+  void ticketIsValidForAMinuteOnAnIdleCluster() throws Exception {
     try (RawClient desk = servers.as(servers.person("alice"), 1)) {
       await().until(() -> !desk.ok("SESSIONS", "{}").path("sessions").isEmpty());
       // Now the login is in the log, and nothing more is written.
@@ -133,7 +133,7 @@ final class TicketTest {
   }
 
   @Test
-  void ticketOfADeletedAccountIsRefusedLikeAnyOther() throws Exception {
+  void ticketOfADeletedAccountIsRejected() throws Exception {
     TestServers.Person alice = servers.person("alice");
     try (RawClient desk = servers.as(alice, 1);
         RawClient phone = servers.client(2)) {
@@ -144,7 +144,7 @@ final class TicketTest {
   }
 
   @Test
-  void voidingAllTokensVoidsTickets() throws Exception {
+  void revokingAllTokensRevokesTickets() throws Exception {
     TestServers.Person alice = servers.person("alice");
     try (RawClient desk = servers.as(alice, 1);
         RawClient phone = servers.client(2)) {

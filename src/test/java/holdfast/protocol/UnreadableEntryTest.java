@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
-/// Three servers, of which some cannot read a committed entry. Server 1 is the preferred primary.
+/// Tests a three-server cluster in which some servers cannot decode a committed entry.
 @Tag("slow")
 final class UnreadableEntryTest {
   private static final String READABLE = "{\"v\":1,\"type\":\"NOOP\"}";
@@ -40,8 +40,8 @@ final class UnreadableEntryTest {
 
   @TempDir private Path folder;
 
-  /// Restarts all servers with one more entry, whose command is `commands[n - 1]` at server n.
-  /// Returns its index.
+  /// Appends one entry to the log of every server, and restarts them. Each server gets its own
+  /// element of `commands` as the entry's command. Returns the index of the entry.
   private static long restartWith(TestServers servers, String... commands) throws Exception {
     servers.endAll();
     List<SqliteStore> stores = new ArrayList<>();
@@ -86,7 +86,7 @@ final class UnreadableEntryTest {
     return line.execute(all.toArray(String[]::new));
   }
 
-  /// Registers a user whom every server knows.
+  /// Registers a user, and waits until every server has applied the registration.
   private static Person user(TestServers servers) throws IOException {
     Person alice = servers.person("alice");
     for (int number = 1; number <= servers.size(); number++) {
@@ -103,7 +103,7 @@ final class UnreadableEntryTest {
   }
 
   @Test
-  void serverThatAloneCannotApplyAnEntryHandsOverAndSendsItsClientsAway() throws Exception {
+  void onlyServerThatCannotApplyAnEntryHandsOverAndRedirectsItsClients() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3, "primary.preference=1")) {
       Person alice = user(servers);
       long index = restartWith(servers, CORRUPT, READABLE, READABLE);

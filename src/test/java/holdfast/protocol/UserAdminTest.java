@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// What operators do for users: passwords, disabled accounts, announcements, exports.
+/// Tests user administration by operators: password resets, disabled accounts, announcements and
+/// exports.
 final class UserAdminTest {
   @TempDir private static Path folder;
   private static TestServers servers;
@@ -42,7 +43,7 @@ final class UserAdminTest {
   }
 
   @Test
-  void aOneTimePasswordOnlyChoosesANewOne() throws Exception {
+  void oneTimePasswordCanOnlyBeUsedToSetANewPassword() throws Exception {
     Person alice = servers.person("alice");
     String reset = "{'username':'%s','password':'kibomu-tasole'}".formatted(alice.name());
     try (RawClient operator = servers.operator(1);
@@ -63,9 +64,10 @@ final class UserAdminTest {
     }
   }
 
-  /// The password is left out of a request's digest, so a stranger may guess all of a repeat.
+  /// Passwords are excluded from a request's digest, so an attacker could guess everything else in
+  /// a duplicate request.
   @Test
-  void onlyWhoKnowsThePasswordCanRepeatItsChangeWithoutALogin() throws Exception {
+  void unauthenticatedRetryOfAPasswordChangeRequiresTheNewPassword() throws Exception {
     Person alice = servers.person("alice");
     try (RawClient client = servers.as(alice, 1);
         RawClient stranger = servers.client(2)) {
@@ -83,7 +85,7 @@ final class UserAdminTest {
   }
 
   @Test
-  void aDisabledAccountIsSignedOutAndStaysOut() throws Exception {
+  void disabledAccountIsSignedOutAndCannotSignIn() throws Exception {
     Person bob = servers.person("bob");
     String name = "{'username':'%s'}".formatted(bob.name());
     try (RawClient operator = servers.operator(2);
@@ -101,9 +103,9 @@ final class UserAdminTest {
     }
   }
 
-  /// On servers of its own: everybody would see these announcements.
+  /// Uses its own server, because other tests would see these announcements.
   @Test
-  void anAnnouncementEnds() throws Exception {
+  void announcementExpires() throws Exception {
     String brief = "the lift is out of order for a second";
     String lasting = "the lift is out of order for an hour";
     try (TestServers own = TestServers.start(Files.createDirectory(folder.resolve("own")), 1)) {
@@ -114,7 +116,7 @@ final class UserAdminTest {
         operator.ok("ANNOUNCE", "{'text':'%s','seconds':3600}".formatted(lasting));
         Callable<String> logIn =
             () -> {
-              // The cluster's time is that of its newest write.
+              // Cause a write, which advances the cluster time.
               own.person("clock");
               return later.ok("LOGIN", login(away, TestServers.PASSWORD)).toString();
             };
@@ -128,7 +130,7 @@ final class UserAdminTest {
   }
 
   @Test
-  void aLeaversRoomGetsAnotherOwnerAndAnOperatorMayNameOne() throws Exception {
+  void roomOfDisabledOwnerGetsANewOwnerAndOperatorCanAssignOne() throws Exception {
     Person leaver = servers.person("leaver");
     Person heir = servers.person("heir");
     Person other = servers.person("other");
@@ -152,7 +154,7 @@ final class UserAdminTest {
   }
 
   @Test
-  void anAnnouncementReachesThoseWhoAreThereAndThoseWhoComeLater() throws Exception {
+  void announcementReachesConnectedAndLaterClients() throws Exception {
     Person here = servers.person("here");
     Person away = servers.person("away");
     Person back = servers.person("back");
@@ -161,7 +163,8 @@ final class UserAdminTest {
       cursor =
           client.ok("LOGIN", "{'token':'%s'}".formatted(back.token())).path("cursor").asString();
     }
-    // The server that tells `here` has applied the announcement, so it is in the reply to `later`.
+    // `client` and `later` use the same server. Once `client` has the event, that server has
+    // applied the announcement and includes it in the LOGIN reply.
     try (RawClient operator = servers.operator(3);
         RawClient client = servers.as(here, 2);
         RawClient later = servers.client(2);
@@ -180,7 +183,7 @@ final class UserAdminTest {
   }
 
   @Test
-  void anExportHasWhatTheAccountWroteAndReceived() throws Exception {
+  void exportContainsTheMessagesThatTheAccountSentAndReceived() throws Exception {
     Person carol = servers.person("carol");
     Person dave = servers.person("dave");
     Person eve = servers.person("eve");

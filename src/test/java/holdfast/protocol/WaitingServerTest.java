@@ -19,12 +19,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A new server that runs before the cluster has added it, as a service does.
+/// Tests a new server that starts before it has been added to the cluster, as happens under a
+/// service manager.
 final class WaitingServerTest {
   @TempDir private Path folder;
 
   @Test
-  void aWaitingServerSaysHowToAddItAndJoinsWithoutARestart() throws Exception {
+  void waitingServerExplainsHowToAddItAndJoinsWithoutARestart() throws Exception {
     try (TestServers one = TestServers.start(folder, 1)) {
       List<Integer> ports = FreePorts.take(2);
       Path file = folder.resolve("both.properties");

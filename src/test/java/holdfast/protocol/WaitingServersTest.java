@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Servers without data, as clients and operators see them.
+/// Tests servers that have no data yet, as clients and operators see them.
 @Tag("slow")
 final class WaitingServersTest {
   @TempDir Path folder;
 
   @Test
-  void aMajorityWithoutDataServesNobodyUntilAnOperatorOrdersACluster() throws Exception {
+  void emptyMajorityRejectsWritesUntilAnOperatorBootstrapsACluster() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3, "election.timeout=600ms-1200ms")) {
       servers.endAll();
       for (int number = 1; number <= 3; number++) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The page's files and the server's health over HTTP, byte by byte.
+/// Tests how the web port serves the web client and the health checks, using raw HTTP.
 final class WebPageTest {
   private static final String ELSEWHERE = "https://chat.example.org";
   private static final Pattern LENGTH = Pattern.compile("Content-Length: (\\d+)\r\n");
@@ -53,7 +53,7 @@ final class WebPageTest {
     socket.getOutputStream().write(text.replace("\n", "\r\n").getBytes(ISO_8859_1));
   }
 
-  /// Head and body of the next answer.
+  /// Returns the headers and body of the next response.
   private static String answer(Socket socket) throws IOException {
     StringBuilder text = new StringBuilder();
     while (text.indexOf("\r\n\r\n") < 0) {
@@ -67,7 +67,7 @@ final class WebPageTest {
     return text + new String(socket.getInputStream().readNBytes(bytes), ISO_8859_1);
   }
 
-  /// The answer to one request, with these headers besides Host.
+  /// Sends a GET request with `Host` and these headers, and returns the response.
   private static String get(String path, String... headers) throws IOException {
     try (Socket socket = connect()) {
       String more = headers.length == 0 ? "" : String.join("\n", headers) + "\n";
@@ -95,7 +95,7 @@ final class WebPageTest {
   }
 
   @Test
-  void thePageComesWithAStrictPolicyAndOnlyOnce() throws IOException {
+  void indexPageHasAStrictContentSecurityPolicyAndAnEtag() throws IOException {
     String page = get("/");
     assertStatus(200, page);
     assertEquals("text/html; charset=utf-8", header(page, "Content-Type"));
@@ -108,7 +108,7 @@ final class WebPageTest {
   }
 
   @Test
-  void filesAreCompressedForThoseWhoTakeThat() throws IOException {
+  void filesAreCompressedIfTheClientAcceptsGzip() throws IOException {
     String library = get(asset("/lib/preact-core.js"), "Accept-Encoding: br, gzip;q=0.5");
     assertEquals("gzip", header(library, "Content-Encoding"));
     assertTrue(library.length() < get(asset("/lib/preact-core.js")).length() / 2);
@@ -128,7 +128,7 @@ final class WebPageTest {
   }
 
   @Test
-  void theListOfFilesIsWhatIsServed() throws IOException {
+  void everyListedFileIsServed() throws IOException {
     String answer = get("/files.json");
     JsonNode list = JsonMapper.shared().readTree(answer.substring(answer.indexOf("\r\n\r\n")));
     assertEquals(16, list.path("version").asString().length());
@@ -138,7 +138,8 @@ final class WebPageTest {
     }
   }
 
-  /// A browser that finds modules level by level takes seconds on a phone's line.
+  /// Without preloading, a browser discovers imports level by level, which takes seconds on a
+  /// mobile network.
   @ParameterizedTest
   @CsvSource({"/, /core/timers.js", "/cluster, /cluster/words.js"})
   void aPagePreloadsWhatItsModulesImport(String page, String module) throws IOException {
@@ -156,11 +157,11 @@ final class WebPageTest {
   }
 
   @Test
-  void aConnectionServesManyRequestsAndPiecesOfThem() throws IOException {
+  void connectionHandlesPipelinedAndFragmentedRequests() throws IOException {
     try (Socket socket = connect()) {
       String request = "HEAD / HTTP/1.1\nHost: %s\n\n".formatted(host());
       send(socket, request + request + request.substring(0, 20));
-      // HEAD has the length, and no body.
+      // A response to HEAD has a length but no body.
       for (int i = 0; i < 2; i++) {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
@@ -191,7 +192,7 @@ final class WebPageTest {
         "{\"type\":\"STATUS\"}|400",
         "GET /ws HTTP/1.1|426",
       })
-  void everythingElseGetsAClearStatus(String line, int status) throws IOException {
+  void invalidRequestGetsTheMatchingStatus(String line, int status) throws IOException {
     try (Socket socket = connect()) {
       send(socket, "%s\nHost: %s\n\n".formatted(line, host()));
       assertStatus(status, answer(socket));
@@ -208,13 +209,13 @@ final class WebPageTest {
         "Content-Length: 5|413",
         "Transfer-Encoding: chunked|413"
       })
-  void requestsThatProxiesMightReadDifferentlyAreRefused(String header, int status)
+  void requestsThatProxiesMightParseDifferentlyAreRejected(String header, int status)
       throws IOException {
     assertStatus(status, get("/", header));
   }
 
   @Test
-  void aHeadWithoutEndIsRefused() throws IOException {
+  void oversizedHeaderIsRejected() throws IOException {
     try (Socket socket = connect()) {
       send(socket, "GET / HTTP/1.1\nHost: " + "x".repeat(16 << 10));
       assertStatus(431, answer(socket));
@@ -223,7 +224,7 @@ final class WebPageTest {
   }
 
   @Test
-  void healthIsToldToTheClustersPagesOnly() throws IOException {
+  void healthCheckAllowsOnlyTheOriginsOfTheCluster() throws IOException {
     String other = servers.server(2).web().orElseThrow();
     String answer = get("/readyz", "Origin: " + other);
     assertStatus(200, answer);
@@ -231,10 +232,10 @@ final class WebPageTest {
     assertFalse(get("/readyz", "Origin: http://evil.example").contains("Access-Control"));
   }
 
-  /// nginx counts a server as failed if the head of its response exceeds 4 KiB.
+  /// nginx counts a server as failed if its response headers exceed 4 KiB.
   @ParameterizedTest
   @ValueSource(strings = {"1", "1.", ":", "\u009b"})
-  void anInvalidHostIsRefusedAndNotRepeated(String piece) throws IOException {
+  void invalidHostIsRejectedAndNotEchoed(String piece) throws IOException {
     for (String host : List.of(piece.repeat(2_000), "[" + piece.repeat(2_000) + "]")) {
       try (Socket socket = connect()) {
         send(socket, "GET / HTTP/1.1\nHost: %s\n\n".formatted(host));
@@ -246,7 +247,7 @@ final class WebPageTest {
   }
 
   @Test
-  void anInvalidOriginIsRefusedAndNotRepeated() throws IOException {
+  void invalidOriginIsRejectedAndNotEchoed() throws IOException {
     for (String origin : List.of("http://" + "evil".repeat(2_000), "http://evil\u009b2J")) {
       String answer = get("/ws", "Origin: " + origin);
       assertStatus(403, answer);
@@ -254,9 +255,10 @@ final class WebPageTest {
     }
   }
 
-  /// A name that points to 127.0.0.1 would make a foreign page one of the same origin.
+  /// Prevents DNS rebinding: a foreign name that resolves to 127.0.0.1 would give its pages
+  /// same-origin access.
   @Test
-  void requestsUnderAnotherNameAreRefused() throws IOException {
+  void requestForAnUnknownHostIsRejected() throws IOException {
     try (Socket socket = connect()) {
       send(socket, "GET / HTTP/1.1\nHost: evil.example\n\n");
       assertStatus(421, answer(socket));
@@ -265,16 +267,17 @@ final class WebPageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"http://evil.example", "null", "http://127.0.0.1:1"})
-  void foreignPagesOpenNoWebSocket(String origin) throws IOException {
+  void foreignOriginCannotOpenAWebSocket(String origin) throws IOException {
     try (Socket socket = connect()) {
       send(socket, RawWebSocket.upgrade(host(), origin).replace("\r\n", "\n"));
       assertStatus(403, answer(socket));
     }
   }
 
-  /// Open pages go on at a server that has started since theirs died.
+  /// An open web client must be able to fail over to a server that started after its own server
+  /// crashed.
   @Test
-  void thePageOfADeadServerMayConnectToARestartedOne(@TempDir Path own) throws Exception {
+  void originOfACrashedServerCanConnectToARestartedServer(@TempDir Path own) throws Exception {
     try (TestServers two = TestServers.start(own, 2, "web.address=127.0.0.1")) {
       String dead = two.server(2).web().orElseThrow();
       two.server(2).close();
@@ -287,7 +290,7 @@ final class WebPageTest {
   }
 
   @Test
-  void thePagesOfAllServersMay() throws IOException {
+  void originOfEveryServerCanOpenAWebSocket() throws IOException {
     String localhost = web.replace("127.0.0.1", "localhost");
     for (String origin : new String[] {web, localhost, servers.server(2).web().orElseThrow()}) {
       RawWebSocket.open(connect(), URI.create(web), origin).close();
@@ -295,7 +298,7 @@ final class WebPageTest {
   }
 
   @Test
-  void thePageOfTheNamedAddressMay(@TempDir Path own) throws Exception {
+  void originOfTheConfiguredWebUrlCanOpenAWebSocket(@TempDir Path own) throws Exception {
     int port = FreePorts.take(1).getFirst();
     try (TestServers _ =
         TestServers.start(own, 1, "web.address=127.0.0.1:" + port, "web.url=" + ELSEWHERE)) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// A web port that does not work makes its server unhealthy, and affects nothing else.
+/// Tests that an unavailable web port makes its server unhealthy and affects nothing else.
 @Tag("slow")
 final class WebPortTest {
   private static int status(HttpClient http, URI address) throws Exception {
@@ -28,7 +28,7 @@ final class WebPortTest {
 
   @Test
   @SuppressWarnings("try") // the port is freed early
-  void aTakenPortFailsTheHealthCheckUntilItIsFree(@TempDir Path folder) throws Exception {
+  void portInUseFailsTheHealthCheckUntilItIsFree(@TempDir Path folder) throws Exception {
     int port = FreePorts.take(1).getFirst();
     try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
         TestServers servers =

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Framing by RFC 6455, frame by frame, at a running server.
+/// Tests RFC 6455 framing against a running server.
 final class WebSocketTest {
   private static final int CONTINUATION = 0;
   private static final int FRAME_BYTES_MAX = 262_144;
@@ -49,7 +49,7 @@ final class WebSocketTest {
   }
 
   @Test
-  void oneTextMessageIsOneFrameOfTheProtocolWithoutItsNewline() throws IOException {
+  void eachTextMessageIsOneProtocolFrameWithoutANewline() throws IOException {
     try (RawWebSocket socket = open()) {
       socket.send(RawWebSocket.TEXT, request("PING"));
       String answer = text(socket.read().orElseThrow());
@@ -75,7 +75,7 @@ final class WebSocketTest {
   }
 
   @Test
-  void closeIsAnsweredAfterTheOpenRequests() throws IOException {
+  void closeIsAnsweredAfterThePendingRequests() throws IOException {
     try (RawWebSocket socket = open()) {
       socket.send(RawWebSocket.TEXT, request("STATUS"));
       socket.send(RawWebSocket.CLOSE, new byte[] {0x0f, (byte) 0xa1});
@@ -90,17 +90,17 @@ final class WebSocketTest {
   @ParameterizedTest
   @CsvSource({
     "0x81 0x01 0x41, 1002", // not masked
-    "0x88 0x82 0 0 0 0 0 1, 1002", // no such code
-    "0xc1 0x80 0 0 0 0, 1002", // compressed, which was not agreed on
-    "0x83 0x80 0 0 0 0, 1002", // no such opcode
-    "0x80 0x80 0 0 0 0, 1002", // nothing to continue
-    "0x09 0x80 0 0 0 0, 1002", // a control frame in parts
-    "0x89 0xfe 0 126 0 0 0 0 0, 1002", // a long control frame
+    "0x88 0x82 0 0 0 0 0 1, 1002", // invalid close code
+    "0xc1 0x80 0 0 0 0, 1002", // compressed without negotiation
+    "0x83 0x80 0 0 0 0, 1002", // unknown opcode
+    "0x80 0x80 0 0 0 0, 1002", // continuation without a first fragment
+    "0x09 0x80 0 0 0 0, 1002", // fragmented control frame
+    "0x89 0xfe 0 126 0 0 0 0 0, 1002", // oversized control frame
     "0x82 0x80 0 0 0 0, 1003", // binary
     "0x81 0x81 0 0 0 0 0xff, 1007", // not UTF-8
-    "0x81 0xff 0x80 0 0 0 0 0 0 0, 1009", // a length below 0
+    "0x81 0xff 0x80 0 0 0 0 0 0 0, 1009", // negative length
   })
-  void brokenRulesCloseTheConnectionWithTheirCode(String bytes, int code) throws IOException {
+  void protocolViolationClosesTheConnectionWithItsStatusCode(String bytes, int code) throws IOException {
     try (RawWebSocket socket = open()) {
       socket.bytes(Arrays.stream(bytes.split(" ")).mapToInt(Integer::decode).toArray());
       Frame last = socket.read().orElseThrow();
@@ -112,9 +112,10 @@ final class WebSocketTest {
     }
   }
 
-  /// The server refuses it when the length is known, and holds nothing of it.
+  /// The server rejects the message as soon as its length exceeds the limit, and does not retain
+  /// it.
   @Test
-  void aMessageThatIsTooLongIsRefusedAsOnTheClientPort() throws IOException {
+  void oversizedMessageIsRejectedAsOnTheClientPort() throws IOException {
     try (RawWebSocket socket = open()) {
       socket.send(false, RawWebSocket.TEXT, new byte[FRAME_BYTES_MAX]);
       socket.send(false, CONTINUATION, new byte[1]);
@@ -124,7 +125,7 @@ final class WebSocketTest {
   }
 
   @Test
-  void theLongestMessageIsRead() throws IOException {
+  void messageOfTheMaximumSizeIsAccepted() throws IOException {
     byte[] request = Arrays.copyOf(request("PING"), FRAME_BYTES_MAX);
     Arrays.fill(request, request("PING").length, request.length, (byte) ' ');
     try (RawWebSocket socket = open()) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Incoming webhooks over HTTP, at three servers.
+/// Tests incoming webhooks over HTTP, on three servers.
 final class WebhookTest {
   private static final String LINEARIZABLE = "'read':'linearizable'";
 
@@ -60,7 +60,7 @@ final class WebhookTest {
     }
   }
 
-  /// Posts once; returns the whole answer.
+  /// Posts once, and returns the whole response.
   private String postOnce(int server, String body, String... headers) throws IOException {
     int port = URI.create(servers.server(server).web().orElseThrow()).getPort();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -73,7 +73,7 @@ final class WebhookTest {
     }
   }
 
-  /// Posts as Alertmanager does: again after 503.
+  /// Posts, and retries on status 503 as Alertmanager does.
   private String post(int server, String body, String... headers) throws Exception {
     String[] answer = new String[1];
     await()
@@ -101,7 +101,8 @@ final class WebhookTest {
     return users.path(0).path("online").asBoolean(false);
   }
 
-  /// Sends a head that announces a body. Returns the first line of the answer, without sending it.
+  /// Sends request headers that announce a body, but not the body. Returns the start of the status
+  /// line, up to the code.
   private static String answerToHead(String secret) throws IOException {
     int port = URI.create(servers.server(1).web().orElseThrow()).getPort();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -115,13 +116,13 @@ final class WebhookTest {
   }
 
   @Test
-  void aWrongSecretIsRefusedBeforeTheBodyIsRead() throws Exception {
+  void wrongSecretIsRejectedBeforeTheBodyIsRead() throws Exception {
     assertEquals("HTTP/1.1 400", answerToHead("x"));
     await().until(() -> answerToHead("w".repeat(32)).equals("HTTP/1.1 404"));
   }
 
   @Test
-  void theRateOfAWebhookIsCheckedBeforeTheBodyIsRead() throws Exception {
+  void rateLimitIsCheckedBeforeTheBodyIsRead() throws Exception {
     await().until(() -> answerToHead(secret).equals("HTTP/1.1 100"));
     await()
         .pollInterval(Duration.ofMillis(1))
@@ -130,13 +131,13 @@ final class WebhookTest {
   }
 
   @Test
-  void anUnreadableBodyIsRefused() throws Exception {
+  void invalidBodyIsRejected() throws Exception {
     assertTrue(post(1, "{\"text\":").startsWith("HTTP/1.1 400 "));
     assertTrue(post(1, "GIF89a", "Content-Type: image/gif\r\n").startsWith("HTTP/1.1 415 "));
   }
 
   @Test
-  void aLongValueForEachElementOfALongListIsPosted() throws Exception {
+  void payloadThatExpandsALongValueForEachListElementIsTruncated() throws Exception {
     String jobs = "{'status':'failed','id':1},".repeat(4_800);
     String pipeline =
         "{'object_kind':'pipeline','project':{'web_url':'%s'},'builds':[%s{}]}"
@@ -155,7 +156,7 @@ final class WebhookTest {
   }
 
   @Test
-  void slacksMarkupNotifiesTheRoomOnceAMinuteAndTextNever() throws Exception {
+  void slackMarkupNotifiesTheRoomOnceAMinuteAndPlainTextNever() throws Exception {
     for (String text : List.of("@all of it", "<!channel> down", "<!here> still down")) {
       assertOk(post(2, "{\"text\":\"%s\"}".formatted(text)));
     }
@@ -165,7 +166,7 @@ final class WebhookTest {
   }
 
   @Test
-  void aBurstOfEventsIsAcceptedWithoutRepeats() throws Exception {
+  void burstOfEventsIsAcceptedWithoutRetries() throws Exception {
     await().until(() -> answerToHead("w".repeat(32)).equals("HTTP/1.1 404"));
     List<Callable<String>> burst = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
@@ -183,7 +184,7 @@ final class WebhookTest {
   }
 
   @Test
-  void aDeliveryWithAnIdIsOneNoticeAtWhicheverServers() throws Exception {
+  void deliveryWithIdempotencyKeyIsPostedOnceAcrossServers() throws Exception {
     for (int server = 1; server <= 3; server++) {
       assertOk(post(server, "{\"text\":\"deployed\"}", "Idempotency-Key: 17\r\n"));
     }
@@ -200,7 +201,7 @@ final class WebhookTest {
   }
 
   @Test
-  void anEqualTextIsARepeatOnlyOnceAndOnlyIfItsServerIsGone() throws Exception {
+  void identicalTextIsDeduplicatedOnceAndOnlyIfItsServerIsDown() throws Exception {
     int dying = servers.backup();
     int living = dying % 3 + 1;
     Person witness = servers.person("witness");
@@ -229,7 +230,7 @@ final class WebhookTest {
   }
 
   @Test
-  void aWebhookStopsForGoodWhenItsMakerIsNoOwnerAndEndsWhenAnOwnerSaysSo() throws Exception {
+  void webhookStopsPermanentlyWhenItsCreatorIsDemotedAndAnOwnerCanDeleteIt() throws Exception {
     Person next = servers.person("next");
     try (RawClient maker = servers.as(owner, 1);
         RawClient other = servers.as(next, 2)) {

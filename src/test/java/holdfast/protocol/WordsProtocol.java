@@ -20,8 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// A second protocol, which shows what one needs: `say #town hello` is answered with `ok`, or with
-/// `no` and the error's code. Answers name no request, so they come one by one.
+/// A minimal example of how to add a protocol. A command such as `say #town hello` gets the
+/// response `ok`, or `no` with an error code. Responses carry no request id, so requests are
+/// handled one at a time.
 final class WordsProtocol implements LineHandler, ClientProtocol {
   private static final int MEMBERS_MAX = 200;
 
@@ -33,7 +34,7 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
     this.session = service.open(channel, this);
   }
 
-  /// Writes messages as `#town alice: hello`, and no other events.
+  /// Encodes messages as `#town alice: hello`, and omits all other events.
   enum Format implements SharedEvent.Format {
     INSTANCE;
 
@@ -101,7 +102,7 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
     ask(line, request, WordsProtocol::answer);
   }
 
-  /// Answers with the members of the room, which another request finds out.
+  /// Joins a room, and responds with its members, which takes a second request.
   private void join(byte[] line, String room) {
     Response joined =
         ask(
@@ -115,7 +116,8 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
     }
   }
 
-  /// Submits a request and waits for its answer. Its bytes are queued before the next line is read.
+  /// Submits a request and waits for its response. The response is queued for sending before the
+  /// next line is read.
   private Response ask(byte[] line, ClientRequest request, Function<Response, byte[]> encoder) {
     CompletableFuture<Response> result = new CompletableFuture<>();
     session.submit(

@@ -22,18 +22,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Three servers, one of which has a wrong clock and becomes primary.
+/// Tests servers whose wall clock is wrong or jumps.
 final class WrongClockTest {
   private static final InstantSource RIGHT = InstantSource.system();
 
-  /// The tolerance for a message's time, in ms, because the machine may be busy.
+  /// The tolerance for a message's timestamp. It is generous because the machine may be busy.
   private static final long OFF_MS_MAX = 5_000;
 
   @TempDir private Path folder;
 
   @ParameterizedTest
   @ValueSource(strings = {"PT48H", "PT-8760H"})
-  void aWrongClockNeitherRepeatsWritesNorMovesTheTime(Duration ahead) throws Exception {
+  void wrongClockOnThePrimaryNeitherDuplicatesWritesNorShiftsTheClusterTime(Duration ahead) throws Exception {
     InstantSource wrong = () -> RIGHT.instant().plus(ahead);
     try (TestServers servers = TestServers.startWithClocks(folder, List.of(RIGHT, RIGHT, wrong))) {
       Person alice = servers.person("alice");
@@ -41,13 +41,13 @@ final class WrongClockTest {
       MemberChange transfer = new MemberChange.Transfer(new ServerId(3));
       assertInstanceOf(ChangeResult.Done.class, servers.server(1).change(transfer).get());
       assertRight(send(servers, alice, 3, "second"));
-      assertEquals(first, send(servers, alice, 3, "first"), "a repeat");
+      assertEquals(first, send(servers, alice, 3, "first"), "a retry");
 
-      // One clock against another one: the server with the wrong clock stays primary.
+      // Only two clocks remain, and they disagree. The server with the wrong clock stays primary.
       servers.server(1).close();
       long before = assertRight(send(servers, alice, 3, "third"));
       assertTrue(assertRight(send(servers, alice, 3, "fourth")) > before, "time stands still");
-      assertEquals(first, send(servers, alice, 3, "first"), "a repeat");
+      assertEquals(first, send(servers, alice, 3, "first"), "a retry");
       assertEquals(3, servers.primary());
     }
   }
@@ -66,12 +66,13 @@ final class WrongClockTest {
         for (int i = 0; time < before; i++) {
           time = send(servers, alice, 1, weekend + "-" + i).path("time").asLong();
         }
-        assertEquals(first, send(servers, alice, 1, "first"), "a repeat");
+        assertEquals(first, send(servers, alice, 1, "first"), "a retry");
       }
     }
   }
 
-  /// All clocks are off together, so the cluster time is a minute away from this machine's clock.
+  /// The only server's clock is wrong, so the cluster time differs from this machine's clock by a
+  /// minute.
   @ParameterizedTest
   @ValueSource(strings = {"PT1M", "PT-1M"})
   void ircComparesMessageTimesWithTheClusterTime(Duration ahead) throws Exception {
@@ -120,7 +121,7 @@ final class WrongClockTest {
     }
   }
 
-  /// Checks the message's time and returns it.
+  /// Asserts that the message's timestamp is close to the real time, and returns it.
   private static long assertRight(JsonNode sent) {
     long time = sent.path("time").asLong();
     assertTrue(Math.abs(RIGHT.millis() - time) < OFF_MS_MAX, () -> "the time is " + time);
