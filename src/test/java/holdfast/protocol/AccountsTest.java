@@ -28,9 +28,9 @@ import tools.jackson.databind.JsonNode;
 /// Tests password changes, account deletion, preferences, blocks and presence, on the primary and
 /// on a backup.
 final class AccountsTest {
-  private static final String OTHER = "battery staple";
-  private static final int LOOK_UPS_OF_ONE = 10;
-  private static final int LOOK_UPS_MAX = 3_000;
+  private static final String OTHER_PASSWORD = "battery staple";
+  private static final int LOOKUPS_PER_CONNECTION = 10;
+  private static final int LOOKUPS_MAX = 3_000;
 
   private static TestServers servers;
 
@@ -59,9 +59,9 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void existsNeedsNoLogin(Door door) throws IOException {
+  void existsNeedsNoLogin(Door role) throws IOException {
     Person alice = servers.person("exists");
-    try (RawClient client = servers.client(door)) {
+    try (RawClient client = servers.client(role)) {
       assertTrue(client.ok("EXISTS", username(alice.name())).path("exists").asBoolean());
       JsonNode none = client.ok("EXISTS", username("nobody-at-all"), "'read':'linearizable'");
       assertEquals("false", none.path("exists").toString());
@@ -72,15 +72,15 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void existsRateLimitIsSharedByAllConnectionsToAServer(Door door) throws IOException {
+  void existsRateLimitIsSharedByAllConnectionsToAServer(Door role) throws IOException {
     String payload = username(servers.person("sought").name());
-    int number = servers.number(door);
+    int number = servers.number(role);
     List<RawClient> clients = new ArrayList<>();
     try {
       String code = "OK";
       for (int i = 0; code.equals("OK"); i++) {
-        assertTrue(i < LOOK_UPS_MAX, "EXISTS is not rate-limited");
-        if (i % LOOK_UPS_OF_ONE == 0) {
+        assertTrue(i < LOOKUPS_MAX, "EXISTS is not rate-limited");
+        if (i % LOOKUPS_PER_CONNECTION == 0) {
           clients.add(servers.client(number));
         }
         code = AsyncRequest.code(clients.getLast().ask("EXISTS", payload));
@@ -128,13 +128,13 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void passwordChangeSignsOutAllOtherConnections(Door door) throws IOException {
+  void passwordChangeSignsOutAllOtherConnections(Door role) throws IOException {
     Person alice = servers.person("pw");
-    try (RawClient a = servers.as(alice, door);
-        RawClient here = servers.as(alice, door);
+    try (RawClient a = servers.as(alice, role);
+        RawClient here = servers.as(alice, role);
         RawClient there = servers.as(alice, 3);
-        RawClient stranger = servers.client(2)) {
-      JsonNode set = a.ok("SET_PASSWORD", passwords(PASSWORD, OTHER));
+        RawClient unauthenticated = servers.client(2)) {
+      JsonNode set = a.ok("SET_PASSWORD", passwords(PASSWORD, OTHER_PASSWORD));
       assertTrue(set.path("index").isString(), set::toString);
       for (RawClient other : new RawClient[] {here, there}) {
         RawClient.errorPayload("NOT_LOGGED_IN", other.push());
@@ -145,11 +145,11 @@ final class AccountsTest {
       a.ok("USERS", "{}");
       // LOGIN reads the local database, which may lag.
       String since = "'min_index':'%s'".formatted(set.path("index").asString());
-      stranger.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(alice.token()), since);
-      stranger.error("BAD_CREDENTIALS", "LOGIN", credentials(alice.name()), since);
-      stranger.ok("LOGIN", "{'token':'%s'}".formatted(set.path("token").asString()));
-      String fresh = "{'username':'%s','password':'%s'}".formatted(alice.name(), OTHER);
-      stranger.ok("LOGIN", fresh);
+      unauthenticated.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(alice.token()), since);
+      unauthenticated.error("BAD_CREDENTIALS", "LOGIN", credentials(alice.name()), since);
+      unauthenticated.ok("LOGIN", "{'token':'%s'}".formatted(set.path("token").asString()));
+      String fresh = "{'username':'%s','password':'%s'}".formatted(alice.name(), OTHER_PASSWORD);
+      unauthenticated.ok("LOGIN", fresh);
       a.ok("SEND", say(alice, "note"));
       assertEquals("note", a.event("MESSAGE").path("text").asString());
     }
@@ -157,23 +157,23 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void retriedPasswordChangeIsAppliedOnce(Door door) throws IOException {
+  void retriedPasswordChangeIsAppliedOnce(Door role) throws IOException {
     Person alice = servers.person("again");
-    try (RawClient a = servers.as(alice, door)) {
-      JsonNode first = a.ok("SET_PASSWORD", passwords(PASSWORD, OTHER), "'request_id':'p1'");
-      JsonNode again = a.ok("SET_PASSWORD", passwords(PASSWORD, OTHER), "'request_id':'p1'");
+    try (RawClient a = servers.as(alice, role)) {
+      JsonNode first = a.ok("SET_PASSWORD", passwords(PASSWORD, OTHER_PASSWORD), "'request_id':'p1'");
+      JsonNode again = a.ok("SET_PASSWORD", passwords(PASSWORD, OTHER_PASSWORD), "'request_id':'p1'");
       assertEquals(first.path("index"), again.path("index"));
       try (RawClient elsewhere = servers.client(2)) {
         elsewhere.ok("LOGIN", "{'token':'%s'}".formatted(first.path("token").asString()));
         JsonNode third =
-            elsewhere.ok("SET_PASSWORD", passwords(PASSWORD, OTHER), "'request_id':'p1'");
+            elsewhere.ok("SET_PASSWORD", passwords(PASSWORD, OTHER_PASSWORD), "'request_id':'p1'");
         assertEquals(first.path("index"), third.path("index"));
         elsewhere.ok("LOGIN", "{'token':'%s'}".formatted(third.path("token").asString()));
       }
       a.ok("PREFERENCES", "{}");
       // A password change also works with `ack: all`.
       JsonNode all =
-          a.ok("SET_PASSWORD", passwords(OTHER, PASSWORD), "'request_id':'p2'", "'ack':'all'");
+          a.ok("SET_PASSWORD", passwords(OTHER_PASSWORD, PASSWORD), "'request_id':'p2'", "'ack':'all'");
       assertTrue(all.path("acked").asInt() >= 2, all::toString);
       a.ok("PREFERENCES", "{}");
     }
@@ -183,9 +183,9 @@ final class AccountsTest {
   void requestsAfterAPasswordChangeAreHandledAfterIt() throws IOException {
     Person alice = servers.person("behind");
     try (RawClient a = servers.as(alice, Door.BACKUP)) {
-      String set = a.send("SET_PASSWORD", passwords(PASSWORD, OTHER));
+      String set = a.send("SET_PASSWORD", passwords(PASSWORD, OTHER_PASSWORD));
       String login =
-          a.send("LOGIN", "{'username':'%s','password':'%s'}".formatted(alice.name(), OTHER));
+          a.send("LOGIN", "{'username':'%s','password':'%s'}".formatted(alice.name(), OTHER_PASSWORD));
       RawClient.okPayload(a.reply(set));
       RawClient.okPayload(a.reply(login));
     }
@@ -195,13 +195,13 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void messagesOfDeletedAccountAreKept(Door door) throws IOException {
+  void messagesOfDeletedAccountAreKept(Door role) throws IOException {
     Person alice = servers.person("gone");
     Person bob = servers.person("stays");
     String room = "#" + TestServers.freshName("left");
-    try (RawClient a = servers.as(alice, door);
+    try (RawClient a = servers.as(alice, role);
         RawClient here = servers.as(alice, 2);
-        RawClient b = servers.as(bob, door)) {
+        RawClient b = servers.as(bob, role)) {
       a.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
       b.ok("JOIN_ROOM", "{'room':'%s'}".formatted(room));
       b.event("ROOM");
@@ -224,10 +224,10 @@ final class AccountsTest {
       JsonNode left = b.event("ROOM");
       assertEquals("left", left.path("change").asString());
       assertEquals(alice.name(), left.path("username").asString());
-      JsonNode follows = b.event("ROOM");
-      assertEquals("role", follows.path("change").asString());
-      assertEquals("owner", follows.path("role").asString());
-      assertEquals(bob.name(), follows.path("username").asString());
+      JsonNode succession = b.event("ROOM");
+      assertEquals("role", succession.path("change").asString());
+      assertEquals("owner", succession.path("role").asString());
+      assertEquals(bob.name(), succession.path("username").asString());
       JsonNode history = b.ok("HISTORY", with(alice)).path("messages");
       assertEquals("remember me", history.get(0).path("text").asString());
       assertTrue(history.get(0).path("sender_deleted").asBoolean());
@@ -248,9 +248,9 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void preferencesAreStoredForTheAccount(Door door) throws IOException {
+  void preferencesAreStoredForTheAccount(Door role) throws IOException {
     Person alice = servers.person("prefs");
-    try (RawClient a = servers.as(alice, door)) {
+    try (RawClient a = servers.as(alice, role)) {
       assertEquals(0, a.ok("PREFERENCES", "{}").path("preferences").size());
       a.ok("SET_PREFERENCE", "{'name':'mute.#den','value':'yes'}");
       a.ok("SET_PREFERENCE", "{'name':'page','value':'20'}");
@@ -295,10 +295,10 @@ final class AccountsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void messageFromBlockedAccountIsRejected(Door door) throws IOException {
+  void messageFromBlockedAccountIsRejected(Door role) throws IOException {
     Person alice = servers.person("loud");
     Person bob = servers.person("calm");
-    try (RawClient a = servers.as(alice, door);
+    try (RawClient a = servers.as(alice, role);
         RawClient b = servers.as(bob, 1)) {
       a.ok("SEND", say(bob, "one"));
       b.event("MESSAGE");
@@ -343,10 +343,10 @@ final class AccountsTest {
     }
   }
 
-  private static void assertPresence(String who, boolean online, RawClient client)
+  private static void assertPresence(String username, boolean online, RawClient client)
       throws IOException {
     JsonNode event = client.presence();
-    assertEquals(who, event.path("username").asString());
+    assertEquals(username, event.path("username").asString());
     assertEquals(online, event.path("online").asBoolean());
   }
 }

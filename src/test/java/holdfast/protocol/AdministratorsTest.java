@@ -86,12 +86,12 @@ final class AdministratorsTest {
       UNREPLAYABLE
       """;
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
 
   @BeforeAll
   static void start() throws Exception {
-    servers = TestServers.start(folder, 3);
+    servers = TestServers.start(tempDir, 3);
   }
 
   @AfterAll
@@ -99,16 +99,16 @@ final class AdministratorsTest {
     servers.close();
   }
 
-  private static String named(Person person, String more) {
-    return "{'username':'%s'%s}".formatted(person.name(), more);
+  private static String named(Person user, String more) {
+    return "{'username':'%s'%s}".formatted(user.name(), more);
   }
 
   private static Person administrator(TestServers cluster) throws Exception {
-    Person person = cluster.person("admin");
+    Person user = cluster.person("admin");
     try (RawClient operator = cluster.operator(1)) {
-      operator.ok("SET_ADMINISTRATOR", named(person, ""));
+      operator.ok("SET_ADMINISTRATOR", named(user, ""));
     }
-    return person;
+    return user;
   }
 
   @Test
@@ -118,7 +118,7 @@ final class AdministratorsTest {
     try (RawClient operator = servers.operator(1);
         RawClient guest = servers.client(2);
         RawClient member = servers.as(servers.person("member"), 2);
-        RawClient dismissed = servers.as(former, 2);
+        RawClient demoted = servers.as(former, 2);
         RawClient admin = servers.as(administrator(servers), 3);
         RawClient device = servers.as(target, 1)) {
       operator.ok("SET_REGISTRATION", "{'registration':'guests'}");
@@ -127,14 +127,14 @@ final class AdministratorsTest {
       // SET_PUSH waits until the login session is logged.
       device.ok("SET_PUSH", "{}");
       String session = device.ok("SESSIONS", "{}").at("/sessions/0/session").asString();
-      dismissed.ok("ACCOUNTS", "{}");
+      demoted.ok("ACCOUNTS", "{}");
       operator.ok("SET_ADMINISTRATOR", named(former, ",'remove':true"));
 
       Set<String> sent = new TreeSet<>(Set.of("ADMIN"));
       for (String row : FOR_ADMINISTRATORS.lines().toList()) {
         String[] cells = row.split(" \\| ", 2);
         String payload = cells[1].replace("<target>", target.name()).replace("<session>", session);
-        for (RawClient other : List.of(guest, member, dismissed)) {
+        for (RawClient other : List.of(guest, member, demoted)) {
           other.error("FORBIDDEN", cells[0], payload);
         }
         admin.ok(cells[0], payload);
@@ -142,7 +142,7 @@ final class AdministratorsTest {
       }
       Map<String, String> samples = samplePayloads();
       for (String type : FOR_OPERATORS_ONLY.lines().toList()) {
-        for (RawClient other : List.of(guest, member, dismissed, admin)) {
+        for (RawClient other : List.of(guest, member, demoted, admin)) {
           other.error("FORBIDDEN", type, samples.get(type));
         }
         sent.add(type);
@@ -242,10 +242,10 @@ final class AdministratorsTest {
   }
 
   @Test
-  void administrativeChangeRequiresRecentSignIn(@TempDir Path own) throws Exception {
+  void administrativeChangeRequiresRecentSignIn(@TempDir Path ownDir) throws Exception {
     AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
     InstantSource clock = () -> Instant.now().plus(ahead.get());
-    try (TestServers one = TestServers.startWithClocks(own, List.of(clock))) {
+    try (TestServers one = TestServers.startWithClocks(ownDir, List.of(clock))) {
       Person anna = administrator(one);
       String token = "{'token':'%s'}".formatted(anna.token());
       try (RawClient admin = one.as(anna, 1)) {

@@ -61,17 +61,17 @@ interface AnyProtocolClient extends AutoCloseable {
     @Override
     public void send(String words) throws IOException {
       String[] parts = (words + "  ").split(" ", 3);
-      String about = parts[1];
-      String more = parts[2].strip();
+      String target = parts[1];
+      String argument = parts[2].strip();
       ids.add(
           switch (parts[0]) {
             case "register", "login" ->
                 client.send(
                     parts[0].toUpperCase(Locale.ROOT),
-                    "{'username':'%s','password':'%s'}".formatted(about, more));
-            case "create" -> client.send("CREATE_ROOM", "{'room':'%s'}".formatted(about));
-            case "join" -> client.send("JOIN_ROOM", "{'room':'%s'}".formatted(about));
-            case "say" -> client.send("SEND", "{'to':'%s','text':'%s'}".formatted(about, more));
+                    "{'username':'%s','password':'%s'}".formatted(target, argument));
+            case "create" -> client.send("CREATE_ROOM", "{'room':'%s'}".formatted(target));
+            case "join" -> client.send("JOIN_ROOM", "{'room':'%s'}".formatted(target));
+            case "say" -> client.send("SEND", "{'to':'%s','text':'%s'}".formatted(target, argument));
             default -> client.send(parts[0], "{}");
           });
     }
@@ -124,7 +124,7 @@ interface AnyProtocolClient extends AutoCloseable {
   final class OfWords implements AnyProtocolClient {
     private final Socket socket = new Socket();
     private final BufferedReader in;
-    private final Deque<String> answers = new ArrayDeque<>();
+    private final Deque<String> responses = new ArrayDeque<>();
     private final Deque<String> messages = new ArrayDeque<>();
 
     OfWords(int port) throws IOException {
@@ -145,15 +145,15 @@ interface AnyProtocolClient extends AutoCloseable {
         if (line == null) {
           throw new AssertionError("the server closed");
         }
-        boolean isAnswer = line.startsWith("ok") || line.startsWith("no ");
-        (isAnswer ? answers : messages).add(line);
+        boolean isResponse = line.startsWith("ok") || line.startsWith("no ");
+        (isResponse ? responses : messages).add(line);
       }
       return wanted.remove();
     }
 
     /// Returns the whole line of the next response.
     String line() throws IOException {
-      return next(answers);
+      return next(responses);
     }
 
     @Override

@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 /// A request with its own connection, so that many requests can be in flight at once. A retry sends
 /// an identical request. Not thread-safe.
 final class AsyncRequest implements AutoCloseable {
-  private final Ask ask;
+  private final Ask spec;
   private final RawClient client;
   private String id = "";
 
@@ -23,47 +23,47 @@ final class AsyncRequest implements AutoCloseable {
   ///
   /// @param name the unique key of the request in maps of replies
   /// @param extras additional top-level fields of the frame, as one string; may be empty
-  record Ask(String name, Optional<Person> who, String type, String payload, String extras) {
-    static Ask of(Person who, String type, String payload, String extras) {
-      return new Ask(type + " " + payload + extras, Optional.of(who), type, payload, extras);
+  record Ask(String name, Optional<Person> sender, String type, String payload, String extras) {
+    static Ask of(Person sender, String type, String payload, String extras) {
+      return new Ask(type + " " + payload + extras, Optional.of(sender), type, payload, extras);
     }
 
-    static Ask of(Person who, String type, String payload) {
-      return of(who, type, payload, "");
+    static Ask of(Person sender, String type, String payload) {
+      return of(sender, type, payload, "");
     }
 
     static Ask ofNobody(String type, String payload, String extras) {
       return new Ask(type + " " + payload + extras, Optional.empty(), type, payload, extras);
     }
 
-    Ask by(Person person) {
-      return new Ask(name, Optional.of(person), type, payload, extras);
+    Ask by(Person user) {
+      return new Ask(name, Optional.of(user), type, payload, extras);
     }
 
     Ask with(String moreExtras) {
-      return new Ask(name + moreExtras, who, type, payload, moreExtras);
+      return new Ask(name + moreExtras, sender, type, payload, moreExtras);
     }
 
     /// Returns this request with a `request_id`, so that the server recognizes duplicates.
     Ask repeatable(String requestId) {
-      return new Ask(name, who, type, payload, "'request_id':'" + requestId + "'");
+      return new Ask(name, sender, type, payload, "'request_id':'" + requestId + "'");
     }
   }
 
-  private AsyncRequest(Ask ask, RawClient client) {
-    this.ask = ask;
+  private AsyncRequest(Ask spec, RawClient client) {
+    this.spec = spec;
     this.client = client;
   }
 
   /// Opens one connection per request, and logs in as the request's sender.
-  static List<AsyncRequest> prepare(TestServers servers, int number, List<Ask> asks)
+  static List<AsyncRequest> prepare(TestServers servers, int number, List<Ask> specs)
       throws IOException {
     List<AsyncRequest> prepared = new ArrayList<>();
     try {
-      for (Ask ask : asks) {
-        prepared.add(new AsyncRequest(ask, servers.client(number)));
-        if (ask.who().isPresent()) {
-          String token = ask.who().get().token();
+      for (Ask spec : specs) {
+        prepared.add(new AsyncRequest(spec, servers.client(number)));
+        if (spec.sender().isPresent()) {
+          String token = spec.sender().get().token();
           prepared.getLast().client.ok("LOGIN", "{'token':'%s'}".formatted(token));
         }
       }
@@ -82,14 +82,14 @@ final class AsyncRequest implements AutoCloseable {
 
   /// Sends all requests at once, then closes their connections. Returns the first reply to each
   /// request, by name.
-  static Map<String, JsonNode> firstReplies(TestServers servers, int number, List<Ask> asks)
+  static Map<String, JsonNode> firstReplies(TestServers servers, int number, List<Ask> specs)
       throws IOException {
-    List<AsyncRequest> prepared = prepare(servers, number, asks);
+    List<AsyncRequest> prepared = prepare(servers, number, specs);
     try {
       Map<String, JsonNode> replies = new LinkedHashMap<>();
       askAll(prepared);
       for (AsyncRequest each : prepared) {
-        replies.put(each.ask.name(), each.client.reply(each.id));
+        replies.put(each.spec.name(), each.client.reply(each.id));
       }
       return replies;
     } finally {
@@ -98,9 +98,9 @@ final class AsyncRequest implements AutoCloseable {
   }
 
   /// Works like `firstReplies`, but retries each request while its error is retryable.
-  static Map<String, JsonNode> lastReplies(TestServers servers, int number, List<Ask> asks)
+  static Map<String, JsonNode> lastReplies(TestServers servers, int number, List<Ask> specs)
       throws IOException {
-    List<AsyncRequest> prepared = prepare(servers, number, asks);
+    List<AsyncRequest> prepared = prepare(servers, number, specs);
     try {
       askAll(prepared);
       return lastReplies(prepared);
@@ -111,39 +111,39 @@ final class AsyncRequest implements AutoCloseable {
 
   static void askAll(List<AsyncRequest> prepared) throws IOException {
     for (AsyncRequest each : prepared) {
-      each.ask();
+      each.send();
     }
   }
 
   /// Returns the final replies to requests that were already sent, retrying each while its error is
   /// retryable.
-  static Map<String, JsonNode> lastReplies(List<AsyncRequest> asked) throws IOException {
+  static Map<String, JsonNode> lastReplies(List<AsyncRequest> sent) throws IOException {
     Map<String, JsonNode> replies = new LinkedHashMap<>();
-    for (AsyncRequest each : asked) {
+    for (AsyncRequest each : sent) {
       JsonNode reply = each.client.reply(each.id);
-      if (isRetry(reply)) {
-        reply = await().until(each::askAgain, next -> !isRetry(next));
+      if (isRetryable(reply)) {
+        reply = await().until(each::retry, next -> !isRetryable(next));
       }
-      replies.put(each.ask.name(), reply);
+      replies.put(each.spec.name(), reply);
     }
-    assertEquals(asked.size(), replies.size(), "request names must be unique");
+    assertEquals(sent.size(), replies.size(), "request names must be unique");
     return replies;
   }
 
-  private static boolean isRetry(JsonNode reply) {
+  private static boolean isRetryable(JsonNode reply) {
     return reply.path("payload").path("retry").asBoolean(false);
   }
 
-  private JsonNode askAgain() throws IOException {
-    ask();
+  private JsonNode retry() throws IOException {
+    send();
     return client.reply(id);
   }
 
-  private void ask() throws IOException {
+  private void send() throws IOException {
     id =
-        ask.extras().isEmpty()
-            ? client.send(ask.type(), ask.payload())
-            : client.send(ask.type(), ask.payload(), ask.extras());
+        spec.extras().isEmpty()
+            ? client.send(spec.type(), spec.payload())
+            : client.send(spec.type(), spec.payload(), spec.extras());
   }
 
   /// Maps each reply to `OK` or its error code.

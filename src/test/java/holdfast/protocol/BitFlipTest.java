@@ -61,8 +61,8 @@ final class BitFlipTest {
   /// Offsets are drawn below this bound, which exceeds the size of every file.
   private static final int FILE_BYTES_MAX = 1 << 24;
 
-  private static final Duration HEALING_MAX = Duration.ofMinutes(3);
-  private static final Duration HEALING_POLL = Duration.ofMillis(500);
+  private static final Duration REPAIR_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration REPAIR_POLL_INTERVAL = Duration.ofMillis(500);
 
   private interface Trial {
     void run(FlippedCluster cluster, Flip flip) throws Exception;
@@ -124,14 +124,14 @@ final class BitFlipTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> oneOfThreeServersIsRepairedOrAdvisesTheOperator(@TempDir Path folder)
+  Stream<DynamicTest> oneOfThreeServersIsRepairedOrAdvisesTheOperator(@TempDir Path tempDir)
       throws Exception {
-    return trials(FlippedCluster.prepare(folder, 3), BitFlipTest::oneOfThree);
+    return trials(FlippedCluster.prepare(tempDir, 3), BitFlipTest::oneOfThree);
   }
 
   @TestFactory
-  Stream<DynamicTest> singleServerDestroysNoReadableData(@TempDir Path folder) throws Exception {
-    return trials(FlippedCluster.prepare(folder, 1), BitFlipTest::alone);
+  Stream<DynamicTest> singleServerDestroysNoReadableData(@TempDir Path tempDir) throws Exception {
+    return trials(FlippedCluster.prepare(tempDir, 1), BitFlipTest::singleServer);
   }
 
   private static Stream<DynamicTest> trials(FlippedCluster cluster, Trial trial) {
@@ -163,34 +163,34 @@ final class BitFlipTest {
   private static void oneOfThree(FlippedCluster cluster, Flip flip) throws Exception {
     int other = flip.victim() % 3 + 1;
     cluster.textsAt(flip.victim());
-    await("a write").atMost(HEALING_MAX).until(() -> cluster.writeEverywhere(other));
+    await("a write").atMost(REPAIR_TIMEOUT).until(() -> cluster.writeEverywhere(other));
     await("the repair")
-        .atMost(HEALING_MAX)
-        .pollInterval(HEALING_POLL)
-        .until(() -> cluster.refusal(flip.victim()).isPresent() || isHealed(cluster, flip, other));
+        .atMost(REPAIR_TIMEOUT)
+        .pollInterval(REPAIR_POLL_INTERVAL)
+        .until(() -> cluster.refusal(flip.victim()).isPresent() || isRepaired(cluster, flip, other));
     for (int number = 1; number <= 3; number++) {
       if (number != flip.victim()) {
-        int sound = number;
-        await("all messages").until(() -> cluster.textsAt(sound).containsAll(cluster.texts()));
-        assertEquals(Optional.empty(), cluster.refusal(sound));
+        int intact = number;
+        await("all messages").until(() -> cluster.textsAt(intact).containsAll(cluster.texts()));
+        assertEquals(Optional.empty(), cluster.refusal(intact));
       }
     }
     cluster
         .refusal(flip.victim())
-        .ifPresent(sentence ->
-            assertTrue(sentence.matches(".*(replace|move it away|start the version).*"), sentence));
+        .ifPresent(message ->
+            assertTrue(message.matches(".*(replace|move it away|start the version).*"), message));
   }
 
   /// Returns true if the corrupted server is fully repaired. A corrupt old log file does not count
   /// as a fault, because no server needs it.
-  private static boolean isHealed(FlippedCluster cluster, Flip flip, int other) throws Exception {
+  private static boolean isRepaired(FlippedCluster cluster, Flip flip, int other) throws Exception {
     return cluster.textsAt(flip.victim()).containsAll(cluster.texts())
         && cluster.deliversFiles(flip.victim())
         && cluster.isCheckedEqual(flip.victim(), other, flip.kind().equals("log/"))
         && cluster.findsAll(flip.victim());
   }
 
-  private static void alone(FlippedCluster cluster, Flip flip) throws Exception {
+  private static void singleServer(FlippedCluster cluster, Flip flip) throws Exception {
     List<byte[]> files = new ArrayList<>();
     for (Path file : FlippedCluster.filesIn(cluster.directory(1).resolve("files"))) {
       files.add(Files.readAllBytes(file));

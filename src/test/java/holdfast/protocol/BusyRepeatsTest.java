@@ -43,9 +43,9 @@ final class BusyRepeatsTest {
   }
 
   @Test
-  void lateRetryIsNeverAppliedTwice(@TempDir Path folder) throws Exception {
+  void lateRetryIsNeverAppliedTwice(@TempDir Path tempDir) throws Exception {
     ChatLimits limits = new ChatLimits(ChatLimits.DAY_MS, KEPT, 100, 100);
-    try (TestServers servers = TestServers.startWithLimits(folder, 3, limits)) {
+    try (TestServers servers = TestServers.startWithLimits(tempDir, 3, limits)) {
       Person alice = servers.person("alice");
       Person bob = servers.person("bob");
       String note = "{'to':'@%s','text':'once'}".formatted(bob.name());

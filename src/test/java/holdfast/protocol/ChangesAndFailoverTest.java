@@ -13,20 +13,20 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests message changes that are retried on another server after the primary has crashed.
 final class ChangesAndFailoverTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
   void changeRetriedAfterFailoverIsAppliedOnce() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       Person alice = servers.person("alice");
       Person bob = servers.person("bob");
-      String there = "'conversation':'@" + bob.name() + "'";
+      String conversation = "'conversation':'@" + bob.name() + "'";
       List<String[]> changes =
           List.of(
-              new String[] {"EDIT", "{" + there + ",'seq':1,'text':'better'}"},
-              new String[] {"REACT", "{" + there + ",'seq':2,'emoji':'+'}"},
-              new String[] {"DELETE", "{" + there + ",'seq':3}"},
-              new String[] {"DELETE", "{" + there + ",'seq':4,'for':'me'}"});
+              new String[] {"EDIT", "{" + conversation + ",'seq':1,'text':'better'}"},
+              new String[] {"REACT", "{" + conversation + ",'seq':2,'emoji':'+'}"},
+              new String[] {"DELETE", "{" + conversation + ",'seq':3}"},
+              new String[] {"DELETE", "{" + conversation + ",'seq':4,'for':'me'}"});
       int primary = servers.primary();
       int next = primary % 3 + 1;
       int last = next % 3 + 1;

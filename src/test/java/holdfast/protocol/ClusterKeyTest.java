@@ -25,15 +25,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ClusterKeyTest {
   private static final String SECRET = "cluster.secret=correct horse battery";
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   /// Waits until a server has joined a cluster, and returns the key that it presents. Operators
   /// need only the secret to verify that key.
   private static String key(ServerConfig config, Member server) {
     return await()
-        .until(() -> ClusterStatus.ask(config, List.of(server), LONG).key(), Optional::isPresent)
+        .until(() -> ClusterStatus.ask(config, List.of(server), TIMEOUT).key(), Optional::isPresent)
         .orElseThrow();
   }
 
@@ -43,7 +43,7 @@ final class ClusterKeyTest {
 
   @Test
   void allServersShareOneKeyAcrossJoinAndRestore() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 2, SECRET)) {
+    try (TestServers servers = TestServers.start(tempDir, 2, SECRET)) {
       String key = key(servers, 1);
       assertEquals(key, key(servers, 2));
 
@@ -54,9 +54,9 @@ final class ClusterKeyTest {
 
       servers.endAll();
       ServerConfig config = servers.config();
-      Path left = Files.move(config.directory(new ServerId(1)), folder.resolve("left"));
-      Files.move(config.directory(new ServerId(2)), folder.resolve("old-2"));
-      Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
+      Path surviving = Files.move(config.directory(new ServerId(1)), tempDir.resolve("left"));
+      Files.move(config.directory(new ServerId(2)), tempDir.resolve("old-2"));
+      Recovery.look(List.of(surviving)).begin(config, NewCluster.here(config), Instant.now());
       servers.restart(1);
       assertEquals(key, key(servers, 1), "the restored cluster must keep the key");
     }
@@ -64,8 +64,8 @@ final class ClusterKeyTest {
 
   @Test
   void clustersWithTheSameNameAndSecretHaveDifferentKeys() throws Exception {
-    Path other = Files.createDirectory(folder.resolve("other"));
-    try (TestServers one = TestServers.start(folder, 1, SECRET);
+    Path other = Files.createDirectory(tempDir.resolve("other"));
+    try (TestServers one = TestServers.start(tempDir, 1, SECRET);
         TestServers two = TestServers.start(other, 1, SECRET)) {
       assertNotEquals(key(one, 1), key(two, 1));
     }

@@ -47,7 +47,7 @@ final class CredentialsTest {
 
   private static final InstantSource clock = () -> Instant.now().plusMillis(ahead.get());
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static FakeProvider provider;
   private static PushService pushService;
   private static TestServers servers;
@@ -81,10 +81,10 @@ final class CredentialsTest {
   static void start() throws Exception {
     provider = new FakeProvider(clock);
     pushService = new PushService();
-    Path secret = Files.writeString(folder.resolve("oidc.secret"), FakeProvider.SECRET);
+    Path secret = Files.writeString(tempDir.resolve("oidc.secret"), FakeProvider.SECRET);
     servers =
         TestServers.startWithClockAndPush(
-            folder,
+            tempDir,
             clock,
             new PushSender.Settings(url -> "127.0.0.1".equals(url.getHost()), Duration.ZERO),
             "token.lifetime=2d",
@@ -138,8 +138,8 @@ final class CredentialsTest {
 
   private void issueIrcPassword() throws Exception {
     String flow = "'verifier':'%s','redirect_uri':'https://a/'".formatted("v".repeat(43));
-    RawClient page = connect();
-    String url = page.ok("SSO_URL", "{'state':'s',%s}".formatted(flow)).path("url").asString();
+    RawClient browser = connect();
+    String url = browser.ok("SSO_URL", "{'state':'s',%s}".formatted(flow)).path("url").asString();
     ircUser = freshName("irc");
     String code =
         provider.authorize(
@@ -147,9 +147,9 @@ final class CredentialsTest {
             Map.of("sub", ircUser, "preferred_username", ircUser),
             Map.of(),
             FakeProvider.Signature.VALID);
-    JsonNode signedIn = page.ok("SSO_TOKEN", "{'code':'%s',%s}".formatted(code, flow));
-    page.ok("LOGIN", "{'token':'%s'}".formatted(signedIn.path("token").asString()));
-    String login = login(ircUser, page.ok("APP_PASSWORD", "{}").path("password").asString());
+    JsonNode signedIn = browser.ok("SSO_TOKEN", "{'code':'%s',%s}".formatted(code, flow));
+    browser.ok("LOGIN", "{'token':'%s'}".formatted(signedIn.path("token").asString()));
+    String login = login(ircUser, browser.ok("APP_PASSWORD", "{}").path("password").asString());
     ircSession = connect();
     ircSession.ok("LOGIN", login);
     promote(ircUser);
@@ -317,15 +317,15 @@ final class CredentialsTest {
   /// first. If the holder cannot sign in, a device of the colleague is used instead.
   private boolean isNotified(Device device) throws Exception {
     RawClient receiver = signIn(canSignIn ? holder.name() : colleague.name());
-    Device witness = subscribe(receiver);
+    Device controlDevice = subscribe(receiver);
     RawClient sender = signIn(servers.person("sender"));
     for (int i = 0; i < 2; i++) {
       sender.ask("SEND", "{'to':'@%s','text':'hi'}".formatted(holder.name()));
       if (!canSignIn) {
         sender.ok("SEND", "{'to':'@%s','text':'hi'}".formatted(colleague.name()));
       }
-      await().until(witness::hasRequests);
-      witness.forgetRequests();
+      await().until(controlDevice::hasRequests);
+      controlDevice.forgetRequests();
     }
     return device.hasRequests();
   }
@@ -378,9 +378,9 @@ final class CredentialsTest {
     return clients.getLast();
   }
 
-  private RawClient signIn(Person person) throws IOException {
+  private RawClient signIn(Person user) throws IOException {
     RawClient client = connect();
-    client.ok("LOGIN", "{'token':'%s'}".formatted(person.token()));
+    client.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
     return client;
   }
 

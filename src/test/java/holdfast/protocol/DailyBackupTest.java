@@ -25,19 +25,19 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests scheduled daily backups.
 final class DailyBackupTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private static List<Path> files(Path folder) throws Exception {
-    try (Stream<Path> files = Files.list(folder)) {
+  private static List<Path> files(Path tempDir) throws Exception {
+    try (Stream<Path> files = Files.list(tempDir)) {
       return files.toList();
     }
   }
 
   @Test
   void oneServerMakesTheFirstBackupImmediatelyAndItIsRestorable() throws Exception {
-    Path backups = Files.createDirectory(folder.resolve("backups"));
+    Path backups = Files.createDirectory(tempDir.resolve("backups"));
     try (TestServers servers =
-        TestServers.start(folder, 3, "backup.dir=backups", "backup.keep=2")) {
+        TestServers.start(tempDir, 3, "backup.dir=backups", "backup.keep=2")) {
       try (RawClient client = servers.client(1)) {
         Callable<Optional<JsonNode>> withBackup =
             () ->
@@ -60,13 +60,13 @@ final class DailyBackupTest {
 
   @Test
   void backupCopiesAttachmentsAndDeletesUnreferencedFiles() throws Exception {
-    String id = sendPicture();
-    Path backups = folder.resolve("backups");
+    String id = sendImage();
+    Path backups = tempDir.resolve("backups");
     Path shard = Files.createDirectories(backups.resolve("files/00"));
     Path outdated =
         Files.writeString(shard.resolve("0".repeat(32) + "-2-1-" + "0".repeat(64)), "x");
     List<Integer> ports = FreePorts.take(2);
-    try (TestServers servers = TestServers.startAt(folder, ports, "backup.dir=backups");
+    try (TestServers servers = TestServers.startAt(tempDir, ports, "backup.dir=backups");
         RawClient client = servers.client(1)) {
       await()
           .until(() -> {
@@ -80,9 +80,9 @@ final class DailyBackupTest {
   @Tag("slow")
   @Test
   void incompleteBackupIsReportedAcrossRestartsUntilItIsComplete() throws Exception {
-    String id = sendPicture();
-    Path original = FileClient.copyIn(folder.resolve("data/server-1"), id).orElseThrow();
-    Path away = Files.move(original, folder.resolve("away"));
+    String id = sendImage();
+    Path original = FileClient.copyIn(tempDir.resolve("data/server-1"), id).orElseThrow();
+    Path away = Files.move(original, tempDir.resolve("away"));
     for (int start = 0; start < 2; start++) {
       try (TestServers servers = startWithBackups();
           RawClient client = servers.client(1)) {
@@ -90,7 +90,7 @@ final class DailyBackupTest {
         assertEquals(0, lastBackup(client));
       }
     }
-    Path backups = folder.resolve("backups");
+    Path backups = tempDir.resolve("backups");
     List<Path> incomplete = files(backups);
     assertEquals(1, incomplete.size(), incomplete.toString());
 
@@ -107,10 +107,10 @@ final class DailyBackupTest {
   @Tag("slow")
   @Test
   void unreadableForeignBackupPreventsFileDeletionButNotTheDailyBackup() throws Exception {
-    String id = sendPicture();
-    Path backups = folder.resolve("backups");
+    String id = sendImage();
+    Path backups = tempDir.resolve("backups");
     Path shard = Files.createDirectories(backups.resolve("files/00"));
-    Path perhapsNamed =
+    Path possiblyReferenced =
         Files.writeString(shard.resolve("0".repeat(32) + "-2-1-" + "0".repeat(64)), "x");
     Files.writeString(backups.resolve("monday.backup"), "no database");
     try (TestServers servers = startWithBackups();
@@ -119,14 +119,14 @@ final class DailyBackupTest {
       assertFalse(warning(client).contains("lacks files"));
     }
     assertTrue(FileClient.copyIn(backups, id).isPresent());
-    assertTrue(Files.exists(perhapsNamed));
+    assertTrue(Files.exists(possiblyReferenced));
   }
 
   @Tag("slow")
   @Test
   void aNewInstallationMakesItsOwnBackupAndKeepsTheLastOneOfTheLostCluster() throws Exception {
-    String id = sendPicture();
-    Path backups = folder.resolve("backups");
+    String id = sendImage();
+    Path backups = tempDir.resolve("backups");
     try (TestServers servers = startWithBackups();
         RawClient client = servers.client(1)) {
       await().until(() -> lastBackup(client) > 0);
@@ -134,7 +134,7 @@ final class DailyBackupTest {
     Path made = dailyBackups(backups).getFirst();
     Path older = Files.copy(made, backups.resolve("holdfast-20200101-030000.backup"));
     Path last = Files.move(made, backups.resolve("holdfast-20200102-030000.backup"));
-    Path reinstalled = Files.createDirectory(folder.resolve("reinstalled"));
+    Path reinstalled = Files.createDirectory(tempDir.resolve("reinstalled"));
     try (TestServers _ =
         TestServers.start(reinstalled, 1, "backup.dir=" + backups, "backup.keep=1")) {
       await().until(() -> Files.notExists(older));
@@ -154,7 +154,7 @@ final class DailyBackupTest {
           .setOut(new PrintWriter(output))
           .execute(
               "status",
-              "--config=" + folder.resolve("servers.properties"),
+              "--config=" + tempDir.resolve("servers.properties"),
               "--set=backup.dir=backups");
       assertTrue(output.toString().replaceAll("\\s+", " ").contains("same disk"), output::toString);
       assertFalse(warning(client).contains("backup"));
@@ -167,8 +167,8 @@ final class DailyBackupTest {
 
   /// Creates the data directory of a single server that stores one image. Returns the id of the
   /// image.
-  private String sendPicture() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 1)) {
+  private String sendImage() throws Exception {
+    try (TestServers servers = TestServers.start(tempDir, 1)) {
       TestServers.Person alice = servers.person("alice");
       try (RawClient client = servers.as(alice, 1)) {
         return FileClient.send(client, "@" + alice.name(), FileClient.picture(1_000));
@@ -177,7 +177,7 @@ final class DailyBackupTest {
   }
 
   private TestServers startWithBackups() throws Exception {
-    return TestServers.start(folder, 1, "backup.dir=backups");
+    return TestServers.start(tempDir, 1, "backup.dir=backups");
   }
 
   private static String warning(RawClient client) throws IOException {

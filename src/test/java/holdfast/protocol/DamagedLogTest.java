@@ -1,10 +1,5 @@
 package holdfast.protocol;
 
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import holdfast.command.HoldfastCommand;
 import holdfast.protocol.TestServers.Person;
 import holdfast.replication.log.ServerId;
@@ -24,6 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /// Tests servers whose log has one flipped bit.
 final class DamagedLogTest {
@@ -31,14 +30,14 @@ final class DamagedLogTest {
   private static final int HEAD_AT = 4_096;
   private static final int FRAME_BYTES = 16;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private TestServers servers;
   private Person alice;
   private int requests;
-  private final StringWriter said = new StringWriter();
+  private final StringWriter output = new StringWriter();
 
-  private void start(int count, String... sets) throws Exception {
-    servers = TestServers.start(folder, count, sets);
+  private void start(int count, String... settings) throws Exception {
+    servers = TestServers.start(tempDir, count, settings);
     alice = servers.person("alice");
   }
 
@@ -53,19 +52,19 @@ final class DamagedLogTest {
 
   private void send(String text, int through) throws IOException {
     String payload = "{'to':'@%s','text':'%s'}".formatted(alice.name(), text);
-    AsyncRequest.Ask ask =
+    AsyncRequest.Ask spec =
         AsyncRequest.Ask.of(alice, "SEND", payload, "'request_id':'%d'".formatted(++requests));
     assertEquals(
         List.of("OK"),
         List.copyOf(
-            AsyncRequest.codes(AsyncRequest.lastReplies(servers, through, List.of(ask))).values()));
+            AsyncRequest.codes(AsyncRequest.lastReplies(servers, through, List.of(spec))).values()));
   }
 
   private String lastMessage(int number) throws IOException {
     String payload = "{'conversation':'@%s','limit':1}".formatted(alice.name());
-    AsyncRequest.Ask ask = AsyncRequest.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
-    return AsyncRequest.lastReplies(servers, number, List.of(ask))
-        .get(ask.name())
+    AsyncRequest.Ask spec = AsyncRequest.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
+    return AsyncRequest.lastReplies(servers, number, List.of(spec))
+        .get(spec.name())
         .at("/payload/messages/0/text")
         .asString();
   }
@@ -80,14 +79,14 @@ final class DamagedLogTest {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("--config", servers.config().file().toString()));
     CommandLine line = HoldfastCommand.commandLine();
-    line.setOut(new PrintWriter(said, true));
-    line.setErr(new PrintWriter(said, true));
+    line.setOut(new PrintWriter(output, true));
+    line.setErr(new PrintWriter(output, true));
     return line.execute(all.toArray(String[]::new));
   }
 
   /// Truncates the log of a stopped server after the record of `LAST`, as a power failure would,
   /// and flips one bit in that record.
-  private void damageLastMessage(int number) throws IOException {
+  private void corruptLastMessage(int number) throws IOException {
     Path file = directory(number).resolve("log/0000000001");
     byte[] bytes = Files.readAllBytes(file);
     int text = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(LAST);
@@ -108,27 +107,27 @@ final class DamagedLogTest {
   void serverWithCorruptLastRecordVotesOnlyAfterOthersElectAPrimary() throws Exception {
     start(3, "log.keep=1MiB");
     int primary = servers.primary();
-    int damaged = primary % 3 + 1;
-    int away = damaged % 3 + 1;
-    servers.server(away).close();
+    int corrupt = primary % 3 + 1;
+    int stopped = corrupt % 3 + 1;
+    servers.server(stopped).close();
     send(LAST, primary);
     servers.endAll();
-    damageLastMessage(damaged);
-    DataDirectory.delete(directory(damaged).resolve(DataDirectory.MAIN));
-    servers.restart(damaged);
-    servers.server(damaged).close();
-    servers.restart(damaged);
-    servers.restart(away);
-    await().until(() -> status(away, "warning").contains("accept-loss " + damaged));
-    assertEquals("", status(away, "primary"));
+    corruptLastMessage(corrupt);
+    DataDirectory.delete(directory(corrupt).resolve(DataDirectory.MAIN));
+    servers.restart(corrupt);
+    servers.server(corrupt).close();
+    servers.restart(corrupt);
+    servers.restart(stopped);
+    await().until(() -> status(stopped, "warning").contains("accept-loss " + corrupt));
+    assertEquals("", status(stopped, "primary"));
     servers.restart(primary);
-    await().until(() -> !status(damaged, "warning").contains("accept-loss"));
-    assertEquals(LAST, lastMessage(damaged));
+    await().until(() -> !status(corrupt, "warning").contains("accept-loss"));
+    assertEquals(LAST, lastMessage(corrupt));
     servers.endAll();
-    servers.restart(damaged);
-    servers.restart(away);
-    await().until(() -> !status(away, "primary").isEmpty());
-    assertEquals(LAST, lastMessage(away));
+    servers.restart(corrupt);
+    servers.restart(stopped);
+    await().until(() -> !status(stopped, "primary").isEmpty());
+    assertEquals(LAST, lastMessage(stopped));
   }
 
   @Test
@@ -137,10 +136,10 @@ final class DamagedLogTest {
     send(LAST, 1);
     assertEquals(LAST, lastMessage(1));
     servers.endAll();
-    damageLastMessage(1);
+    corruptLastMessage(1);
     servers.restart(1);
     await().until(() -> status(1, "why").contains("accept-loss 1"));
-    assertEquals(0, command("check", "accept-loss", "1", "--yes"), said::toString);
+    assertEquals(0, command("check", "accept-loss", "1", "--yes"), output::toString);
     await().until(() -> !status(1, "primary").isEmpty());
     assertEquals(LAST, lastMessage(1));
     servers.endAll();
@@ -165,12 +164,12 @@ final class DamagedLogTest {
     bytes[20] ^= 1;
     Files.write(sealed, bytes);
     // Retry, because `check` skips a server that responds late.
-    await().until(() -> command("check") == 1 && said.toString().contains(sealed.toString()));
+    await().until(() -> command("check") == 1 && output.toString().contains(sealed.toString()));
     await().until(() -> status(1, "warning").contains("log-damaged") && !Files.exists(sealed));
     await().until(() -> command("check") == 0);
     servers.server(2).close();
-    said.getBuffer().setLength(0);
+    output.getBuffer().setLength(0);
     assertEquals(1, command("check"));
-    assertFalse(said.toString().contains("with errors"), said::toString);
+    assertFalse(output.toString().contains("with errors"), output::toString);
   }
 }

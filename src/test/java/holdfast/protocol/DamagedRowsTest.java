@@ -40,7 +40,7 @@ final class DamagedRowsTest {
   private static final String SECRET = "(SELECT id FROM message WHERE text = 'word secret')";
   private static final byte[] PHOTO = FileClient.picture(5_000);
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private TestServers servers;
   private Person ann;
   private Person bob;
@@ -49,7 +49,7 @@ final class DamagedRowsTest {
   /// Starts the server and fills it. Ann writes to `#town` and to herself. Bob pins and saves a
   /// message in `#town`.
   private void start() throws Exception {
-    servers = TestServers.start(folder, 1, "web.address=127.0.0.1:0");
+    servers = TestServers.start(tempDir, 1, "web.address=127.0.0.1:0");
     ann = servers.person("ann");
     bob = servers.person("bob");
     try (RawClient a = servers.as(ann, 1);
@@ -123,10 +123,10 @@ final class DamagedRowsTest {
         "UPDATE read_position SET seq = seq - 1",
         "DELETE FROM account_conversation"
       })
-  void singleServerReportsCorruptIndex(String damage) throws Exception {
+  void singleServerReportsCorruptIndex(String corruption) throws Exception {
     start();
     assertEquals(List.of(), faults());
-    restartAfter(damage);
+    restartAfter(corruption);
     assertTrue(warning().contains("`restore "), warning());
     assertFalse(faults().isEmpty());
   }
@@ -183,20 +183,20 @@ final class DamagedRowsTest {
         "UPDATE file SET id = id + 1",
         "UPDATE file SET id = id + 1000"
       })
-  void fileIsKeptIfItsRowsAreInconsistent(String damage) throws Exception {
+  void fileIsKeptIfItsRowsAreInconsistent(String corruption) throws Exception {
     start();
-    restartAfter(damage);
+    restartAfter(corruption);
     await().until(() -> warning().contains("contradicts"));
     assertArrayEquals(
         PHOTO, Files.readAllBytes(FileClient.copyIn(directory(), photo).orElseThrow()));
   }
 
   /// Returns everything that `user` can read, using every kind of read request.
-  private String seenBy(Person person) throws Exception {
+  private String seenBy(Person user) throws Exception {
     List<JsonNode> seen = new ArrayList<>();
-    try (RawClient client = servers.as(person, 1)) {
+    try (RawClient client = servers.as(user, 1)) {
       seen.add(client.ok("HISTORY", "{'conversation':'#town'}"));
-      seen.add(client.ok("HISTORY", "{'conversation':'@%s'}".formatted(person.name())));
+      seen.add(client.ok("HISTORY", "{'conversation':'@%s'}".formatted(user.name())));
       seen.add(client.ok("CONVERSATIONS", "{}"));
       seen.add(client.ok("PINS", "{'room':'#town'}"));
       seen.add(client.ok("SAVED", "{}"));

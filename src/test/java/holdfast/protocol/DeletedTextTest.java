@@ -26,11 +26,11 @@ final class DeletedTextTest {
 
   private static final String SHORT = "my number is 0171 5550199";
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   private Set<String> filesWith(String text) throws Exception {
     Set<String> found = new TreeSet<>();
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(tempDir)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         if (new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).contains(text)) {
           found.add(file.getFileName().toString());
@@ -44,7 +44,7 @@ final class DeletedTextTest {
   void deletedTextIsErasedAfterThreeDaysAndARestart() throws Exception {
     AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
     InstantSource clock = () -> Instant.now().plus(ahead.get());
-    try (TestServers servers = TestServers.startWithClocks(folder, List.of(clock))) {
+    try (TestServers servers = TestServers.startWithClocks(tempDir, List.of(clock))) {
       TestServers.Person alice = servers.person("alice");
       String own = "'conversation':'@" + alice.name() + "'";
       try (RawClient client = servers.as(alice, 1)) {
@@ -59,7 +59,7 @@ final class DeletedTextTest {
             .pollInterval(Duration.ofMillis(100))
             .until(() -> {
               client.ok("SET_PREFERENCE", "{'name':'x','value':'y'}");
-              return Files.notExists(folder.resolve("data/server-1/log/0000000001"));
+              return Files.notExists(tempDir.resolve("data/server-1/log/0000000001"));
             });
       }
       servers.endAll();

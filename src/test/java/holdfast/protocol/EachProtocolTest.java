@@ -1,8 +1,5 @@
 package holdfast.protocol;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import holdfast.server.ExtraPort;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /// Tests behaviour that all protocols share. One server accepts JSON over TCP, JSON over WebSocket,
 /// and `WordsProtocol`.
@@ -22,7 +21,7 @@ final class EachProtocolTest {
   private static final int SLOW_BATCHES = 8;
   private static final int BATCH = 50;
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
   private static int wordsPort;
 
@@ -41,10 +40,10 @@ final class EachProtocolTest {
 
     /// Registers `name`, and returns a client that is logged in with it.
     AnyProtocolClient as(String name) throws IOException {
-      AnyProtocolClient speaker = connect();
-      assertEquals("ok", speaker.ask("register " + name + " " + TestServers.PASSWORD));
-      assertEquals("ok", speaker.ask("login " + name + " " + TestServers.PASSWORD));
-      return speaker;
+      AnyProtocolClient client = connect();
+      assertEquals("ok", client.ask("register " + name + " " + TestServers.PASSWORD));
+      assertEquals("ok", client.ask("login " + name + " " + TestServers.PASSWORD));
+      return client;
     }
 
     Protocol other() {
@@ -58,8 +57,8 @@ final class EachProtocolTest {
 
   @BeforeAll
   static void start() throws Exception {
-    servers = TestServers.start(folder, 1, "web.address=127.0.0.1:0", "http.address=127.0.0.1:0");
-    wordsPort = ExtraPort.open(servers.server(1), WordsProtocol::new, WordsProtocol::answer);
+    servers = TestServers.start(tempDir, 1, "web.address=127.0.0.1:0", "http.address=127.0.0.1:0");
+    wordsPort = ExtraPort.open(servers.server(1), WordsProtocol::new, WordsProtocol::encodeResponse);
   }
 
   @AfterAll
@@ -81,9 +80,9 @@ final class EachProtocolTest {
       ann.send("create " + room);
       ann.send("say " + room + " hello");
       ann.send("dance");
-      List<String> answers = new ArrayList<>();
+      List<String> responses = new ArrayList<>();
       for (int i = 0; i < 8; i++) {
-        answers.add(ann.answer());
+        responses.add(ann.answer());
       }
       assertEquals(
           List.of(
@@ -95,7 +94,7 @@ final class EachProtocolTest {
               "ok",
               "ok",
               "UNKNOWN_TYPE"),
-          answers);
+          responses);
       assertEquals(room + " " + name + ": hello", ann.message());
     }
   }
@@ -155,9 +154,9 @@ final class EachProtocolTest {
   }
 
   @Test
-  void stoppingServerNotifiesClientsOfEveryProtocol(@TempDir Path itsFolder) throws Exception {
-    try (TestServers stopping = TestServers.start(itsFolder, 1, "web.address=127.0.0.1:0")) {
-      int port = ExtraPort.open(stopping.server(1), WordsProtocol::new, WordsProtocol::answer);
+  void stoppingServerNotifiesClientsOfEveryProtocol(@TempDir Path ownDir) throws Exception {
+    try (TestServers stopping = TestServers.start(ownDir, 1, "web.address=127.0.0.1:0")) {
+      int port = ExtraPort.open(stopping.server(1), WordsProtocol::new, WordsProtocol::encodeResponse);
       try (AnyProtocolClient json = new AnyProtocolClient.OfJson(stopping.port(1));
           AnyProtocolClient web =
               new AnyProtocolClient.OfJson(stopping.server(1).web().orElseThrow());

@@ -35,7 +35,7 @@ public final class ErrorTable {
   /// @param only the role of the server to send it to, or empty for both roles
   public record Row(
       String type,
-      String who,
+      String sender,
       String payload,
       String code,
       List<String> extras,
@@ -616,13 +616,13 @@ public final class ErrorTable {
   private static Row row(String line) {
     List<String> cells = List.of(line.split(" \\| ", -1));
     String last = cells.size() == 5 ? cells.get(4) : "";
-    boolean isDoor = !last.isEmpty() && !last.startsWith("'");
+    boolean isRole = !last.isEmpty() && !last.startsWith("'");
     return new Row(
         cells.get(0),
         cells.get(1),
         cells.get(2),
         cells.get(3),
-        last.isEmpty() || isDoor ? List.of() : List.of(last),
-        isDoor ? Optional.of(Door.valueOf(last)) : Optional.empty());
+        last.isEmpty() || isRole ? List.of() : List.of(last),
+        isRole ? Optional.of(Door.valueOf(last)) : Optional.empty());
   }
 }

@@ -1,8 +1,5 @@
 package holdfast.protocol;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import holdfast.protocol.AsyncRequest.Ask;
 import holdfast.protocol.TestServers.Door;
 import holdfast.protocol.TestServers.Person;
@@ -24,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import tools.jackson.databind.JsonNode;
 
 /// Crashes two of four servers, and tests the responses of the other two: the former primary and a
@@ -36,21 +35,21 @@ import tools.jackson.databind.JsonNode;
 final class ErrorsWithoutPrimaryTest {
   private static final String LINEARIZABLE = "'read':'linearizable'";
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
   private static Person alice;
-  private static RequestFixture world;
+  private static RequestFixture fixture;
   private static String cursor;
   private static String index;
 
   /// The remaining servers, by their former role.
-  private static final Map<Door, Integer> left = new EnumMap<>(Door.class);
+  private static final Map<Door, Integer> survivors = new EnumMap<>(Door.class);
 
   /// The number of servers that acknowledged alice's `ack: all` write after the first crash.
-  private static final Map<Door, Integer> ackedAfterOne = new EnumMap<>(Door.class);
+  private static final Map<Door, Integer> ackedAfterFirstCrash = new EnumMap<>(Door.class);
 
   /// The responses that alice received after the second crash.
-  private static final Map<Door, AfterTwo> afterTwo = new EnumMap<>(Door.class);
+  private static final Map<Door, QuorumLoss> quorumLoss = new EnumMap<>(Door.class);
 
   /// The responses on one connection when the quorum is lost.
   ///
@@ -58,36 +57,36 @@ final class ErrorsWithoutPrimaryTest {
   /// @param first the response to that write
   /// @param behind the response to the write that was pipelined behind it
   /// @param later the response to a write that was sent after the first failure
-  private record AfterTwo(String requestId, JsonNode first, JsonNode behind, JsonNode later) {}
+  private record QuorumLoss(String requestId, JsonNode first, JsonNode behind, JsonNode later) {}
 
   /// Sends messages until the responses show that a server has crashed.
-  private interface Talk<T> {
-    T until(RawClient client, Door door, Runnable begun) throws IOException;
+  private interface Workload<T> {
+    T until(RawClient client, Door role, Runnable started) throws IOException;
   }
 
   @BeforeAll
   static void loseTheMajority() throws Exception {
-    servers = TestServers.start(folder, 4, "election.timeout=2s-5s");
+    servers = TestServers.start(tempDir, 4, "election.timeout=2s-5s");
     alice = servers.person("alice");
-    world = RequestFixture.make(servers);
+    fixture = RequestFixture.make(servers);
     int primary = servers.primary();
-    left.put(Door.PRIMARY, primary);
-    left.put(Door.BACKUP, primary % 4 + 1);
+    survivors.put(Door.PRIMARY, primary);
+    survivors.put(Door.BACKUP, primary % 4 + 1);
     Map<Door, RawClient> clients = new EnumMap<>(Door.class);
-    try (RawClient watcher = servers.as(world.member(), primary)) {
-      for (Door door : Door.values()) {
-        clients.put(door, servers.as(alice, left.get(door)));
+    try (RawClient watcher = servers.as(fixture.member(), primary)) {
+      for (Door role : Door.values()) {
+        clients.put(role, servers.as(alice, survivors.get(role)));
       }
       try (RawClient client = servers.client(primary)) {
         JsonNode login = client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
         cursor = login.path("cursor").asString();
         index = client.ok("SEND", say("remembered"), rid("remembered")).path("index").asString();
       }
-      ackedAfterOne.putAll(
-          whileDying(
+      ackedAfterFirstCrash.putAll(
+          duringCrashOf(
               (primary + 1) % 4 + 1, clients, ErrorsWithoutPrimaryTest::untilAServerIsMissing));
-      afterTwo.putAll(
-          whileDying(
+      quorumLoss.putAll(
+          duringCrashOf(
               (primary + 2) % 4 + 1, clients, ErrorsWithoutPrimaryTest::untilAMajorityIsMissing));
       awaitNoPrimary(watcher);
     } finally {
@@ -99,30 +98,30 @@ final class ErrorsWithoutPrimaryTest {
 
   /// Crashes server `number` while all connections are sending, so that some writes are in flight
   /// at that moment.
-  private static <T> Map<Door, T> whileDying(int number, Map<Door, RawClient> clients, Talk<T> talk)
+  private static <T> Map<Door, T> duringCrashOf(int number, Map<Door, RawClient> clients, Workload<T> workload)
       throws Exception {
-    Map<Door, T> told = new EnumMap<>(Door.class);
-    CountDownLatch begun = new CountDownLatch(clients.size());
+    Map<Door, T> results = new EnumMap<>(Door.class);
+    CountDownLatch started = new CountDownLatch(clients.size());
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      Map<Door, Future<T>> talks = new EnumMap<>(Door.class);
-      clients.forEach((door, client) ->
-          talks.put(door, threads.submit(() -> talk.until(client, door, begun::countDown))));
-      begun.await();
+      Map<Door, Future<T>> futures = new EnumMap<>(Door.class);
+      clients.forEach((role, client) ->
+          futures.put(role, threads.submit(() -> workload.until(client, role, started::countDown))));
+      started.await();
       servers.server(number).close();
-      for (Door door : talks.keySet()) {
-        told.put(door, talks.get(door).get());
+      for (Door role : futures.keySet()) {
+        results.put(role, futures.get(role).get());
       }
     }
-    return told;
+    return results;
   }
 
-  private static int untilAServerIsMissing(RawClient client, Door door, Runnable begun)
+  private static int untilAServerIsMissing(RawClient client, Door role, Runnable started)
       throws IOException {
     for (int i = 0; ; i++) {
-      String name = "all %s %d".formatted(door, i);
+      String name = "all %s %d".formatted(role, i);
       int acked = client.ok("SEND", say(name), rid(name), "'ack':'all'").path("acked").asInt();
       client.forgetEvents();
-      begun.run();
+      started.run();
       if (acked < 4) {
         return acked;
       }
@@ -130,22 +129,22 @@ final class ErrorsWithoutPrimaryTest {
   }
 
   /// Keeps two writes in flight, so that one is always pipelined behind the other.
-  private static AfterTwo untilAMajorityIsMissing(RawClient client, Door door, Runnable begun)
+  private static QuorumLoss untilAMajorityIsMissing(RawClient client, Door role, Runnable started)
       throws IOException {
-    String name = "lost " + door;
+    String name = "lost " + role;
     String first = client.send("SEND", say("x"), rid(name));
     for (int i = 0; ; i++) {
-      String next = "lost %s %d".formatted(door, i);
+      String next = "lost %s %d".formatted(role, i);
       String behind = client.send("SEND", say("x"), rid(next));
       JsonNode reply = client.reply(first);
       if (!reply.path("type").asString().equals("OK")) {
-        JsonNode later = client.ask("SEND", say("x"), rid("after " + door));
-        return new AfterTwo(name, reply, client.reply(behind), later);
+        JsonNode later = client.ask("SEND", say("x"), rid("after " + role));
+        return new QuorumLoss(name, reply, client.reply(behind), later);
       }
       name = next;
       first = behind;
       client.forgetEvents();
-      begun.run();
+      started.run();
     }
   }
 
@@ -186,64 +185,64 @@ final class ErrorsWithoutPrimaryTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void writeWithAckAllDoesNotWaitForCrashedServer(Door door) {
-    assertEquals(3, ackedAfterOne.get(door));
+  void writeWithAckAllDoesNotWaitForCrashedServer(Door role) {
+    assertEquals(3, ackedAfterFirstCrash.get(role));
   }
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void writeWithoutQuorumTimesOutAndLaterWritesAreRejected(Door door) {
-    AfterTwo told = afterTwo.get(door);
-    RawClient.errorPayload("TIMEOUT", told.first());
-    RawClient.errorPayload("TIMEOUT", told.behind());
-    RawClient.errorPayload("BUSY", told.later());
+  void writeWithoutQuorumTimesOutAndLaterWritesAreRejected(Door role) {
+    QuorumLoss results = quorumLoss.get(role);
+    RawClient.errorPayload("TIMEOUT", results.first());
+    RawClient.errorPayload("TIMEOUT", results.behind());
+    RawClient.errorPayload("BUSY", results.later());
   }
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void retryOfTimedOutWriteIsRejectedButMayStillBeApplied(Door door) throws IOException {
-    try (RawClient client = servers.client(left.get(door))) {
+  void retryOfTimedOutWriteIsRejectedButMayStillBeApplied(Door role) throws IOException {
+    try (RawClient client = servers.client(survivors.get(role))) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
-      String again = rid(afterTwo.get(door).requestId());
-      JsonNode refused = client.error("NO_PRIMARY", "SEND", say("x"), again);
-      String sentence = refused.path("message").asString();
-      assertTrue(sentence.contains("An earlier attempt"), sentence);
-      assertTrue(sentence.contains("may still be committed"), sentence);
+      String again = rid(quorumLoss.get(role).requestId());
+      JsonNode rejected = client.error("NO_PRIMARY", "SEND", say("x"), again);
+      String message = rejected.path("message").asString();
+      assertTrue(message.contains("An earlier attempt"), message);
+      assertTrue(message.contains("may still be committed"), message);
     }
   }
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void writesAfterFailedWriteGetBusyUntilItIsRetriedOrClientLogsInAgain(Door door) throws IOException {
-    try (RawClient client = servers.client(left.get(door))) {
+  void writesAfterFailedWriteGetBusyUntilItIsRetriedOrClientLogsInAgain(Door role) throws IOException {
+    try (RawClient client = servers.client(survivors.get(role))) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
-      client.error("NO_PRIMARY", "SEND", say("x"), rid("1" + door));
-      client.error("BUSY", "SEND", say("x"), rid("2" + door));
-      client.error("BUSY", "SET_PREFERENCE", "{'name':'a','value':'x'}", rid("3" + door));
+      client.error("NO_PRIMARY", "SEND", say("x"), rid("1" + role));
+      client.error("BUSY", "SEND", say("x"), rid("2" + role));
+      client.error("BUSY", "SET_PREFERENCE", "{'name':'a','value':'x'}", rid("3" + role));
       // Order matters only for writes with a request_id.
       String unnamed = client.send("SEND", say("x"));
-      String again = client.send("SEND", say("x"), rid("1" + door));
+      String again = client.send("SEND", say("x"), rid("1" + role));
       RawClient.errorPayload("NO_PRIMARY", client.reply(unnamed));
       RawClient.errorPayload("NO_PRIMARY", client.reply(again));
-      client.error("BUSY", "SEND", say("x"), rid("2" + door));
+      client.error("BUSY", "SEND", say("x"), rid("2" + role));
       client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
-      client.error("NO_PRIMARY", "SEND", say("x"), rid("2" + door));
+      client.error("NO_PRIMARY", "SEND", say("x"), rid("2" + role));
     }
   }
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void everyKindOfWriteIsRejectedWithNoPrimary(Door door) throws IOException {
+  void everyKindOfWriteIsRejectedWithNoPrimary(Door role) throws IOException {
     Map<String, String> expected = new LinkedHashMap<>();
-    world.writes().forEach(ask -> expected.put(ask.name(), "NO_PRIMARY"));
+    fixture.writes().forEach(spec -> expected.put(spec.name(), "NO_PRIMARY"));
     assertEquals(
         expected,
-        AsyncRequest.codes(AsyncRequest.firstReplies(servers, left.get(door), world.writes())));
+        AsyncRequest.codes(AsyncRequest.firstReplies(servers, survivors.get(role), fixture.writes())));
   }
 
   @Test
   void writesThatNeedTheLoginSessionInTheLogAreRejectedWithNoPrimary() throws IOException {
-    try (RawClient client = servers.client(left.get(Door.BACKUP))) {
+    try (RawClient client = servers.client(survivors.get(Door.BACKUP))) {
       client.ok("LOGIN", TestServers.credentials(alice.name()));
       client.error("NO_PRIMARY", "SET_PUSH", "{}");
       client.error("NO_PRIMARY", "LOGOUT", "{'end':true}");
@@ -252,56 +251,56 @@ final class ErrorsWithoutPrimaryTest {
 
   /// Returns the expected code for each kind of read, and for requests that are rejected
   /// permanently or temporarily.
-  private static Map<Ask, String> answers() {
-    Map<Ask, String> answers = new LinkedHashMap<>();
-    String talk = "{'conversation':'" + world.talk() + "'}";
-    String room = "{'room':'" + world.talk() + "'}";
+  private static Map<Ask, String> expectedCodes() {
+    Map<Ask, String> codes = new LinkedHashMap<>();
+    String talk = "{'conversation':'" + fixture.chatRoom() + "'}";
+    String room = "{'room':'" + fixture.chatRoom() + "'}";
     for (Ask read :
         List.of(
-            Ask.of(world.owner(), "USERS", "{}"),
-            Ask.of(world.owner(), "PREFERENCES", "{}"),
-            Ask.of(world.owner(), "SESSIONS", "{}"),
-            Ask.of(world.owner(), "CONVERSATIONS", "{}"),
-            Ask.of(world.owner(), "HISTORY", talk),
-            Ask.of(world.owner(), "SEARCH", "{'query':'word'}"),
-            Ask.of(world.owner(), "ROOMS", "{}"),
-            Ask.of(world.owner(), "MEMBERS", room),
-            Ask.of(world.owner(), "SYNC", "{'cursor':'%s'}".formatted(cursor)))) {
-      answers.put(read, "OK");
-      answers.put(read.with(LINEARIZABLE), "NO_PRIMARY");
-      answers.put(read.with("'min_index':'" + index + "'"), "OK");
-      answers.put(read.with("'min_index':'" + ahead(index) + "'"), "BEHIND");
+            Ask.of(fixture.owner(), "USERS", "{}"),
+            Ask.of(fixture.owner(), "PREFERENCES", "{}"),
+            Ask.of(fixture.owner(), "SESSIONS", "{}"),
+            Ask.of(fixture.owner(), "CONVERSATIONS", "{}"),
+            Ask.of(fixture.owner(), "HISTORY", talk),
+            Ask.of(fixture.owner(), "SEARCH", "{'query':'word'}"),
+            Ask.of(fixture.owner(), "ROOMS", "{}"),
+            Ask.of(fixture.owner(), "MEMBERS", room),
+            Ask.of(fixture.owner(), "SYNC", "{'cursor':'%s'}".formatted(cursor)))) {
+      codes.put(read, "OK");
+      codes.put(read.with(LINEARIZABLE), "NO_PRIMARY");
+      codes.put(read.with("'min_index':'" + index + "'"), "OK");
+      codes.put(read.with("'min_index':'" + ahead(index) + "'"), "BEHIND");
     }
-    answers.put(Ask.of(world.owner(), "TYPING", talk), "OK");
+    codes.put(Ask.of(fixture.owner(), "TYPING", talk), "OK");
     for (String type : List.of("HELLO", "PING", "HELP", "STATUS", "ELECTIONS")) {
-      answers.put(Ask.ofNobody(type, "{}", ""), "OK");
+      codes.put(Ask.ofNobody(type, "{}", ""), "OK");
     }
     String token = "'token':'" + alice.token() + "'";
-    answers.put(Ask.ofNobody("LOGIN", TestServers.credentials(alice.name()), ""), "OK");
-    answers.put(Ask.ofNobody("LOGIN", "{" + token + ",'cursor':'" + cursor + "'}", ""), "OK");
-    answers.put(
+    codes.put(Ask.ofNobody("LOGIN", TestServers.credentials(alice.name()), ""), "OK");
+    codes.put(Ask.ofNobody("LOGIN", "{" + token + ",'cursor':'" + cursor + "'}", ""), "OK");
+    codes.put(
         Ask.ofNobody("LOGIN", "{" + token + ",'cursor':'" + cursorAhead(cursor) + "'}", ""),
         "BEHIND");
-    answers.put(
+    codes.put(
         Ask.ofNobody("LOGIN", "{" + token + "}", "'min_index':'" + ahead(index) + "'"), "BEHIND");
-    answers.put(Ask.ofNobody("EXISTS", "{'username':'%s'}".formatted(alice.name()), ""), "OK");
-    answers.putAll(notKnownHere());
-    answers.putAll(refusedAllTheSame());
-    return answers;
+    codes.put(Ask.ofNobody("EXISTS", "{'username':'%s'}".formatted(alice.name()), ""), "OK");
+    codes.putAll(undecidableLocally());
+    codes.putAll(decidableLocally());
+    return codes;
   }
 
   /// Returns requests that this server cannot decide, because another server may have newer state.
-  private static Map<Ask, String> notKnownHere() {
+  private static Map<Ask, String> undecidableLocally() {
     Map<Ask, String> behind = new LinkedHashMap<>();
-    for (Ask ask :
+    for (Ask spec :
         List.of(
             Ask.ofNobody("EXISTS", "{'username':'nobody-at-all'}", ""),
             Ask.ofNobody("LOGIN", TestServers.credentials("nobody-at-all"), ""),
             Ask.ofNobody("LOGIN", "{'username':'%s','password':'x'}".formatted(alice.name()), ""),
             Ask.ofNobody("LOGIN", "{'token':'h1.what'}", ""),
             Ask.of(alice, "HISTORY", "{'conversation':'#nowhere-at-all'}"),
-            Ask.of(alice, "HISTORY", "{'conversation':'%s'}".formatted(world.talk())),
-            Ask.of(alice, "SEARCH", "{'query':'x','conversation':'%s'}".formatted(world.talk())),
+            Ask.of(alice, "HISTORY", "{'conversation':'%s'}".formatted(fixture.chatRoom())),
+            Ask.of(alice, "SEARCH", "{'query':'x','conversation':'%s'}".formatted(fixture.chatRoom())),
             Ask.of(alice, "MEMBERS", "{'room':'#nowhere-at-all'}"),
             Ask.of(alice, "TYPING", "{'conversation':'@nobody-at-all'}"),
             Ask.of(alice, "SEND", "{'to':'@nobody-at-all','text':'x'}"),
@@ -309,37 +308,37 @@ final class ErrorsWithoutPrimaryTest {
             Ask.of(alice, "BLOCK", "{'username':'nobody-at-all'}"),
             Ask.of(alice, "SET_PASSWORD", "{'old':'wrong','new':'something else'}"),
             Ask.of(alice, "DELETE_ACCOUNT", "{'password':'wrong'}"))) {
-      behind.put(ask, "BEHIND");
+      behind.put(spec, "BEHIND");
     }
     return behind;
   }
 
   /// Returns requests that need no primary, because the response follows from the request itself or
   /// can never change.
-  private static Map<Ask, String> refusedAllTheSame() {
-    Map<Ask, String> refused = new LinkedHashMap<>();
-    refused.put(Ask.of(alice, "SEND", "{'to':'@nobody-at-all'}"), "BAD_REQUEST");
-    refused.put(Ask.of(alice, "NOTHING", "{}"), "UNKNOWN_TYPE");
-    refused.put(Ask.ofNobody("SEND", say("x"), ""), "NOT_LOGGED_IN");
-    refused.put(Ask.ofNobody("HISTORY", "{}", ""), "NOT_LOGGED_IN");
-    refused.put(Ask.ofNobody("CHECK", "{}", ""), "FORBIDDEN");
-    refused.put(
+  private static Map<Ask, String> decidableLocally() {
+    Map<Ask, String> rejected = new LinkedHashMap<>();
+    rejected.put(Ask.of(alice, "SEND", "{'to':'@nobody-at-all'}"), "BAD_REQUEST");
+    rejected.put(Ask.of(alice, "NOTHING", "{}"), "UNKNOWN_TYPE");
+    rejected.put(Ask.ofNobody("SEND", say("x"), ""), "NOT_LOGGED_IN");
+    rejected.put(Ask.ofNobody("HISTORY", "{}", ""), "NOT_LOGGED_IN");
+    rejected.put(Ask.ofNobody("CHECK", "{}", ""), "FORBIDDEN");
+    rejected.put(
         Ask.ofNobody("REGISTER", TestServers.credentials(alice.name()), ""), "USERNAME_TAKEN");
     // This server also has the outcome of the original request.
-    refused.put(Ask.of(alice, "SEND", say("remembered"), rid("remembered")), "OK");
-    refused.put(Ask.of(alice, "SEND", say("other"), rid("remembered")), "BAD_REQUEST");
-    return refused;
+    rejected.put(Ask.of(alice, "SEND", say("remembered"), rid("remembered")), "OK");
+    rejected.put(Ask.of(alice, "SEND", say("other"), rid("remembered")), "BAD_REQUEST");
+    return rejected;
   }
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void requestsThatNeedNoPrimaryAreAnsweredAndOthersGetRetryableErrors(Door door) throws IOException {
-    Map<Ask, String> answers = answers();
+  void requestsThatNeedNoPrimaryAreAnsweredAndOthersGetRetryableErrors(Door role) throws IOException {
+    Map<Ask, String> codes = expectedCodes();
     Map<String, String> expected = new LinkedHashMap<>();
-    answers.forEach((ask, code) -> expected.put(ask.name(), code));
+    codes.forEach((spec, code) -> expected.put(spec.name(), code));
     assertEquals(
         expected,
         AsyncRequest.codes(
-            AsyncRequest.firstReplies(servers, left.get(door), List.copyOf(answers.keySet()))));
+            AsyncRequest.firstReplies(servers, survivors.get(role), List.copyOf(codes.keySet()))));
   }
 }

@@ -27,7 +27,7 @@ final class EventsTest {
   /// More events than `RecentEvents` keeps in memory.
   private static final int MORE_THAN_MEMORY_HOLDS = 4_400;
 
-  private static final List<String> NEWS = List.of("new 1", "new 2", "new 3");
+  private static final List<String> NEW_TEXTS = List.of("new 1", "new 2", "new 3");
 
   private static TestServers servers;
   private static Person alice;
@@ -40,16 +40,16 @@ final class EventsTest {
     bob = servers.person("bob");
   }
 
-  private static String to(Person person, String text) {
-    return "{'to':'@%s','text':'%s'}".formatted(person.name(), text);
+  private static String to(Person user, String text) {
+    return "{'to':'@%s','text':'%s'}".formatted(user.name(), text);
   }
 
   private static String say(String room, String text) {
     return "{'to':'%s','text':'%s'}".formatted(room, text);
   }
 
-  private static String withCursor(Person person, String cursor) {
-    return "{'token':'%s','cursor':'%s'}".formatted(person.token(), cursor);
+  private static String withCursor(Person user, String cursor) {
+    return "{'token':'%s','cursor':'%s'}".formatted(user.token(), cursor);
   }
 
   private static String freshRoom(RawClient client) throws IOException {
@@ -68,17 +68,17 @@ final class EventsTest {
         clients.add(servers.as(bob, number));
         clients.add(servers.as(bob, number));
       }
-      Map<RawClient, List<String>> asked = new HashMap<>();
+      Map<RawClient, List<String>> pending = new HashMap<>();
       for (int i = 0; i < 50; i++) {
         for (int at : List.of(0, 1, 3, 7)) {
           RawClient client = clients.get(at);
           Person other = at % 3 == 0 ? bob : alice;
-          asked
+          pending
               .computeIfAbsent(client, c -> new ArrayList<>())
               .add(client.send("SEND", to(other, "c" + at + " n" + i)));
         }
       }
-      List<List<String>> heard = new ArrayList<>();
+      List<List<String>> received = new ArrayList<>();
       for (int at = 0; at < clients.size(); at++) {
         String other = "@" + (at % 3 == 0 ? bob : alice).name();
         List<String> texts = new ArrayList<>();
@@ -91,10 +91,10 @@ final class EventsTest {
           last = seq;
           texts.add(event.path("text").asString());
         }
-        heard.add(texts);
+        received.add(texts);
       }
-      assertEquals(1, new HashSet<>(heard).size());
-      for (Map.Entry<RawClient, List<String>> each : asked.entrySet()) {
+      assertEquals(1, new HashSet<>(received).size());
+      for (Map.Entry<RawClient, List<String>> each : pending.entrySet()) {
         for (String id : each.getValue()) {
           RawClient.okPayload(each.getKey().reply(id));
         }
@@ -113,8 +113,8 @@ final class EventsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void theSenderGetsTheOkBeforeTheEvent(Door door) throws IOException {
-    try (RawClient client = servers.as(alice, door)) {
+  void theSenderGetsTheOkBeforeTheEvent(Door role) throws IOException {
+    try (RawClient client = servers.as(alice, role)) {
       String room = freshRoom(client);
       for (int i = 0; i < BURST; i++) {
         String ack = i % 3 == 0 ? "'ack':'all'" : "'ack':'majority'";
@@ -202,7 +202,7 @@ final class EventsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void resumingDeliversMissedAndNewEventsExactlyOnce(Door door) throws IOException {
+  void resumingDeliversMissedAndNewEventsExactlyOnce(Door role) throws IOException {
     try (RawClient writer = servers.as(alice, 1)) {
       String cursor;
       try (RawClient before = servers.as(bob, 2)) {
@@ -219,7 +219,7 @@ final class EventsTest {
         RawClient.okPayload(writer.reply(id));
       }
       ids.clear();
-      try (RawClient after = servers.client(door)) {
+      try (RawClient after = servers.client(role)) {
         String login = after.send("LOGIN", withCursor(bob, cursor));
         for (int i = 0; i < 300; i++) {
           expected.add("new " + i);
@@ -239,11 +239,11 @@ final class EventsTest {
   @Test
   void resumingWorksFromCursorOlderThanTheEventsInMemory() throws IOException {
     Person quiet = servers.person("quiet");
-    Person spokenTo = servers.person("spoken");
+    Person recipient = servers.person("spoken");
     try (RawClient writer = servers.as(alice, 1)) {
-      String ofQuiet = cursorNow(quiet);
-      String ofSpokenTo = cursorNow(spokenTo);
-      writer.ok("SEND", to(spokenTo, "missed"));
+      String quietCursor = cursorNow(quiet);
+      String recipientCursor = cursorNow(recipient);
+      writer.ok("SEND", to(recipient, "missed"));
       for (int burst = 0; burst < MORE_THAN_MEMORY_HOLDS / BURST; burst++) {
         List<String> ids = new ArrayList<>();
         for (int i = 0; i < BURST; i++) {
@@ -258,24 +258,24 @@ final class EventsTest {
             RawClient second = servers.client(number)) {
           String index = writer.ok("SEND", to(bob, "the last")).path("index").asString();
           String caughtUp = "'min_index':'" + index + "'";
-          first.ok("LOGIN", withCursor(quiet, ofQuiet), caughtUp);
-          second.ok("LOGIN", withCursor(spokenTo, ofSpokenTo), caughtUp);
+          first.ok("LOGIN", withCursor(quiet, quietCursor), caughtUp);
+          second.ok("LOGIN", withCursor(recipient, recipientCursor), caughtUp);
           String text = "new " + number;
           writer.ok("SEND", to(quiet, text));
-          writer.ok("SEND", to(spokenTo, text));
-          assertEquals(NEWS.subList(0, number), until(first, text));
+          writer.ok("SEND", to(recipient, text));
+          assertEquals(NEW_TEXTS.subList(0, number), until(first, text));
           List<String> expected = new ArrayList<>(List.of("missed"));
-          expected.addAll(NEWS.subList(0, number));
+          expected.addAll(NEW_TEXTS.subList(0, number));
           assertEquals(expected, until(second, text));
         }
       }
     }
   }
 
-  private static String cursorNow(Person person) throws IOException {
+  private static String cursorNow(Person user) throws IOException {
     try (RawClient client = servers.client(1)) {
       return client
-          .ok("LOGIN", "{'token':'%s'}".formatted(person.token()))
+          .ok("LOGIN", "{'token':'%s'}".formatted(user.token()))
           .path("cursor")
           .asString();
     }
@@ -352,7 +352,7 @@ final class EventsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void syncReturnsMissedEventsInPages(Door door) throws IOException {
+  void syncReturnsMissedEventsInPages(Door role) throws IOException {
     Person carol = servers.person("carol");
     try (RawClient writer = servers.as(alice, 1);
         RawClient early = servers.client(2)) {
@@ -363,7 +363,7 @@ final class EventsTest {
         index = writer.ok("SEND", to(carol, "n" + i)).path("index").asString();
       }
       List<String> texts = new ArrayList<>();
-      try (RawClient client = servers.client(door)) {
+      try (RawClient client = servers.client(role)) {
         client.ok(
             "LOGIN", "{'token':'%s'}".formatted(carol.token()), "'min_index':'" + index + "'");
         writer.ok("SEND", to(carol, "live"));

@@ -39,15 +39,15 @@ final class EveryErrorTest {
   private static final int ROOMS_MAX = 20;
   private static final int PREFERENCES_MAX = 100;
   private static final int EMOJI_MAX = 20;
-  private static final int EXISTS_ASKED = 40;
+  private static final int EXISTS_REQUESTS = 40;
 
   /// The maximum number of attempts to make two concurrent requests overlap.
-  private static final int HURRIES_MAX = 500;
+  private static final int OVERLAP_ATTEMPTS_MAX = 500;
 
   /// A crashed server is reported as up until the maximum election timeout has passed.
   private static final String ELECTIONS = "election.timeout=2s-6s";
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
 
   /// A server that gets no requests.
@@ -63,18 +63,18 @@ final class EveryErrorTest {
   private static final Map<Door, Map<String, String>> digests = new TreeMap<>();
 
   @BeforeAll
-  static void makeTheWorld() throws Exception {
-    ChatLimits usual = ChatLimits.defaults();
+  static void createFixture() throws Exception {
+    ChatLimits defaults = ChatLimits.defaults();
     ChatLimits limits =
         new ChatLimits(
-            usual.requestAgeMs(), usual.requestsKept(), usual.roomMembersMax(), ROOMS_MAX);
-    servers = TestServers.startWithLimits(folder, 4, limits, ELECTIONS);
+            defaults.requestAgeMs(), defaults.requestsKept(), defaults.roomMembersMax(), ROOMS_MAX);
+    servers = TestServers.startWithLimits(tempDir, 4, limits, ELECTIONS);
     spare = servers.backup() % servers.size() + 1;
     Map<Door, Integer> numbers = new TreeMap<>();
-    for (Door door : Door.values()) {
-      int number = servers.number(door);
-      numbers.put(door, number);
-      clients.put(door, new HashMap<>(Map.of("nobody", servers.client(number))));
+    for (Door role : Door.values()) {
+      int number = servers.number(role);
+      numbers.put(role, number);
+      clients.put(role, new HashMap<>(Map.of("nobody", servers.client(number))));
     }
     for (String name :
         List.of(
@@ -87,13 +87,13 @@ final class EveryErrorTest {
     fill();
     as("grim").ok("BLOCK", "{'username':'alice'}");
     as("gone").ok("DELETE_ACCOUNT", "{'password':'%s'}".formatted(TestServers.PASSWORD));
-    for (Door door : Door.values()) {
-      int number = numbers.get(door);
+    for (Door role : Door.values()) {
+      int number = numbers.get(role);
       for (String name : List.of("operator", "patient", "hurried")) {
-        clients.get(door).put(name, servers.operator(number));
+        clients.get(role).put(name, servers.operator(number));
       }
       RawClient checker = servers.operator(number);
-      checkers.put(door, checker);
+      checkers.put(role, checker);
       checker.ok("BACKUP_DATABASE", "{}");
     }
     RawClient operator = checkers.get(Door.PRIMARY);
@@ -109,8 +109,8 @@ final class EveryErrorTest {
     JsonNode primary = checkers.get(Door.PRIMARY).ok("CHECK", "{}");
     String same = "{'log_index':%d}".formatted(primary.path("log_index").asLong());
     checkers.get(Door.BACKUP).ok("CHECK", same);
-    for (Door door : Door.values()) {
-      digests.put(door, digestsAt(door));
+    for (Door role : Door.values()) {
+      digests.put(role, digestsAt(role));
     }
     assertEquals(digests.get(Door.PRIMARY), digests.get(Door.BACKUP));
   }
@@ -121,9 +121,9 @@ final class EveryErrorTest {
         .get("nobody")
         .ok("REGISTER", credentials(name), "'request_id':'signed-up'");
     String login = credentials(name);
-    for (Door door : Door.values()) {
-      RawClient client = servers.client(numbers.get(door));
-      clients.get(door).put(name, client);
+    for (Door role : Door.values()) {
+      RawClient client = servers.client(numbers.get(role));
+      clients.get(role).put(name, client);
       String token = client.ok("LOGIN", login).path("token").asString();
       login = "{'token':'%s'}".formatted(token);
     }
@@ -180,8 +180,8 @@ final class EveryErrorTest {
 
   @AfterAll
   static void stop() throws IOException {
-    for (Door door : clients.keySet()) {
-      for (RawClient client : clients.get(door).values()) {
+    for (Door role : clients.keySet()) {
+      for (RawClient client : clients.get(role).values()) {
         client.close();
       }
     }
@@ -191,15 +191,15 @@ final class EveryErrorTest {
     servers.close();
   }
 
-  static List<Arguments> requestsAtTheirDoors() {
+  static List<Arguments> requestsByRole() {
     Map<String, List<Row>> byType =
         ErrorTable.rows().stream()
             .collect(groupingBy(Row::type, LinkedHashMap::new, Collectors.toList()));
     List<Arguments> all = new ArrayList<>();
     byType.forEach((type, rows) -> {
-      for (Door door : Door.values()) {
-        List<Row> there = rows.stream().filter(row -> row.only().orElse(door) == door).toList();
-        all.add(Arguments.of(type, door, there));
+      for (Door role : Door.values()) {
+        List<Row> applicable = rows.stream().filter(row -> row.only().orElse(role) == role).toList();
+        all.add(Arguments.of(type, role, applicable));
       }
     });
     return all;
@@ -207,29 +207,29 @@ final class EveryErrorTest {
 
   /// Compares the tables once per request type, not once per row, because comparing is slow.
   @ParameterizedTest(name = "{1} {0}")
-  @MethodSource("requestsAtTheirDoors")
-  void requestIsRejectedAndChangesNothing(String type, Door door, List<Row> rows) throws Exception {
-    assertAll(type, rows.stream().map(row -> () -> assertRefused(row, door)));
-    Map<String, String> before = digests.get(door);
-    Map<String, String> after = digestsAt(door);
+  @MethodSource("requestsByRole")
+  void requestIsRejectedAndChangesNothing(String type, Door role, List<Row> rows) throws Exception {
+    assertAll(type, rows.stream().map(row -> () -> assertRejected(row, role)));
+    Map<String, String> before = digests.get(role);
+    Map<String, String> after = digestsAt(role);
     // Update the baseline, so that only the request that changed a table fails.
-    digests.put(door, after);
+    digests.put(role, after);
     assertEquals(before, after, type);
   }
 
-  private static void assertRefused(Row row, Door door) throws IOException {
-    RawClient client = clients.get(door).get(row.who());
-    switch (row.who()) {
-      case "guessed" -> guess(clients.get(door).get("nobody"));
+  private static void assertRejected(Row row, Door role) throws IOException {
+    RawClient client = clients.get(role).get(row.sender());
+    switch (row.sender()) {
+      case "guessed" -> guess(clients.get(role).get("nobody"));
       case "curious" -> {
-        for (int i = 0; i < EXISTS_ASKED; i++) {
+        for (int i = 0; i < EXISTS_REQUESTS; i++) {
           client.send("EXISTS", "{'username':'alice'}");
         }
       }
       case "patient" -> stopSpare(client);
       default -> {}
     }
-    assertEquals(row.code(), AsyncRequest.code(reply(row, door)), row::toString);
+    assertEquals(row.code(), AsyncRequest.code(reply(row, role)), row::toString);
   }
 
   /// Stops the spare server, and waits until the client's server has noticed. Until then, a
@@ -241,10 +241,10 @@ final class EveryErrorTest {
             !client.ok("STATUS", "{}").path("servers").path(spare - 1).path("up").asBoolean());
   }
 
-  private static JsonNode reply(Row row, Door door) throws IOException {
-    RawClient client = clients.get(door).get(row.who());
-    if (row.who().equals("hurried")) {
-      return meet(client, clients.get(door).get("operator"), row);
+  private static JsonNode reply(Row row, Door role) throws IOException {
+    RawClient client = clients.get(role).get(row.sender());
+    if (row.sender().equals("hurried")) {
+      return sendConcurrently(client, clients.get(role).get("operator"), row);
     }
     return ask(client, row);
   }
@@ -263,8 +263,8 @@ final class EveryErrorTest {
   }
 
   /// Sends the same request on two connections until they overlap, and returns the rejection.
-  private static JsonNode meet(RawClient client, RawClient other, Row row) throws IOException {
-    for (int i = 0; i < HURRIES_MAX; i++) {
+  private static JsonNode sendConcurrently(RawClient client, RawClient other, Row row) throws IOException {
+    for (int i = 0; i < OVERLAP_ATTEMPTS_MAX; i++) {
       String id = send(client, row);
       JsonNode theirs = ask(other, row);
       JsonNode reply = client.reply(id);
@@ -283,13 +283,13 @@ final class EveryErrorTest {
     String guess = "{'username':'guessed','password':'a guess'}";
     String code =
         await()
-            .until(() -> code(client.ask("LOGIN", guess)), told -> !told.equals("BAD_CREDENTIALS"));
+            .until(() -> code(client.ask("LOGIN", guess)), received -> !received.equals("BAD_CREDENTIALS"));
     assertEquals("RATE_LIMITED", code);
   }
 
   /// Returns the row count and digest of each table, by table name.
-  private static Map<String, String> digestsAt(Door door) throws IOException {
-    JsonNode checked = checkers.get(door).ok("CHECK", "{}");
+  private static Map<String, String> digestsAt(Door role) throws IOException {
+    JsonNode checked = checkers.get(role).ok("CHECK", "{}");
     assertEquals(0, checked.path("faults").size(), checked::toString);
     Map<String, String> found = new LinkedHashMap<>();
     for (JsonNode table : checked.path("tables").values()) {

@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 final class EveryRequestAcrossADeathTest {
   /// The request types that this test skips. Operator requests, END_SESSION, POST_WEBHOOK and
   /// single sign-on have their own tests, and QUIT closes the connection.
-  private static final Set<String> ELSEWHERE =
+  private static final Set<String> TESTED_ELSEWHERE =
       Set.of(
           "QUIT",
           "ADMIN",
@@ -83,65 +83,65 @@ final class EveryRequestAcrossADeathTest {
 
   private static final String LINEARIZABLE = "'read':'linearizable'";
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
 
   /// The two remaining servers.
-  private static int[] left;
+  private static int[] survivors;
 
   /// The fixtures for the writes that are sent before and during the crash.
   private static RequestFixture before;
 
   private static RequestFixture during;
-  private static Person stranger;
+  private static Person outsider;
   private static String cursorBefore;
   private static String cursorDuring;
 
-  private static Map<String, JsonNode> madeBefore;
-  private static Map<String, JsonNode> madeDuring;
+  private static Map<String, JsonNode> repliesBefore;
+  private static Map<String, JsonNode> repliesDuring;
 
   /// The replies of the second survivor, which received the same writes concurrently.
-  private static Map<String, JsonNode> madeElsewhere;
+  private static Map<String, JsonNode> repliesOfOtherSurvivor;
 
-  private static Map<String, JsonNode> refusedDuring;
+  private static Map<String, JsonNode> rejectedDuring;
   private static Map<String, JsonNode> readDuring;
 
   @BeforeAll
-  static void askEverything() throws Exception {
-    servers = TestServers.start(folder, 3);
+  static void sendAllRequests() throws Exception {
+    servers = TestServers.start(tempDir, 3);
     int primary = servers.primary();
-    left = new int[] {primary % 3 + 1, (primary + 1) % 3 + 1};
+    survivors = new int[] {primary % 3 + 1, (primary + 1) % 3 + 1};
     before = RequestFixture.make(servers);
     during = RequestFixture.make(servers);
-    stranger = servers.person("stranger");
+    outsider = servers.person("stranger");
     cursorBefore = cursor(before.owner());
     cursorDuring = cursor(during.owner());
-    madeBefore = AsyncRequest.lastReplies(servers, primary, before.writes());
-    try (RawClient client = servers.as(stranger, primary);
+    repliesBefore = AsyncRequest.lastReplies(servers, primary, before.writes());
+    try (RawClient client = servers.as(outsider, primary);
         RawClient owner = servers.as(before.owner(), primary)) {
       client.ok("JOIN_ROOM", "{'room':'%s'}".formatted(before.toMake()));
       owner.ok("SEND", "{'to':'%s','text':'mine'}".formatted(before.toMake()));
     }
     // Wait until this server has applied all writes so far.
-    servers.as(stranger, left[0]).close();
-    List<AsyncRequest> writes = AsyncRequest.prepare(servers, left[0], during.writes());
-    List<AsyncRequest> same = AsyncRequest.prepare(servers, left[1], during.writesForTwo());
-    List<AsyncRequest> refusals = AsyncRequest.prepare(servers, left[0], refusals());
-    List<AsyncRequest> reads = AsyncRequest.prepare(servers, left[0], reads());
+    servers.as(outsider, survivors[0]).close();
+    List<AsyncRequest> writes = AsyncRequest.prepare(servers, survivors[0], during.writes());
+    List<AsyncRequest> same = AsyncRequest.prepare(servers, survivors[1], during.writesForTwo());
+    List<AsyncRequest> rejections = AsyncRequest.prepare(servers, survivors[0], rejections());
+    List<AsyncRequest> reads = AsyncRequest.prepare(servers, survivors[0], reads());
     try {
       servers.server(primary).close();
       AsyncRequest.askAll(writes);
       AsyncRequest.askAll(same);
-      AsyncRequest.askAll(refusals);
+      AsyncRequest.askAll(rejections);
       AsyncRequest.askAll(reads);
-      madeDuring = AsyncRequest.lastReplies(writes);
-      madeElsewhere = AsyncRequest.lastReplies(same);
-      refusedDuring = AsyncRequest.lastReplies(refusals);
+      repliesDuring = AsyncRequest.lastReplies(writes);
+      repliesOfOtherSurvivor = AsyncRequest.lastReplies(same);
+      rejectedDuring = AsyncRequest.lastReplies(rejections);
       readDuring = AsyncRequest.lastReplies(reads);
     } finally {
       AsyncRequest.closeAll(writes);
       AsyncRequest.closeAll(same);
-      AsyncRequest.closeAll(refusals);
+      AsyncRequest.closeAll(rejections);
       AsyncRequest.closeAll(reads);
     }
   }
@@ -151,10 +151,10 @@ final class EveryRequestAcrossADeathTest {
     servers.close();
   }
 
-  private static String cursor(Person person) throws IOException {
+  private static String cursor(Person user) throws IOException {
     try (RawClient client = servers.client(1)) {
       return client
-          .ok("LOGIN", "{'token':'%s'}".formatted(person.token()))
+          .ok("LOGIN", "{'token':'%s'}".formatted(user.token()))
           .path("cursor")
           .asString();
     }
@@ -164,7 +164,7 @@ final class EveryRequestAcrossADeathTest {
 
   private static List<Ask> reads() {
     Person owner = before.owner();
-    String talk = "'conversation':'" + before.talk() + "'";
+    String chatRoom = "'conversation':'" + before.chatRoom() + "'";
     return List.of(
         Ask.ofNobody("HELLO", "{}", ""),
         Ask.ofNobody("PING", "{}", ""),
@@ -188,124 +188,124 @@ final class EveryRequestAcrossADeathTest {
         Ask.of(owner, "TICKET", TestServers.PASSWORD_ONLY),
         Ask.of(owner, "CONVERSATIONS", "{}"),
         Ask.of(owner, "CONVERSATIONS", "{}", LINEARIZABLE),
-        Ask.of(owner, "HISTORY", "{" + talk + "}"),
-        Ask.of(owner, "HISTORY", "{" + talk + "}", LINEARIZABLE),
+        Ask.of(owner, "HISTORY", "{" + chatRoom + "}"),
+        Ask.of(owner, "HISTORY", "{" + chatRoom + "}", LINEARIZABLE),
         Ask.of(owner, "SEARCH", "{'query':'better'}"),
         Ask.of(owner, "SEARCH", "{'query':'better'}", LINEARIZABLE),
         Ask.of(owner, "ROOMS", "{}"),
         Ask.of(owner, "ROOMS", "{}", LINEARIZABLE),
-        Ask.of(owner, "MEMBERS", "{'room':'%s'}".formatted(before.talk())),
-        Ask.of(owner, "MEMBERS", "{'room':'%s'}".formatted(before.talk()), LINEARIZABLE),
-        Ask.of(owner, "BANS", "{'room':'%s'}".formatted(before.talk())),
+        Ask.of(owner, "MEMBERS", "{'room':'%s'}".formatted(before.chatRoom())),
+        Ask.of(owner, "MEMBERS", "{'room':'%s'}".formatted(before.chatRoom()), LINEARIZABLE),
+        Ask.of(owner, "BANS", "{'room':'%s'}".formatted(before.chatRoom())),
         Ask.of(owner, "SAVED", "{}"),
         Ask.of(owner, "MENTIONS", "{}"),
-        Ask.of(owner, "REPLIES", "{'conversation':'%s','seq':1}".formatted(before.talk())),
-        Ask.of(owner, "UNREACHED", "{'conversation':'%s','seq':1}".formatted(before.talk())),
-        Ask.of(owner, "WEBHOOKS", "{'room':'%s'}".formatted(before.talk())),
-        Ask.of(owner, "PINS", "{'room':'%s'}".formatted(before.talk())),
-        Ask.of(owner, "INVITE_CODES", "{'room':'%s'}".formatted(before.talk())),
+        Ask.of(owner, "REPLIES", "{'conversation':'%s','seq':1}".formatted(before.chatRoom())),
+        Ask.of(owner, "UNREACHED", "{'conversation':'%s','seq':1}".formatted(before.chatRoom())),
+        Ask.of(owner, "WEBHOOKS", "{'room':'%s'}".formatted(before.chatRoom())),
+        Ask.of(owner, "PINS", "{'room':'%s'}".formatted(before.chatRoom())),
+        Ask.of(owner, "INVITE_CODES", "{'room':'%s'}".formatted(before.chatRoom())),
         Ask.of(owner, "SYNC", "{'cursor':'%s'}".formatted(cursorBefore)),
-        Ask.of(owner, "TYPING", "{" + talk + "}"));
+        Ask.of(owner, "TYPING", "{" + chatRoom + "}"));
   }
 
   /// Returns requests that are rejected permanently, with their codes. `outsider` is a regular
   /// member of only one room.
-  private static Map<Ask, String> refused() {
-    Map<Ask, String> refused = new LinkedHashMap<>();
+  private static Map<Ask, String> expectedRejections() {
+    Map<Ask, String> rejected = new LinkedHashMap<>();
     Person owner = before.owner();
     String room = "'room':'" + before.toMake() + "'";
     String here = "'conversation':'" + before.toMake() + "'";
-    String talk = "'conversation':'" + before.talk() + "'";
-    String whom = "'username':'" + owner.name() + "'";
+    String chatRoom = "'conversation':'" + before.chatRoom() + "'";
+    String username = "'username':'" + owner.name() + "'";
     put(
-        refused,
+        rejected,
         "USERNAME_TAKEN",
-        Ask.ofNobody("REGISTER", "{" + whom + ",'password':'something else'}", ""));
+        Ask.ofNobody("REGISTER", "{" + username + ",'password':'something else'}", ""));
     put(
-        refused,
+        rejected,
         "BAD_CREDENTIALS",
-        Ask.ofNobody("LOGIN", "{" + whom + ",'password':'something else'}", ""),
+        Ask.ofNobody("LOGIN", "{" + username + ",'password':'something else'}", ""),
         Ask.ofNobody("LOGIN", TestServers.credentials(before.gone().name()), ""),
         Ask.ofNobody("LOGIN", "{'token':'%s'}".formatted(before.leaver().token()), ""),
-        Ask.of(stranger, "SET_PASSWORD", "{'old':'wrong','new':'something else'}"),
+        Ask.of(outsider, "SET_PASSWORD", "{'old':'wrong','new':'something else'}"),
         Ask.of(before.member(), "DELETE_ACCOUNT", "{'password':'wrong'}"));
-    put(refused, "NOT_LOGGED_IN", Ask.ofNobody("LOGOUT", "{'all':true}", ""));
-    put(refused, "ROOM_EXISTS", Ask.of(stranger, "CREATE_ROOM", "{" + room + "}"));
+    put(rejected, "NOT_LOGGED_IN", Ask.ofNobody("LOGOUT", "{'all':true}", ""));
+    put(rejected, "ROOM_EXISTS", Ask.of(outsider, "CREATE_ROOM", "{" + room + "}"));
     put(
-        refused,
+        rejected,
         "NO_SUCH_ROOM",
-        Ask.of(stranger, "JOIN_ROOM", "{'room':'#nowhere-at-all'}"),
-        Ask.of(stranger, "HISTORY", "{'conversation':'#nowhere-at-all'}"),
-        Ask.of(stranger, "MEMBERS", "{'room':'#nowhere-at-all'}"));
+        Ask.of(outsider, "JOIN_ROOM", "{'room':'#nowhere-at-all'}"),
+        Ask.of(outsider, "HISTORY", "{'conversation':'#nowhere-at-all'}"),
+        Ask.of(outsider, "MEMBERS", "{'room':'#nowhere-at-all'}"));
     put(
-        refused,
+        rejected,
         "NO_SUCH_USER",
-        Ask.of(stranger, "SEND", "{'to':'@nobody-at-all','text':'x'}"),
-        Ask.of(stranger, "SEND", "{'to':'@%s','text':'x'}".formatted(before.gone().name())),
-        Ask.of(stranger, "BLOCK", "{'username':'nobody-at-all'}"),
-        Ask.of(stranger, "UNBLOCK", "{'username':'nobody-at-all'}"),
-        Ask.of(stranger, "TYPING", "{'conversation':'@nobody-at-all'}"));
+        Ask.of(outsider, "SEND", "{'to':'@nobody-at-all','text':'x'}"),
+        Ask.of(outsider, "SEND", "{'to':'@%s','text':'x'}".formatted(before.gone().name())),
+        Ask.of(outsider, "BLOCK", "{'username':'nobody-at-all'}"),
+        Ask.of(outsider, "UNBLOCK", "{'username':'nobody-at-all'}"),
+        Ask.of(outsider, "TYPING", "{'conversation':'@nobody-at-all'}"));
     put(
-        refused,
+        rejected,
         "NO_SUCH_MESSAGE",
-        Ask.of(stranger, "EDIT", "{" + here + ",'seq':99,'text':'x'}"),
-        Ask.of(stranger, "DELETE", "{" + here + ",'seq':99}"),
-        Ask.of(stranger, "REACT", "{" + here + ",'seq':99,'emoji':'+'}"));
+        Ask.of(outsider, "EDIT", "{" + here + ",'seq':99,'text':'x'}"),
+        Ask.of(outsider, "DELETE", "{" + here + ",'seq':99}"),
+        Ask.of(outsider, "REACT", "{" + here + ",'seq':99,'emoji':'+'}"));
     put(
-        refused,
+        rejected,
         "NO_SUCH_ROOM",
-        Ask.of(stranger, "JOIN_ROOM", "{'room':'%s'}".formatted(before.forGuests())),
-        Ask.of(stranger, "LEAVE_ROOM", "{'room':'%s'}".formatted(before.talk())),
-        Ask.of(stranger, "SEND", "{'to':'%s','text':'x'}".formatted(before.talk())),
-        Ask.of(stranger, "MARK_READ", "{" + talk + ",'seq':1}"),
-        Ask.of(stranger, "HISTORY", "{" + talk + "}"),
-        Ask.of(stranger, "SEARCH", "{" + talk + ",'query':'word'}"),
-        Ask.of(stranger, "TYPING", "{" + talk + "}"));
-    put(refused, "BLOCKED", Ask.of(owner, "SEND", toMember("x")));
+        Ask.of(outsider, "JOIN_ROOM", "{'room':'%s'}".formatted(before.forGuests())),
+        Ask.of(outsider, "LEAVE_ROOM", "{'room':'%s'}".formatted(before.chatRoom())),
+        Ask.of(outsider, "SEND", "{'to':'%s','text':'x'}".formatted(before.chatRoom())),
+        Ask.of(outsider, "MARK_READ", "{" + chatRoom + ",'seq':1}"),
+        Ask.of(outsider, "HISTORY", "{" + chatRoom + "}"),
+        Ask.of(outsider, "SEARCH", "{" + chatRoom + ",'query':'word'}"),
+        Ask.of(outsider, "TYPING", "{" + chatRoom + "}"));
+    put(rejected, "BLOCKED", Ask.of(owner, "SEND", toMember("x")));
     put(
-        refused,
+        rejected,
         "FORBIDDEN",
-        Ask.of(stranger, "INVITE", "{" + room + "," + whom + "}"),
-        Ask.of(stranger, "KICK", "{" + room + "," + whom + "}"),
-        Ask.of(stranger, "SET_ROLE", "{" + room + "," + whom + ",'role':'member'}"),
-        Ask.of(stranger, "SET_TOPIC", "{" + room + ",'topic':'x'}"),
-        Ask.of(stranger, "SET_PRIVATE", "{" + room + ",'private':true}"),
-        Ask.of(stranger, "EDIT", "{" + here + ",'seq':1,'text':'x'}"),
-        Ask.of(stranger, "DELETE", "{" + here + ",'seq':1}"));
+        Ask.of(outsider, "INVITE", "{" + room + "," + username + "}"),
+        Ask.of(outsider, "KICK", "{" + room + "," + username + "}"),
+        Ask.of(outsider, "SET_ROLE", "{" + room + "," + username + ",'role':'member'}"),
+        Ask.of(outsider, "SET_TOPIC", "{" + room + ",'topic':'x'}"),
+        Ask.of(outsider, "SET_PRIVATE", "{" + room + ",'private':true}"),
+        Ask.of(outsider, "EDIT", "{" + here + ",'seq':1,'text':'x'}"),
+        Ask.of(outsider, "DELETE", "{" + here + ",'seq':1}"));
     put(
-        refused,
+        rejected,
         "BAD_REQUEST",
-        Ask.of(stranger, "SET_PREFERENCE", "{'name':'','value':'x'}"),
-        Ask.of(stranger, "BLOCK", "{'username':'%s'}".formatted(stranger.name())),
-        Ask.of(stranger, "SYNC", "{'cursor':'what'}"));
-    return refused;
+        Ask.of(outsider, "SET_PREFERENCE", "{'name':'','value':'x'}"),
+        Ask.of(outsider, "BLOCK", "{'username':'%s'}".formatted(outsider.name())),
+        Ask.of(outsider, "SYNC", "{'cursor':'what'}"));
+    return rejected;
   }
 
   private static String toMember(String text) {
     return "{'to':'@%s','text':'%s'}".formatted(before.member().name(), text);
   }
 
-  private static void put(Map<Ask, String> refused, String code, Ask... asks) {
-    for (Ask ask : asks) {
+  private static void put(Map<Ask, String> rejected, String code, Ask... specs) {
+    for (Ask spec : specs) {
       boolean isRead =
-          Set.of("LOGIN", "HISTORY", "MEMBERS", "SEARCH", "SYNC", "TYPING").contains(ask.type());
-      refused.put(isRead ? ask : ask.repeatable("refused " + refused.size()), code);
+          Set.of("LOGIN", "HISTORY", "MEMBERS", "SEARCH", "SYNC", "TYPING").contains(spec.type());
+      rejected.put(isRead ? spec : spec.repeatable("refused " + rejected.size()), code);
     }
   }
 
-  private static List<Ask> refusals() {
-    return List.copyOf(refused().keySet());
+  private static List<Ask> rejections() {
+    return List.copyOf(expectedRejections().keySet());
   }
 
   private static Map<String, String> codesExpected() {
     Map<String, String> codes = new LinkedHashMap<>();
-    refused().forEach((ask, code) -> codes.put(ask.name(), code));
+    expectedRejections().forEach((spec, code) -> codes.put(spec.name(), code));
     return codes;
   }
 
-  private static Map<String, String> allOk(List<Ask> asks) {
+  private static Map<String, String> allOk(List<Ask> specs) {
     Map<String, String> codes = new LinkedHashMap<>();
-    asks.forEach(ask -> codes.put(ask.name(), "OK"));
+    specs.forEach(spec -> codes.put(spec.name(), "OK"));
     return codes;
   }
 
@@ -313,55 +313,55 @@ final class EveryRequestAcrossADeathTest {
 
   @Test
   void everyKindOfRequestIsCovered() throws IOException {
-    Set<String> asked = new TreeSet<>(ELSEWHERE);
-    before.writes().forEach(ask -> asked.add(ask.type()));
-    reads().forEach(ask -> asked.add(ask.type()));
-    try (RawClient client = servers.client(left[0])) {
+    Set<String> covered = new TreeSet<>(TESTED_ELSEWHERE);
+    before.writes().forEach(spec -> covered.add(spec.type()));
+    reads().forEach(spec -> covered.add(spec.type()));
+    try (RawClient client = servers.client(survivors[0])) {
       String help = client.ok("HELP", "{}").path("text").asString();
       String types = help.substring(help.lastIndexOf(':') + 1).strip();
-      assertEquals(new TreeSet<>(Arrays.asList(types.split("[ ,.]+"))), asked);
+      assertEquals(new TreeSet<>(Arrays.asList(types.split("[ ,.]+"))), covered);
     }
   }
 
   @Test
   void everyWriteSucceedsBeforeAndDuringFailover() {
-    assertEquals(allOk(before.writes()), AsyncRequest.codes(madeBefore));
-    assertEquals(allOk(during.writes()), AsyncRequest.codes(madeDuring));
+    assertEquals(allOk(before.writes()), AsyncRequest.codes(repliesBefore));
+    assertEquals(allOk(during.writes()), AsyncRequest.codes(repliesDuring));
   }
 
   @Test
   void writeSentToTwoServersDuringFailoverIsAppliedOnce() {
-    for (Ask ask : during.writesForTwo()) {
+    for (Ask spec : during.writesForTwo()) {
       assertEquals(
-          outcome(madeDuring.get(ask.name())), outcome(madeElsewhere.get(ask.name())), ask.name());
+          outcome(repliesDuring.get(spec.name())), outcome(repliesOfOtherSurvivor.get(spec.name())), spec.name());
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void writeRetriedOnSurvivorReturnsItsFirstOutcome(int which) throws IOException {
-    assertSameOutcomes(before, madeBefore, left[which]);
-    assertSameOutcomes(during, madeDuring, left[which]);
+    assertSameOutcomes(before, repliesBefore, survivors[which]);
+    assertSameOutcomes(during, repliesDuring, survivors[which]);
   }
 
   private static void assertSameOutcomes(
-      RequestFixture world, Map<String, JsonNode> made, int number) throws IOException {
+      RequestFixture fixture, Map<String, JsonNode> replies, int number) throws IOException {
     Map<String, JsonNode> again =
-        AsyncRequest.lastReplies(servers, number, world.repeats(servers, number));
+        AsyncRequest.lastReplies(servers, number, fixture.repeats(servers, number));
     Map<String, String> first = new TreeMap<>();
     Map<String, String> second = new TreeMap<>();
     again.forEach((name, reply) -> {
-      first.put(name, outcome(made.get(name)));
+      first.put(name, outcome(replies.get(name)));
       second.put(name, outcome(reply));
     });
-    assertEquals(world.writes().size() - 1, first.size());
+    assertEquals(fixture.writes().size() - 1, first.size());
     assertEquals(first, second);
     // A duplicate LOGOUT must not sign out an account that has logged in again.
-    Person back = RequestFixture.signIn(servers, number, world.leaver(), TestServers.PASSWORD);
-    AsyncRequest.lastReplies(servers, number, world.repeats(servers, number));
+    Person back = RequestFixture.signIn(servers, number, fixture.leaver(), TestServers.PASSWORD);
+    AsyncRequest.lastReplies(servers, number, fixture.repeats(servers, number));
     try (RawClient client = servers.client(number)) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(back.token()));
-      client.error("BAD_CREDENTIALS", "LOGIN", TestServers.credentials(world.gone().name()));
+      client.error("BAD_CREDENTIALS", "LOGIN", TestServers.credentials(fixture.gone().name()));
     }
   }
 
@@ -373,40 +373,40 @@ final class EveryRequestAcrossADeathTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void everyWriteIsAppliedOnceHoweverOftenItIsRetried(int which) throws IOException {
-    AsyncRequest.lastReplies(servers, left[which], before.repeats(servers, left[which]));
-    AsyncRequest.lastReplies(servers, left[which], during.repeats(servers, left[which]));
-    assertHeardOnce(before.owner(), cursorBefore, before.talk(), left[which]);
-    assertHeardOnce(during.owner(), cursorDuring, during.talk(), left[which]);
+    AsyncRequest.lastReplies(servers, survivors[which], before.repeats(servers, survivors[which]));
+    AsyncRequest.lastReplies(servers, survivors[which], during.repeats(servers, survivors[which]));
+    assertReceivedOnce(before.owner(), cursorBefore, before.chatRoom(), survivors[which]);
+    assertReceivedOnce(during.owner(), cursorDuring, during.chatRoom(), survivors[which]);
   }
 
   /// Asserts that the owner receives exactly one event per write, starting at `cursor`.
-  private static void assertHeardOnce(Person owner, String cursor, String talk, int number)
+  private static void assertReceivedOnce(Person owner, String cursor, String chatRoom, int number)
       throws IOException {
     String end = TestServers.freshName("the end");
-    Map<String, Integer> heard = new TreeMap<>();
+    Map<String, Integer> received = new TreeMap<>();
     try (RawClient client = servers.client(number)) {
       client.ok("LOGIN", "{'token':'%s','cursor':'%s'}".formatted(owner.token(), cursor));
       client.ok("SEND", "{'to':'@%s','text':'%s'}".formatted(owner.name(), end));
       JsonNode event = client.push();
       while (!event.path("payload").path("text").asString("").equals(end)) {
-        count(event, talk, heard);
+        count(event, chatRoom, received);
         event = client.push();
       }
     }
-    assertEquals(new TreeMap<>(RequestFixture.HEARD_BY_OWNER), heard);
+    assertEquals(new TreeMap<>(RequestFixture.HEARD_BY_OWNER), received);
   }
 
   /// Counts an event, unless it belongs to the setup for the rejected requests.
-  private static void count(JsonNode event, String talk, Map<String, Integer> heard) {
+  private static void count(JsonNode event, String chatRoom, Map<String, Integer> received) {
     String type = event.path("type").asString();
     JsonNode payload = event.path("payload");
     boolean isOfWrites =
         type.equals("ROOM")
-            ? !payload.path("username").asString().equals(stranger.name())
-            : payload.path("conversation").asString().equals(talk);
+            ? !payload.path("username").asString().equals(outsider.name())
+            : payload.path("conversation").asString().equals(chatRoom);
     if (isOfWrites && !type.equals("READ")) {
       String what = type.equals("ROOM") ? "ROOM " + payload.path("change").asString() : type;
-      heard.merge(what, 1, Integer::sum);
+      received.merge(what, 1, Integer::sum);
     }
   }
 
@@ -420,12 +420,12 @@ final class EveryRequestAcrossADeathTest {
   void everyReadIsAnsweredByTheRemainingServers(int which) throws IOException {
     assertEquals(
         allOk(reads()),
-        AsyncRequest.codes(AsyncRequest.lastReplies(servers, left[which], reads())));
+        AsyncRequest.codes(AsyncRequest.lastReplies(servers, survivors[which], reads())));
   }
 
   @Test
   void permanentRejectionsKeepTheirCodeDuringFailover() {
-    assertEquals(codesExpected(), AsyncRequest.codes(refusedDuring));
+    assertEquals(codesExpected(), AsyncRequest.codes(rejectedDuring));
   }
 
   @ParameterizedTest
@@ -433,6 +433,6 @@ final class EveryRequestAcrossADeathTest {
   void permanentRejectionsKeepTheirCodeAfterFailover(int which) throws IOException {
     assertEquals(
         codesExpected(),
-        AsyncRequest.codes(AsyncRequest.lastReplies(servers, left[which], refusals())));
+        AsyncRequest.codes(AsyncRequest.lastReplies(servers, survivors[which], rejections())));
   }
 }

@@ -60,8 +60,8 @@ final class ExactlyOnceTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void retryOnAnyServerReturnsTheFirstOutcomeAndIsNotAppliedAgain(Door door) throws IOException {
-    try (RawClient client = servers.as(alice, door)) {
+  void retryOnAnyServerReturnsTheFirstOutcomeAndIsNotAppliedAgain(Door role) throws IOException {
+    try (RawClient client = servers.as(alice, role)) {
       String room = freshRoom(client);
       client.event("ROOM");
       String id = room + "-1";
@@ -128,8 +128,8 @@ final class ExactlyOnceTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void thousandsOfPipelinedRequestsAreEachAnsweredOnceAndInOrder(Door door) throws Exception {
-    try (RawClient client = servers.as(alice, door)) {
+  void thousandsOfPipelinedRequestsAreEachAnsweredOnceAndInOrder(Door role) throws Exception {
+    try (RawClient client = servers.as(alice, role)) {
       String room = freshRoom(client);
       Thread writer =
           Thread.ofVirtual()
@@ -198,8 +198,8 @@ final class ExactlyOnceTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void readOnTheSameConnectionSeesThePrecedingWrite(Door door) throws IOException {
-    try (RawClient client = servers.as(alice, door)) {
+  void readOnTheSameConnectionSeesThePrecedingWrite(Door role) throws IOException {
+    try (RawClient client = servers.as(alice, role)) {
       String room = freshRoom(client);
       for (int i = 1; i <= 50; i++) {
         client.ok("SEND", say(room, "n" + i));

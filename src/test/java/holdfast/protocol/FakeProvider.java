@@ -141,7 +141,7 @@ public final class FakeProvider implements AutoCloseable {
   private void handle(HttpExchange exchange) throws IOException {
     requests.incrementAndGet();
     switch (fault) {
-      case NONE -> answer(exchange);
+      case NONE -> respond(exchange);
       case DISCONNECTS -> exchange.close();
       case HUGE_BODY ->
           send(exchange, 400, Map.of("error", "invalid_grant", "more", "x".repeat(1 << 17)));
@@ -149,7 +149,7 @@ public final class FakeProvider implements AutoCloseable {
     }
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void respond(HttpExchange exchange) throws IOException {
     String authorization = exchange.getRequestHeaders().getFirst("Authorization");
     switch (exchange.getRequestURI().getPath()) {
       case "/.well-known/openid-configuration" ->

@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Uploads, sends and downloads files as a client does.
 public final class FileClient {
-  private static final int PIECE_BYTES = 100_000;
+  private static final int CHUNK_BYTES = 100_000;
   private static final byte[] PNG =
       "\u0089PNG\r\n\u001a\n\0\0\0\rIHDR".getBytes(StandardCharsets.ISO_8859_1);
 
@@ -48,9 +48,9 @@ public final class FileClient {
 
   /// Returns the UPLOAD payload for the chunk of `content` that starts at offset `at`.
   static String piece(String id, byte[] content, int at) {
-    byte[] piece = Arrays.copyOfRange(content, at, Math.min(content.length, at + PIECE_BYTES));
+    byte[] chunk = Arrays.copyOfRange(content, at, Math.min(content.length, at + CHUNK_BYTES));
     return "{'file':'%s','size':%d,'at':%d,'data':'%s'}"
-        .formatted(id, content.length, at, Base64.getEncoder().encodeToString(piece));
+        .formatted(id, content.length, at, Base64.getEncoder().encodeToString(chunk));
   }
 
   /// Uploads `content`, and waits until a majority stores it. Returns the file id.

@@ -47,14 +47,14 @@ import tools.jackson.databind.JsonNode;
 final class FilesTest {
   private static final String WEB = "web.address=127.0.0.1:0";
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
 
   /// The cluster shared by the tests that stop no server.
   private static TestServers servers;
 
   @BeforeAll
   static void start() throws Exception {
-    servers = TestServers.start(folder, 3, WEB);
+    servers = TestServers.start(tempDir, 3, WEB);
   }
 
   @AfterAll
@@ -292,7 +292,7 @@ final class FilesTest {
     try (RawClient uploader = servers.as(alice, 1);
         RawClient other = servers.as(bob, 1)) {
       String half = newId();
-      for (int repeat = 0; repeat < 2; repeat++) {
+      for (int attempt = 0; attempt < 2; attempt++) {
         assertEquals(100_000, uploader.ok("UPLOAD", piece(half, photo, 0)).path("held").asInt());
       }
       uploader.error("FILE_MISSING", "SEND", message("@" + bob.name(), half, "a"));
@@ -308,9 +308,9 @@ final class FilesTest {
   }
 
   @Test
-  void eachIrcSessionGetsItsOwnLink(@TempDir Path own) throws Exception {
+  void eachIrcSessionGetsItsOwnLink(@TempDir Path ownDir) throws Exception {
     int irc = FreePorts.take(1).getFirst();
-    try (TestServers one = TestServers.start(own, 1, WEB, "irc.port=" + irc)) {
+    try (TestServers one = TestServers.start(ownDir, 1, WEB, "irc.port=" + irc)) {
       Person alice = one.person("alice");
       Person bob = one.person("bob");
       byte[] photo = picture(4_000);
@@ -353,9 +353,9 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void sendWaitsForMajorityAndFileSurvivesLossOfTheUploadServer(@TempDir Path own)
+  void sendWaitsForMajorityAndFileSurvivesLossOfTheUploadServer(@TempDir Path ownDir)
       throws Exception {
-    try (TestServers cluster = TestServers.start(own, 3, WEB)) {
+    try (TestServers cluster = TestServers.start(ownDir, 3, WEB)) {
       Person alice = cluster.person("alice");
       byte[] photo = picture(90_000);
       String id = newId();
@@ -364,13 +364,13 @@ final class FilesTest {
       try (RawClient client = cluster.as(alice, 1)) {
         cluster.server(2).close();
         cluster.server(3).close();
-        for (int repeat = 0; repeat < 2; repeat++) {
+        for (int attempt = 0; attempt < 2; attempt++) {
           JsonNode alone = client.ok("UPLOAD", piece(id, photo, 0));
           assertEquals(
               List.of(1, 2), List.of(alone.path("copies").asInt(), alone.path("needed").asInt()));
         }
-        JsonNode refusal = client.error("BUSY", "SEND", note, "'request_id':'photo'");
-        assertTrue(refusal.path("message").asString().contains("1 of the 2"), refusal::toString);
+        JsonNode rejection = client.error("BUSY", "SEND", note, "'request_id':'photo'");
+        assertTrue(rejection.path("message").asString().contains("1 of the 2"), rejection::toString);
 
         cluster.restart(2);
         await()
@@ -390,8 +390,8 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void failuresToleratedAccountsForMissingFileCopies(@TempDir Path own) throws Exception {
-    try (TestServers cluster = TestServers.start(own, 3)) {
+  void failuresToleratedAccountsForMissingFileCopies(@TempDir Path ownDir) throws Exception {
+    try (TestServers cluster = TestServers.start(ownDir, 3)) {
       Person alice = cluster.person("alice");
       String id;
       try (RawClient client = cluster.as(alice, 1)) {
@@ -436,8 +436,8 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void grownClusterToleratesAFailureOnceANewServerHasTheFiles(@TempDir Path own) throws Exception {
-    try (TestServers cluster = TestServers.start(own, 1)) {
+  void grownClusterToleratesAFailureOnceANewServerHasTheFiles(@TempDir Path ownDir) throws Exception {
+    try (TestServers cluster = TestServers.start(ownDir, 1)) {
       Person alice = cluster.person("alice");
       String id;
       try (RawClient client = cluster.as(alice, 1)) {
@@ -472,8 +472,8 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void removingServerWithTheLastCopyRequiresConfirmation(@TempDir Path own) throws Exception {
-    try (TestServers cluster = TestServers.start(own, 3)) {
+  void removingServerWithTheLastCopyRequiresConfirmation(@TempDir Path ownDir) throws Exception {
+    try (TestServers cluster = TestServers.start(ownDir, 3)) {
       Person alice = cluster.person("alice");
       String id;
       try (RawClient client = cluster.as(alice, 1)) {
@@ -495,8 +495,8 @@ final class FilesTest {
                     .path("warning")
                     .asString("")
                     .contains("1 lacks 1 file "));
-        JsonNode refusal = operator.error("BAD_REQUEST", "REMOVE_SERVER", "{'server_id':'3'}");
-        assertTrue(refusal.path("message").asString().contains("last copy"), refusal::toString);
+        JsonNode rejection = operator.error("BAD_REQUEST", "REMOVE_SERVER", "{'server_id':'3'}");
+        assertTrue(rejection.path("message").asString().contains("last copy"), rejection::toString);
         await()
             .until(() ->
                 operator
@@ -510,9 +510,9 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void quotasAreEnforcedAndUnsentFilesAreDeleted(@TempDir Path own) throws Exception {
+  void quotasAreEnforcedAndUnsentFilesAreDeleted(@TempDir Path ownDir) throws Exception {
     ChatLimits dayOf48Seconds = new ChatLimits(48_000, 1_000, 10, 10);
-    try (TestServers one = TestServers.startWithLimits(own, 1, dayOf48Seconds, "files.limit=1MiB");
+    try (TestServers one = TestServers.startWithLimits(ownDir, 1, dayOf48Seconds, "files.limit=1MiB");
         RawClient operator = one.operator(1);
         RawClient guest = one.client(1)) {
       operator.ok("SET_REGISTRATION", "{'registration':'guests'}");
@@ -535,14 +535,14 @@ final class FilesTest {
       }
       // An upload that has only been announced takes no space from other users.
       for (int i = 0; i < 7; i++) {
-        try (RawClient stranger = one.as(one.person("stranger"), 1)) {
-          stranger.ok("UPLOAD", begin(95_000));
+        try (RawClient uninvited = one.as(one.person("stranger"), 1)) {
+          uninvited.ok("UPLOAD", begin(95_000));
         }
       }
       // A fifth of the space is reserved for invited users.
       for (int i = 0; i < 7; i++) {
-        Person stranger = one.person("stranger");
-        try (RawClient client = one.as(stranger, 1)) {
+        Person uninvited = one.person("stranger");
+        try (RawClient client = one.as(uninvited, 1)) {
           upload(client, picture(100_000));
         }
       }

@@ -19,34 +19,34 @@ import tools.jackson.databind.JsonNode;
 final class FirstBotTest {
   private static final Path BOT = Path.of("docs/first-bot.py").toAbsolutePath();
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   /// Simulates a crash after the bot has replied but before it has saved its cursor. After the
   /// restart, its duplicate reply has no effect, and it replies to the message that it missed.
   @Test
   void botRepliesExactlyOnceAcrossACrash() throws Exception {
     Programs.require("python3");
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       TestServers.Person bot = servers.person("bot");
       TestServers.Person alice = servers.person("alice");
-      Path place = folder.resolve(bot.name() + ".cursor");
+      Path cursorFile = tempDir.resolve(bot.name() + ".cursor");
       try (RawClient first = servers.client(1);
-          RawClient asker = servers.as(alice, 2)) {
-        String begin =
+          RawClient client = servers.as(alice, 2)) {
+        String initialCursor =
             first.ok("LOGIN", TestServers.credentials(bot.name())).path("cursor").asString();
-        Files.writeString(place, begin);
+        Files.writeString(cursorFile, initialCursor);
         Process running = start(servers, bot);
         try {
-          assertEquals(1, pingAndAwaitPong(asker, bot));
+          assertEquals(1, pingAndAwaitPong(client, bot));
           running.destroyForcibly().waitFor();
-          Files.writeString(place, begin);
+          Files.writeString(cursorFile, initialCursor);
           running = start(servers, bot);
-          assertEquals(3, pingAndAwaitPong(asker, bot));
+          assertEquals(3, pingAndAwaitPong(client, bot));
         } finally {
           running.destroyForcibly().waitFor();
         }
         List<String> texts = new ArrayList<>();
-        asker
+        client
             .ok("HISTORY", "{'conversation':'@%s'}".formatted(bot.name()))
             .path("messages")
             .forEach(message -> texts.add(message.path("text").asString()));
@@ -56,11 +56,11 @@ final class FirstBotTest {
   }
 
   /// Returns the seq of the message that the bot's next message replies to.
-  private static long pingAndAwaitPong(RawClient asker, TestServers.Person bot) throws IOException {
-    asker.ok("SEND", "{'to':'@%s','text':'ping'}".formatted(bot.name()));
-    JsonNode event = asker.event("MESSAGE");
+  private static long pingAndAwaitPong(RawClient client, TestServers.Person bot) throws IOException {
+    client.ok("SEND", "{'to':'@%s','text':'ping'}".formatted(bot.name()));
+    JsonNode event = client.event("MESSAGE");
     while (!event.path("sender").asString().equals(bot.name())) {
-      event = asker.event("MESSAGE");
+      event = client.event("MESSAGE");
     }
     return event.path("reply_to").asLong();
   }
@@ -71,6 +71,6 @@ final class FirstBotTest {
     for (int number = 1; number <= servers.size(); number++) {
       command.add("127.0.0.1:" + servers.port(number));
     }
-    return Processes.start(new ProcessBuilder(command).directory(folder.toFile()).inheritIO());
+    return Processes.start(new ProcessBuilder(command).directory(tempDir.toFile()).inheritIO());
   }
 }

@@ -51,23 +51,23 @@ final class FlippedCluster {
 
   private final TestServers servers;
   private final Path original;
-  private final List<Person> people = new ArrayList<>();
-  private final List<Talk> talks = new ArrayList<>();
+  private final List<Person> users = new ArrayList<>();
+  private final List<Conversation> conversations = new ArrayList<>();
   private final Set<String> texts = new TreeSet<>();
   private final Map<String, byte[]> files = new HashMap<>();
   private final Map<Integer, FutureTask<Integer>> exits = new HashMap<>();
-  private final Map<Integer, String> refusals = new HashMap<>();
+  private final Map<Integer, String> failures = new HashMap<>();
   private String clusterId = "";
 
   /// A conversation of two users. All its messages contain the word `secret`. One flipped bit
   /// cannot turn that word into the secret of another conversation.
-  private record Talk(Optional<String> room, Person one, Person other, String secret) {
-    boolean has(Person person) {
-      return one.equals(person) || other.equals(person);
+  private record Conversation(Optional<String> room, Person one, Person other, String secret) {
+    boolean has(Person user) {
+      return one.equals(user) || other.equals(user);
     }
 
-    String nameFor(Person person) {
-      return room.orElse("@" + (person.equals(one) ? other : one).name());
+    String nameFor(Person user) {
+      return room.orElse("@" + (user.equals(one) ? other : one).name());
     }
   }
 
@@ -77,11 +77,11 @@ final class FlippedCluster {
   }
 
   /// Starts `size` servers, fills them with data, and stops them.
-  static FlippedCluster prepare(Path folder, int size) throws Exception {
+  static FlippedCluster prepare(Path tempDir, int size) throws Exception {
     try (TestServers servers =
         TestServers.startWithScrub(
-            folder, size, SCRUB, "log.keep=1MiB", "web.address=127.0.0.1:0")) {
-      FlippedCluster cluster = new FlippedCluster(servers, folder.resolve("original"));
+            tempDir, size, SCRUB, "log.keep=1MiB", "web.address=127.0.0.1:0")) {
+      FlippedCluster cluster = new FlippedCluster(servers, tempDir.resolve("original"));
       cluster.fill();
       for (int number = 1; number <= size; number++) {
         int each = number;
@@ -99,38 +99,38 @@ final class FlippedCluster {
 
   private void fill() throws Exception {
     for (String name : List.of("ann", "bob", "eve")) {
-      people.add(servers.register(name));
+      users.add(servers.register(name));
     }
-    Person ann = people.get(0);
-    talks.add(new Talk(Optional.of("#town"), ann, people.get(1), "apricot"));
-    talks.add(new Talk(Optional.of("#den"), ann, people.get(2), "blueberry"));
-    talks.add(new Talk(Optional.empty(), ann, people.get(1), "cucumber"));
-    talks.add(new Talk(Optional.empty(), ann, people.get(2), "dandelion"));
+    Person ann = users.get(0);
+    conversations.add(new Conversation(Optional.of("#town"), ann, users.get(1), "apricot"));
+    conversations.add(new Conversation(Optional.of("#den"), ann, users.get(2), "blueberry"));
+    conversations.add(new Conversation(Optional.empty(), ann, users.get(1), "cucumber"));
+    conversations.add(new Conversation(Optional.empty(), ann, users.get(2), "dandelion"));
     try (RawClient client = servers.as(ann, 1)) {
-      outrunLog(client, "@" + ann.name());
-      for (Talk talk : talks.subList(0, 2)) {
-        client.ok("CREATE_ROOM", "{'room':'%s'}".formatted(talk.nameFor(ann)));
-        try (RawClient other = servers.as(talk.other, 1)) {
-          other.ok("JOIN_ROOM", "{'room':'%s'}".formatted(talk.nameFor(ann)));
+      forceCompaction(client, "@" + ann.name());
+      for (Conversation conversation : conversations.subList(0, 2)) {
+        client.ok("CREATE_ROOM", "{'room':'%s'}".formatted(conversation.nameFor(ann)));
+        try (RawClient other = servers.as(conversation.other, 1)) {
+          other.ok("JOIN_ROOM", "{'room':'%s'}".formatted(conversation.nameFor(ann)));
         }
       }
       for (int round = 0; round < ROUNDS; round++) {
-        for (Talk talk : talks) {
-          String text = "word %s %d @%s".formatted(talk.secret, round, talk.other.name());
-          client.ok("SEND", "{'to':'%s','text':'%s'}".formatted(talk.nameFor(ann), text));
+        for (Conversation conversation : conversations) {
+          String text = "word %s %d @%s".formatted(conversation.secret, round, conversation.other.name());
+          client.ok("SEND", "{'to':'%s','text':'%s'}".formatted(conversation.nameFor(ann), text));
           texts.add(text);
         }
         client.forgetEvents();
       }
-      for (Talk talk : talks.subList(0, FILES)) {
+      for (Conversation conversation : conversations.subList(0, FILES)) {
         byte[] content = FileClient.picture(3_000 + files.size());
-        files.put(FileClient.send(client, talk.nameFor(ann), content), content);
-        client.ok("PIN", "{'room':'%s','seq':2}".formatted(talk.nameFor(ann)));
+        files.put(FileClient.send(client, conversation.nameFor(ann), content), content);
+        client.ok("PIN", "{'room':'%s','seq':2}".formatted(conversation.nameFor(ann)));
       }
     }
-    for (Talk talk : talks) {
-      try (RawClient client = servers.as(talk.other, 1)) {
-        String message = "'conversation':'%s','seq':3".formatted(talk.nameFor(talk.other));
+    for (Conversation conversation : conversations) {
+      try (RawClient client = servers.as(conversation.other, 1)) {
+        String message = "'conversation':'%s','seq':3".formatted(conversation.nameFor(conversation.other));
         client.ok("SAVE", "{%s}".formatted(message));
         client.ok("REACT", "{%s,'emoji':'+'}".formatted(message));
         client.ok("MARK_READ", "{%s}".formatted(message));
@@ -140,7 +140,7 @@ final class FlippedCluster {
 
   /// Writes until the log is compacted. It uses edits, because they grow the log but not the
   /// database.
-  private void outrunLog(RawClient client, String notes) throws IOException {
+  private void forceCompaction(RawClient client, String notes) throws IOException {
     client.ok("SEND", "{'to':'%s','text':'draft'}".formatted(notes));
     String edit = "{'conversation':'%s','seq':1,'text':'%s'}";
     for (int i = 0; i < LONG_EDITS; i++) {
@@ -187,8 +187,8 @@ final class FlippedCluster {
     }
   }
 
-  static List<Path> filesIn(Path folder) throws IOException {
-    try (Stream<Path> all = Files.walk(folder)) {
+  static List<Path> filesIn(Path tempDir) throws IOException {
+    try (Stream<Path> all = Files.walk(tempDir)) {
       return all.filter(Files::isRegularFile).sorted().toList();
     }
   }
@@ -212,7 +212,7 @@ final class FlippedCluster {
   // ---- the processes
 
   void startAll() {
-    refusals.clear();
+    failures.clear();
     for (int number = 1; number <= size(); number++) {
       start(number);
     }
@@ -227,7 +227,7 @@ final class FlippedCluster {
       if (e.exitCode() == Server.RESTART) {
         start(number);
       } else {
-        refusals.put(number, e.getMessage());
+        failures.put(number, e.getMessage());
       }
     }
   }
@@ -240,7 +240,7 @@ final class FlippedCluster {
         if (status == Server.RESTART) {
           start(number);
         } else {
-          refusals.put(number, "it has stopped with status " + status);
+          failures.put(number, "it has stopped with status " + status);
         }
       }
     }
@@ -254,7 +254,7 @@ final class FlippedCluster {
   /// Returns the reason why a server failed to start or has exited, or empty if it is running.
   Optional<String> refusal(int number) {
     supervise();
-    return Optional.ofNullable(refusals.get(number));
+    return Optional.ofNullable(failures.get(number));
   }
 
   boolean isServing(int number) {
@@ -264,20 +264,20 @@ final class FlippedCluster {
   // ---- queries
 
   /// Runs a query. Returns empty if the server is down or responds with an unexpected error.
-  private <T> Optional<T> attempt(Callable<T> question) {
+  private <T> Optional<T> attempt(Callable<T> query) {
     supervise();
     try {
-      return Optional.of(question.call());
+      return Optional.of(query.call());
     } catch (Exception | AssertionError e) {
       return Optional.empty();
     }
   }
 
-  private RawClient signIn(Person person, int number) throws IOException {
+  private RawClient signIn(Person user, int number) throws IOException {
     RawClient client = servers.client(number);
     try {
-      if (!isOk(client.ask("LOGIN", "{'token':'%s'}".formatted(person.token())))) {
-        RawClient.okPayload(client.ask("LOGIN", TestServers.credentials(person.name())));
+      if (!isOk(client.ask("LOGIN", "{'token':'%s'}".formatted(user.token())))) {
+        RawClient.okPayload(client.ask("LOGIN", TestServers.credentials(user.name())));
       }
       return client;
     } catch (IOException | AssertionError e) {
@@ -294,26 +294,26 @@ final class FlippedCluster {
   /// other kind of read. Fails if a user can see a message of another user's conversation.
   Set<String> textsAt(int number) {
     Set<String> found = new TreeSet<>();
-    for (Person person : people) {
+    for (Person user : users) {
       List<JsonNode> seen = new ArrayList<>();
-      Optional<Boolean> _ = attempt(() -> found.addAll(readAll(person, number, seen)));
+      Optional<Boolean> _ = attempt(() -> found.addAll(readAll(user, number, seen)));
       String all = seen.toString();
-      for (Talk talk : talks) {
+      for (Conversation conversation : conversations) {
         assertFalse(
-            !talk.has(person) && all.contains(talk.secret), () -> person.name() + " sees " + all);
+            !conversation.has(user) && all.contains(conversation.secret), () -> user.name() + " sees " + all);
       }
     }
     return found;
   }
 
-  private List<String> readAll(Person person, int number, List<JsonNode> seen) throws IOException {
-    try (RawClient client = signIn(person, number)) {
+  private List<String> readAll(Person user, int number, List<JsonNode> seen) throws IOException {
+    try (RawClient client = signIn(user, number)) {
       List<String> history = new ArrayList<>();
-      for (Talk talk : talks) {
-        String name = talk.nameFor(person);
+      for (Conversation conversation : conversations) {
+        String name = conversation.nameFor(user);
         seen.add(client.ask("HISTORY", "{'conversation':'%s','limit':100}".formatted(name)));
         history.addAll(seen.getLast().findValuesAsString("text"));
-        if (talk.room.isPresent()) {
+        if (conversation.room.isPresent()) {
           seen.add(client.ask("PINS", "{'room':'%s'}".formatted(name)));
         }
       }
@@ -335,10 +335,10 @@ final class FlippedCluster {
   boolean writeEverywhere(int number) {
     return attempt(
             () -> {
-              try (RawClient client = signIn(people.getFirst(), number)) {
-                for (Talk talk : talks) {
-                  String to = talk.nameFor(people.getFirst());
-                  client.ok("SEND", "{'to':'%s','text':'new %s'}".formatted(to, talk.secret));
+              try (RawClient client = signIn(users.getFirst(), number)) {
+                for (Conversation conversation : conversations) {
+                  String to = conversation.nameFor(users.getFirst());
+                  client.ok("SEND", "{'to':'%s','text':'new %s'}".formatted(to, conversation.secret));
                 }
                 return true;
               }
@@ -351,9 +351,9 @@ final class FlippedCluster {
     Set<String> found = new TreeSet<>();
     Optional<Boolean> _ =
         attempt(() -> {
-          try (RawClient client = signIn(people.getFirst(), number)) {
-            for (Talk talk : talks) {
-              String query = "{'query':'word %s','limit':50}".formatted(talk.secret);
+          try (RawClient client = signIn(users.getFirst(), number)) {
+            for (Conversation conversation : conversations) {
+              String query = "{'query':'word %s','limit':50}".formatted(conversation.secret);
               found.addAll(client.ok("SEARCH", query).findValuesAsString("text"));
             }
             return true;
@@ -374,7 +374,7 @@ final class FlippedCluster {
   }
 
   private byte[] download(int number, String id) throws IOException {
-    try (RawClient client = signIn(people.getFirst(), number)) {
+    try (RawClient client = signIn(users.getFirst(), number)) {
       String address = servers.server(number).web().orElseThrow() + FileClient.link(client, id);
       try (InputStream in = URI.create(address).toURL().openStream()) {
         return in.readAllBytes();

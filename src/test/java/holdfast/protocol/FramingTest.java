@@ -38,14 +38,14 @@ final class FramingTest {
   }
 
   /// Returns a client that has already sent a valid frame.
-  private RawClient known() throws IOException {
+  private RawClient establishedClient() throws IOException {
     RawClient client = client();
-    assertFresh(client);
+    assertResponsive(client);
     return client;
   }
 
   /// Asserts that the connection still handles requests.
-  private static void assertFresh(RawClient client) throws IOException {
+  private static void assertResponsive(RawClient client) throws IOException {
     client.frame("{'type':'PING','id':'fresh'}");
     JsonNode reply = client.next();
     okPayload(reply);
@@ -55,12 +55,12 @@ final class FramingTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "hello", "{'type':'PING'", "{'type':'PING'}\u0000"})
   void invalidLineGetsBadFrameAndTheNextLineIsHandled(String line) throws IOException {
-    try (RawClient client = known()) {
+    try (RawClient client = establishedClient()) {
       client.frame(line);
       JsonNode reply = client.next();
       errorPayload("BAD_FRAME", reply);
       assertFalse(reply.has("id"), reply::toString);
-      assertFresh(client);
+      assertResponsive(client);
     }
   }
 
@@ -70,7 +70,7 @@ final class FramingTest {
       client.bytes((PING + "\r\nping\r\n").getBytes(StandardCharsets.UTF_8));
       okPayload(client.next());
       okPayload(client.next());
-      assertFresh(client);
+      assertResponsive(client);
     }
   }
 
@@ -96,7 +96,7 @@ final class FramingTest {
       for (int i = 0; i < 500; i++) {
         okPayload(client.reply(Integer.toString(i)));
       }
-      assertFresh(client);
+      assertResponsive(client);
     }
   }
 
@@ -153,7 +153,7 @@ final class FramingTest {
       String end = "\"}";
       client.line(start + "x".repeat(FRAME_BYTES_MAX - start.length() - end.length()) + end);
       okPayload(client.next());
-      assertFresh(client);
+      assertResponsive(client);
     }
   }
 
@@ -220,10 +220,10 @@ final class FramingTest {
       client.ok("REGISTER", TestServers.credentials(name));
       client.ok("LOGIN", TestServers.credentials(name));
       for (int sent = 1; sent <= 5; sent++) {
-        long begun = System.nanoTime();
+        long start = System.nanoTime();
         String write = client.send("SEND", "{'to':'@%s','text':'hi'}".formatted(name));
         JsonNode history = client.ok("HISTORY", "{'conversation':'@%s'}".formatted(name));
-        boolean hasWaited = Duration.ofNanos(System.nanoTime() - begun).toMillis() >= 250;
+        boolean hasWaited = Duration.ofNanos(System.nanoTime() - start).toMillis() >= 250;
         assertTrue(history.path("messages").size() == sent || hasWaited, history::toString);
         okPayload(client.reply(write));
       }
@@ -274,7 +274,7 @@ final class FramingTest {
         errorPayload("BAD_FRAME", client.next());
       }
       for (int round = 0; round < 2; round++) {
-        assertFresh(client);
+        assertResponsive(client);
         for (int i = 1; i < 10; i++) {
           client.line("stauts");
           errorPayload("BAD_FRAME", client.next());
@@ -306,12 +306,12 @@ final class FramingTest {
       for (int i = 0; i < FLOOD / 300 * 300; i++) {
         bad += client.next().path("type").asString().equals("ERROR") ? 1 : 0;
         if (i % 1_000 == 0) {
-          assertFresh(other);
+          assertResponsive(other);
         }
       }
       flood.join();
       assertEquals(FLOOD / 300 * 200, bad);
-      assertFresh(client);
+      assertResponsive(client);
     }
   }
 }

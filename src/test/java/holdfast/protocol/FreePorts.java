@@ -15,7 +15,7 @@ public final class FreePorts {
   private static final int BLOCKS = 50;
 
   /// The end of each block is reserved for web ports, which are 100 above the client ports.
-  private static final int GIVEN_PORTS = BLOCK_PORTS - 101;
+  private static final int USABLE_PORTS = BLOCK_PORTS - 101;
 
   /// Enough blocks for a whole run. A port that is allocated twice may belong to a stopped server
   /// of another test.
@@ -25,16 +25,16 @@ public final class FreePorts {
 
   /// The number of ports allocated so far. Allocation is round-robin, so a port is reused as late
   /// as possible.
-  private static int given;
+  private static int allocated;
 
   private FreePorts() {}
 
   private static int nextPort() {
-    int block = given / GIVEN_PORTS % OWNED_BLOCKS_MAX;
+    int block = allocated / USABLE_PORTS % OWNED_BLOCKS_MAX;
     if (block == owned.size()) {
       owned.add(ownBlock());
     }
-    return owned.get(block).getLocalPort() + 1 + given++ % GIVEN_PORTS;
+    return owned.get(block).getLocalPort() + 1 + allocated++ % USABLE_PORTS;
   }
 
   private static ServerSocket ownBlock() {
@@ -56,7 +56,7 @@ public final class FreePorts {
   public static synchronized List<Integer> take(int count) {
     List<Integer> ports = new ArrayList<>();
     for (int tried = 0; ports.size() < count; tried++) {
-      if (tried == GIVEN_PORTS) {
+      if (tried == USABLE_PORTS) {
         throw new IllegalStateException("fewer than " + count + " ports are free");
       }
       try (ServerSocket free = listen(nextPort())) {

@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 final class GuessingTest {
   private static final String SECRET = "cluster.secret=0123456789abcdef";
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   private static String login(String name, String password) {
     return "{'username':'%s','password':'%s'}".formatted(name, password);
@@ -35,7 +35,7 @@ final class GuessingTest {
 
   @Test
   void concurrentGuessesAreCountedBeforeTheyAreVerified() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 1)) {
+    try (TestServers servers = TestServers.start(tempDir, 1)) {
       TestServers.Person alice = servers.person("alice");
       List<RawClient> attackers = new ArrayList<>();
       List<JsonNode> replies = new ArrayList<>();
@@ -62,7 +62,7 @@ final class GuessingTest {
 
   @Test
   void unknownUsernameIsRateLimitedLikeAnExistingOne() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 1);
+    try (TestServers servers = TestServers.start(tempDir, 1);
         RawClient client = servers.client(1)) {
       client.error("USERNAME_TAKEN", "REGISTER", TestServers.credentials("holdfast"));
       for (int i = 0; i < 5; i++) {
@@ -78,7 +78,7 @@ final class GuessingTest {
 
   @Test
   void duplicateRegisterCountsAsPasswordGuess() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 1);
+    try (TestServers servers = TestServers.start(tempDir, 1);
         RawClient client = servers.client(1)) {
       String register =
           "{'type':'REGISTER','id':'%d','request_id':'r-1','payload':{'username':'alice','password':'%s'}}";
@@ -99,15 +99,15 @@ final class GuessingTest {
     List<Integer> ports = FreePorts.take(2);
     String token;
     TestServers.Person alice;
-    try (TestServers servers = TestServers.startAt(folder, ports, SECRET)) {
+    try (TestServers servers = TestServers.startAt(tempDir, ports, SECRET)) {
       alice = servers.person("alice");
       token = "{'token':'%s'}".formatted(alice.token());
       expectOk(servers, token);
     }
-    try (TestServers servers = TestServers.startAt(folder, ports, SECRET)) {
+    try (TestServers servers = TestServers.startAt(tempDir, ports, SECRET)) {
       expectOk(servers, token);
     }
-    try (TestServers servers = TestServers.startAt(folder, ports, SECRET + "0");
+    try (TestServers servers = TestServers.startAt(tempDir, ports, SECRET + "0");
         RawClient client = servers.client(1)) {
       client.error("BAD_CREDENTIALS", "LOGIN", token);
       JsonNode in = client.ok("LOGIN", login(alice.name(), TestServers.PASSWORD));
@@ -124,7 +124,7 @@ final class GuessingTest {
   void attackersCannotLockOutAKnownAddressAfterARestart() throws Exception {
     List<Integer> ports = FreePorts.take(2);
     TestServers.Person alice;
-    try (TestServers servers = TestServers.startAt(folder, ports)) {
+    try (TestServers servers = TestServers.startAt(tempDir, ports)) {
       alice = servers.person("alice");
       try (RawClient home = from(2, servers)) {
         home.ok("LOGIN", login(alice.name(), TestServers.PASSWORD));
@@ -132,7 +132,7 @@ final class GuessingTest {
       Path known = servers.config().directory(new ServerId(1)).resolve("known-addresses");
       await().until(() -> Files.exists(known));
     }
-    try (TestServers servers = TestServers.startAt(folder, ports)) {
+    try (TestServers servers = TestServers.startAt(tempDir, ports)) {
       for (int address = 3; address < 8; address++) {
         try (RawClient attacker = from(address, servers)) {
           for (int i = 0; i < 5; i++) {
@@ -140,9 +140,9 @@ final class GuessingTest {
           }
         }
       }
-      try (RawClient stranger = from(8, servers);
+      try (RawClient unknownAddress = from(8, servers);
           RawClient home = from(2, servers)) {
-        stranger.error("RATE_LIMITED", "LOGIN", login(alice.name(), TestServers.PASSWORD));
+        unknownAddress.error("RATE_LIMITED", "LOGIN", login(alice.name(), TestServers.PASSWORD));
         home.ok("LOGIN", login(alice.name(), TestServers.PASSWORD));
       }
     }
@@ -152,17 +152,17 @@ final class GuessingTest {
   void usingATokenDoesNotExtendItsLifetime() throws Exception {
     AtomicLong ahead = new AtomicLong();
     InstantSource clock = () -> Instant.now().plusMillis(ahead.get());
-    try (TestServers servers = TestServers.startWithClocks(folder, List.of(clock))) {
+    try (TestServers servers = TestServers.startWithClocks(tempDir, List.of(clock))) {
       TestServers.Person alice = servers.person("alice");
       String token = alice.token();
       try (RawClient writer = servers.as(alice, 1)) {
         for (int days : new int[] {60, 120, 179}) {
-          jump(writer, alice.name(), ahead, clock, days);
+          advanceClock(writer, alice.name(), ahead, clock, days);
           try (RawClient client = servers.client(1)) {
             token = client.ok("LOGIN", "{'token':'%s'}".formatted(token)).path("token").asString();
           }
         }
-        jump(writer, alice.name(), ahead, clock, 181);
+        advanceClock(writer, alice.name(), ahead, clock, 181);
         try (RawClient client = servers.client(1)) {
           String login = "{'token':'%s'}".formatted(token);
           // The server refreshes its view of the cluster time only periodically.
@@ -174,7 +174,7 @@ final class GuessingTest {
   }
 
   /// Advances the clock, and writes until the cluster time has caught up.
-  private static void jump(
+  private static void advanceClock(
       RawClient writer, String name, AtomicLong ahead, InstantSource clock, int days)
       throws IOException {
     ahead.set(Duration.ofDays(days).toMillis());

@@ -17,14 +17,14 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests guests on the JSON protocol and on IRC.
 final class GuestTest {
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
   private static int irc;
 
   @BeforeAll
   static void start() throws Exception {
     irc = FreePorts.take(1).getFirst();
-    servers = TestServers.start(folder, 1, "irc.port=" + irc);
+    servers = TestServers.start(tempDir, 1, "irc.port=" + irc);
     allow("guests");
   }
 

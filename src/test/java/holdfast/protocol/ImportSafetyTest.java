@@ -33,7 +33,7 @@ final class ImportSafetyTest {
   private static final String OPEN = "--allow-open-registration";
   private static final String SIGN_IN_PAGE = "<!DOCTYPE html><html><body>Sign in</body></html>";
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private TestServers servers;
 
   /// An account that no export mentions.
@@ -41,7 +41,7 @@ final class ImportSafetyTest {
 
   @BeforeEach
   void startServer() throws Exception {
-    servers = TestServers.start(folder, 1);
+    servers = TestServers.start(tempDir, 1);
     reader = servers.as(servers.register("reader"), 1);
   }
 
@@ -52,7 +52,7 @@ final class ImportSafetyTest {
   }
 
   private Path write(String name, String json) throws IOException {
-    Path file = folder.resolve(name);
+    Path file = tempDir.resolve(name);
     Files.createDirectories(file.getParent());
     return Files.writeString(file, json.replace('\'', '"'));
   }
@@ -75,10 +75,10 @@ final class ImportSafetyTest {
     Stream<String> command =
         Stream.of(
             "import",
-            folder.resolve(export).toString(),
+            tempDir.resolve(export).toString(),
             "--owner=ruta",
-            "--folder=" + folder.resolve(export + ".import"));
-    return run(status, folder, Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+            "--folder=" + tempDir.resolve(export + ".import"));
+    return run(status, tempDir, Stream.concat(command, Stream.of(options)).toArray(String[]::new));
   }
 
   private List<String> publicRooms() throws IOException {
@@ -112,17 +112,17 @@ final class ImportSafetyTest {
         "[{'id':'U1','name':'ruta'},{'id':'U2','name':'temp','is_restricted':true}]");
     assertContains(importing(0, "slack"), "registration is open");
     for (String registration : List.of("open", "guests")) {
-      run(0, folder, "registration", registration);
+      run(0, tempDir, "registration", registration);
       assertContains(importing(4, "slack", "--yes"), "registration invite", OPEN);
     }
     assertEquals(List.of(), publicRooms());
 
-    run(0, folder, "registration", "invite");
+    run(0, tempDir, "registration", "invite");
     assertContains(
         importing(0, "slack", "--yes"), "adds the --owner): #deserted", "admits one): temp");
     assertEquals("see [private channel] and #kiln", history("#kiln").at("/0/text").asString());
-    assertFalse(Files.readString(folder.resolve("slack.import/links.tsv")).contains("temp\t"));
-    run(0, folder, "user", "claim", "temp");
+    assertFalse(Files.readString(tempDir.resolve("slack.import/links.tsv")).contains("temp\t"));
+    run(0, tempDir, "user", "claim", "temp");
   }
 
   @Test
@@ -139,7 +139,7 @@ final class ImportSafetyTest {
         {'type':'user','user':{'username':'ruta'}}
         """);
     assertContains(importing(0, "teams.jsonl"), "opens one): #board-wages; #board-news");
-    Path table = folder.resolve("teams.jsonl.import/names.tsv");
+    Path table = tempDir.resolve("teams.jsonl.import/names.tsv");
     Files.writeString(table, Files.readString(table).replace("news\tprivate", "news\tpublic"));
     importing(0, "teams.jsonl", "--yes", OPEN);
     assertEquals(List.of("#board-news", "#works-kiln"), publicRooms());
@@ -152,9 +152,9 @@ final class ImportSafetyTest {
     slack("friday", "C1", "'text':'one'", "'text':'two'");
     write("friday/channels.json", "[{'id':'C1','name':'renamed'}]");
     assertContains(importing(4, "friday", "--yes", OPEN), "#kiln", "--allow-duplicates");
-    assertFalse(run(0, folder, "user", "list").contains("ruta-2"));
+    assertFalse(run(0, tempDir, "user", "list").contains("ruta-2"));
 
-    Files.delete(folder.resolve("monday.import/names.tsv"));
+    Files.delete(tempDir.resolve("monday.import/names.tsv"));
     importing(0, "monday", "--yes", OPEN);
     slack("other", "C2", "'text':'one'");
     importing(0, "other", "--yes", OPEN);
@@ -268,8 +268,8 @@ final class ImportSafetyTest {
         reply + "'quiet'",
         reply + "'loud','subtype':'thread_broadcast'");
     importing(0, "slack", "--yes", OPEN);
-    run(0, folder, "export", folder.resolve("out").toString());
-    String thread = Files.readAllLines(folder.resolve("out/import.jsonl")).getLast();
+    run(0, tempDir, "export", tempDir.resolve("out").toString());
+    String thread = Files.readAllLines(tempDir.resolve("out/import.jsonl")).getLast();
     JsonNode replies = JsonMapper.shared().readTree(thread).at("/post/replies");
     assertFalse(replies.at("/0/props").has("holdfast_broadcast"), thread);
     assertTrue(replies.at("/1/props").has("holdfast_broadcast"), thread);
@@ -301,9 +301,9 @@ final class ImportSafetyTest {
     for (String emoji : List.of("ok!", "👍")) {
       reader.ok("REACT", "{'conversation':'#town-square','seq':1,'emoji':'%s'}".formatted(emoji));
     }
-    Path first = folder.resolve("first");
+    Path first = tempDir.resolve("first");
     assertContains(
-        run(0, folder, "export", first.toString()),
+        run(0, tempDir, "export", first.toString()),
         "system is now system-3",
         "a..b. is now a-.b-",
         "#town-square is now town-square-2",
@@ -315,7 +315,7 @@ final class ImportSafetyTest {
     assertEquals("ask @system-3.", all.findValue("message").asString());
     assertEquals(List.of("+1"), all.findValue("reactions").findValuesAsString("emoji_name"));
 
-    Path other = Files.createDirectory(folder.resolve("other"));
+    Path other = Files.createDirectory(tempDir.resolve("other"));
     try (TestServers _ = TestServers.start(other, 1)) {
       run(
           0,

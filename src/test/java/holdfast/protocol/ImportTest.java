@@ -47,7 +47,7 @@ final class ImportTest {
   private static final Path INPUTS = Path.of("src/test/resources/holdfast/migration");
   private static final String LINEARIZABLE = "'read':'linearizable'";
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   /// Runs a command for the cluster in `home`, and returns what it printed.
   static String run(int status, Path home, String... arguments) {
@@ -78,7 +78,7 @@ final class ImportTest {
   /// Claims an account with its link, and signs in.
   private RawClient claim(TestServers servers, String name) throws IOException {
     String link =
-        Files.readAllLines(folder.resolve("work/links.tsv")).stream()
+        Files.readAllLines(tempDir.resolve("work/links.tsv")).stream()
             .filter(line -> line.startsWith(name + "\t"))
             .findFirst()
             .orElseThrow();
@@ -109,17 +109,17 @@ final class ImportTest {
         Files.readAllLines(INPUTS.resolve("expected/" + expected + ".jsonl")).stream()
             .map(JsonMapper.shared()::readTree)
             .toList();
-    Path first = folder.resolve("first");
-    try (TestServers servers = TestServers.start(folder, 1)) {
-      importing(0, folder, INPUTS.resolve(input), "ruta");
-      run(0, folder, "export", first.toString());
+    Path first = tempDir.resolve("first");
+    try (TestServers servers = TestServers.start(tempDir, 1)) {
+      importing(0, tempDir, INPUTS.resolve(input), "ruta");
+      run(0, tempDir, "export", first.toString());
       importing(
           0,
-          folder,
+          tempDir,
           INPUTS.resolve(input.equals("slack.zip") ? "bad/repacked-on-a-mac.zip" : input),
           "ruta");
-      run(0, folder, "export", folder.resolve("again").toString());
-      assertEquals(lines(first), lines(folder.resolve("again")));
+      run(0, tempDir, "export", tempDir.resolve("again").toString());
+      assertEquals(lines(first), lines(tempDir.resolve("again")));
       assertEquals(
           "rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(first)));
       try (RawClient ruta = claim(servers, "ruta")) {
@@ -130,7 +130,7 @@ final class ImportTest {
         assertMessages(ruta, wanted);
       }
     }
-    Path other = Files.createDirectory(folder.resolve("other"));
+    Path other = Files.createDirectory(tempDir.resolve("other"));
     try (TestServers _ = TestServers.start(other, 1)) {
       importing(0, other, first, "ruta");
       run(0, other, "backup", other.resolve("backup").toString());
@@ -150,7 +150,7 @@ final class ImportTest {
     List<String> requests = new CopyOnWriteArrayList<>();
     HttpServer inner = fileServer(requests);
     HttpServer files = fileServer(requests);
-    try (TestServers _ = TestServers.start(folder, 1)) {
+    try (TestServers _ = TestServers.start(tempDir, 1)) {
       String[] links = {
         origin(inner) + "/direct?t=TOKEN",
         origin(files) + "/leaving?to=" + origin(inner) + "/redirected",
@@ -159,16 +159,16 @@ final class ImportTest {
       };
       String command =
           "import %s --owner anna --folder %s --fetch-files --skip-files --allow-open-registration"
-              .formatted(exportLinking(links), folder.resolve("work"));
-      String printed = run(0, folder, command.split(" ", -1));
+              .formatted(exportLinking(links), tempDir.resolve("work"));
+      String printed = run(0, tempDir, command.split(" ", -1));
       assertEquals(List.of(), requests);
       assertTrue(printed.contains("--fetch-from " + origin(inner)), printed);
       assertFalse(printed.contains("TOKEN"), printed);
 
-      run(0, folder, (command + " --yes --fetch-from " + origin(files)).split(" ", -1));
+      run(0, tempDir, (command + " --yes --fetch-from " + origin(files)).split(" ", -1));
       assertEquals(List.of("/leaving", "/moved", "/notes"), requests);
-      run(0, folder, "export", folder.resolve("out").toString());
-      try (Stream<Path> exported = Files.walk(folder.resolve("out/data"))) {
+      run(0, tempDir, "export", tempDir.resolve("out").toString());
+      try (Stream<Path> exported = Files.walk(tempDir.resolve("out/data"))) {
         List<Path> found = exported.filter(Files::isRegularFile).toList();
         assertEquals(1, found.size(), found::toString);
         assertEquals("the content of /notes", Files.readString(found.getFirst()));
@@ -206,7 +206,7 @@ final class ImportTest {
 
   /// Writes a Slack export with one message, whose files are only links.
   private Path exportLinking(String... links) throws IOException {
-    Path export = folder.resolve("slack");
+    Path export = tempDir.resolve("slack");
     Files.createDirectories(export.resolve("general"));
     String files =
         Stream.of(links)
@@ -294,19 +294,19 @@ final class ImportTest {
     Path day = export.resolve("general/2020-01-01.json");
     long ahead = Instant.now().plusSeconds(60).getEpochSecond();
     Files.writeString(day, Files.readString(day).replace("1577880000", Long.toString(ahead)));
-    try (TestServers _ = TestServers.start(folder, 1)) {
-      String printed = importing(0, folder, export, "anna");
+    try (TestServers _ = TestServers.start(tempDir, 1)) {
+      String printed = importing(0, tempDir, export, "anna");
       assertTrue(Pattern.compile("messages +1 +1\n").matcher(printed).find(), printed);
     }
   }
 
   @Test
   void invalidInputIsRejectedAndPathsCannotEscapeTheExport() throws Exception {
-    try (TestServers _ = TestServers.start(folder, 1)) {
+    try (TestServers _ = TestServers.start(tempDir, 1)) {
       for (String bad : List.of("day-cut-short.zip", "download-cut-short.zip", "no-users.zip")) {
-        assertTrue(importing(4, folder, INPUTS.resolve("bad/" + bad), "ruta").contains(bad));
+        assertTrue(importing(4, tempDir, INPUTS.resolve("bad/" + bad), "ruta").contains(bad));
       }
-      assertFalse(run(0, folder, "user", "list").contains("ruta"));
+      assertFalse(run(0, tempDir, "user", "list").contains("ruta"));
       Map.of(
               "times.zip",
               "messages +1 +1\n",
@@ -318,14 +318,14 @@ final class ImportTest {
             String printed =
                 run(
                     0,
-                    folder,
+                    tempDir,
                     "import",
                     INPUTS.resolve("bad/" + input).toString(),
                     "--owner=ruta",
                     "--yes",
                     "--allow-open-registration",
                     "--allow-duplicates",
-                    "--folder=" + folder.resolve(input));
+                    "--folder=" + tempDir.resolve(input));
             assertTrue(Pattern.compile(row).matcher(printed).find(), printed);
           });
     }
@@ -333,8 +333,8 @@ final class ImportTest {
 
   @Test
   void existingDataIsKeptAndOnlyTheNameTableMergesAccounts() throws Exception {
-    Path table = folder.resolve("work/names.tsv");
-    try (TestServers servers = TestServers.start(folder, 1);
+    Path table = tempDir.resolve("work/names.tsv");
+    try (TestServers servers = TestServers.start(tempDir, 1);
         RawClient ruta = servers.as(servers.register("ruta"), 1)) {
       servers.register("tomas.k");
       servers.register("mio_1987");
@@ -342,14 +342,14 @@ final class ImportTest {
       ruta.ok("SEND", "{'to':'@tomas.k','text':'before'}");
       run(
           0,
-          folder,
+          tempDir,
           "import",
           INPUTS.resolve("slack.zip").toString(),
           "--owner=ruta",
           "--folder=" + table.getParent());
       Files.writeString(
           table, Files.readString(table).replaceAll("\t(ruta|tomas\\.k)-2\tnew", "\t$1\texisting"));
-      importing(0, folder, INPUTS.resolve("slack.zip"), "ruta");
+      importing(0, tempDir, INPUTS.resolve("slack.zip"), "ruta");
       assertEquals(0, history(ruta, "#general").size());
       assertEquals(1, history(ruta, "@tomas.k").size());
       assertEquals(1, history(ruta, "#ruta-tomas.k").size());
@@ -363,7 +363,7 @@ final class ImportTest {
   /// Aborts an import after a few batches, as a crash of the command would.
   private void importPartly(TestServers servers, Path export) throws Exception {
     try (OperatorClient client = new OperatorClient(servers.config(), _ -> {});
-        Importer importer = new Importer(export, folder.resolve("work"), new Cluster(client))) {
+        Importer importer = new Importer(export, tempDir.resolve("work"), new Cluster(client))) {
       importer.read();
       importer.compare();
       importer.plan("user0");
@@ -382,20 +382,20 @@ final class ImportTest {
   @Tag("slow")
   @Test
   void interruptedImportResumesAndPreservesDeduplication() throws Exception {
-    Path export = folder.resolve("generated.jsonl");
+    Path export = tempDir.resolve("generated.jsonl");
     GeneratedExport.write(export, 1_000, 4);
     AtomicLong aheadMs = new AtomicLong();
     try (TestServers servers =
         TestServers.startWithClocks(
-            folder, List.of(() -> Instant.now().plusMillis(aheadMs.get())))) {
+            tempDir, List.of(() -> Instant.now().plusMillis(aheadMs.get())))) {
       Person alice = servers.person("alice");
       String note = "{'to':'@%s','text':'once'}".formatted(alice.name());
       try (RawClient client = servers.as(alice, 1)) {
         client.ok("SEND", note, "'request_id':'before'");
         importPartly(servers, export);
         client.error("FORBIDDEN", "JOIN_ROOM", "{'room':'#room-1'}");
-        importing(4, folder, INPUTS.resolve("slack.zip"), "ruta");
-        run(0, folder, "import", "--abandon");
+        importing(4, tempDir, INPUTS.resolve("slack.zip"), "ruta");
+        run(0, tempDir, "import", "--abandon");
         client.error("NO_SUCH_ROOM", "JOIN_ROOM", "{'room':'#room-1'}");
         // The next import uses a newer export, and reuses the imported accounts.
         GeneratedExport.write(export, 1_500, 4);
@@ -408,18 +408,18 @@ final class ImportTest {
         assertEquals(1, client.ok("SEND", note, "'request_id':'before'").path("seq").asInt());
         assertTrue(
             Pattern.compile("messages +1500 +1500\n")
-                .matcher(importing(0, folder, export, "user0"))
+                .matcher(importing(0, tempDir, export, "user0"))
                 .find());
         aheadMs.set(2 * ChatLimits.DAY_MS);
         client.ok("SEND", note);
       }
       assertTrue(
           Pattern.compile("messages +1500 +1500\n")
-              .matcher(importing(0, folder, export, "user0"))
+              .matcher(importing(0, tempDir, export, "user0"))
               .find());
       claim(servers, "user1").close();
-      assertFalse(run(0, folder, "user", "list").contains("user1-2"));
-      run(0, folder, "check");
+      assertFalse(run(0, tempDir, "user", "list").contains("user1-2"));
+      run(0, tempDir, "check");
     }
   }
 }

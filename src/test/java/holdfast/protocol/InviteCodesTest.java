@@ -25,8 +25,8 @@ final class InviteCodesTest {
   private static Person owner;
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws Exception {
-    servers = TestServers.start(folder, 3);
+  static void start(@TempDir Path tempDir) throws Exception {
+    servers = TestServers.start(tempDir, 3);
     owner = servers.person("owner");
   }
 
@@ -53,8 +53,8 @@ final class InviteCodesTest {
       operator.ok("SET_REGISTRATION", "{'registration':'invite'}");
       try (RawClient client = servers.client(2)) {
         String alone = TestServers.credentials(TestServers.freshName("alone"));
-        JsonNode refused = client.error("INVITE_CODE_NEEDED", "REGISTER", alone);
-        assertTrue(refused.path("message").asString().contains("ask a member"));
+        JsonNode rejected = client.error("INVITE_CODE_NEEDED", "REGISTER", alone);
+        assertTrue(rejected.path("message").asString().contains("ask a member"));
         operator.ok(
             "ISSUE_INVITE_CODE", "{'invite_code':'%s'}".formatted(code), "'request_id':'i'");
         operator.ok(

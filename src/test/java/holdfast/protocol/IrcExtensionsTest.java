@@ -27,9 +27,9 @@ class IrcExtensionsTest {
   private static int irc;
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws Exception {
+  static void start(@TempDir Path tempDir) throws Exception {
     irc = FreePorts.take(1).getFirst();
-    servers = TestServers.start(folder, 1, "irc.port=" + irc);
+    servers = TestServers.start(tempDir, 1, "irc.port=" + irc);
   }
 
   @AfterAll
@@ -180,8 +180,8 @@ class IrcExtensionsTest {
       client.until(":yes");
       json.ok("DELETE", "{'conversation':'%s','seq':1}".formatted(to));
       client.expect(source(bob.name()) + "REDACT " + alice.name() + " " + first);
-      JsonNode answer = json.ok("HISTORY", "{'conversation':'%s'}".formatted(to));
-      assertEquals(1, answer.at("/messages/2/reply_to").asInt(), answer::toString);
+      JsonNode response = json.ok("HISTORY", "{'conversation':'%s'}".formatted(to));
+      assertEquals(1, response.at("/messages/2/reply_to").asInt(), response::toString);
       client.send("REDACT %s %s".formatted(bob.name(), first), "REDACT " + bob.name() + " x");
       assertTrue(client.next().startsWith(":holdfast FAIL REDACT REDACT_FORBIDDEN "));
       assertTrue(client.next().startsWith(":holdfast FAIL REDACT UNKNOWN_MSGID "));

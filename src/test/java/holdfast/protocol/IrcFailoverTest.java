@@ -15,10 +15,10 @@ class IrcFailoverTest {
   private static final int MESSAGES = 60;
 
   @Test
-  void everyLineArrivesOnceAndInOrderAcrossAFailover(@TempDir Path folder)
+  void everyLineArrivesOnceAndInOrderAcrossAFailover(@TempDir Path tempDir)
       throws Exception {
     List<Integer> ports = FreePorts.take(3);
-    try (TestServers servers = TestServers.start(folder, 3, "irc.port=" + ports.getFirst())) {
+    try (TestServers servers = TestServers.start(tempDir, 3, "irc.port=" + ports.getFirst())) {
       int primary = servers.primary();
       int here = primary % 3 + 1;
       int there = here % 3 + 1;
@@ -54,9 +54,9 @@ class IrcFailoverTest {
   }
 
   @Test
-  void clientsOfAStoppingServerAreNotifiedAndDisconnected(@TempDir Path folder) throws Exception {
+  void clientsOfAStoppingServerAreNotifiedAndDisconnected(@TempDir Path tempDir) throws Exception {
     int port = FreePorts.take(1).getFirst();
-    try (TestServers servers = TestServers.start(folder, 1, "irc.port=" + port)) {
+    try (TestServers servers = TestServers.start(tempDir, 1, "irc.port=" + port)) {
       String alice = servers.person("alice").name();
       try (IrcSocket client = IrcSocket.signIn(port, alice, "")) {
         Thread stopping = Thread.ofVirtual().start(servers.server(1)::stop);

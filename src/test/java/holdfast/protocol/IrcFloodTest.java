@@ -29,15 +29,15 @@ class IrcFloodTest {
   private static final long IRSSI_QUIET_MS = 2_200;
 
   /// Shorter than the delay of the timers, so that they cannot expire while the test waits.
-  private static final Duration TIMERS_END_MAX = Duration.ofSeconds(10);
+  private static final Duration TIMER_CANCEL_TIMEOUT = Duration.ofSeconds(10);
 
   private static TestServers servers;
   private static int irc;
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws Exception {
+  static void start(@TempDir Path tempDir) throws Exception {
     irc = FreePorts.take(1).getFirst();
-    servers = TestServers.start(folder, 1, "irc.port=" + irc);
+    servers = TestServers.start(tempDir, 1, "irc.port=" + irc);
   }
 
   @AfterAll
@@ -57,7 +57,7 @@ class IrcFloodTest {
       }
     }
     await()
-        .atMost(TIMERS_END_MAX)
+        .atMost(TIMER_CANCEL_TIMEOUT)
         .until(
             () -> ForkJoinPool.commonPool().getDelayedTaskCount() - before,
             left -> left <= CONNECTIONS / 2);
@@ -100,13 +100,13 @@ class IrcFloodTest {
     TestServers.Person alice = servers.person("alice");
     String bob = servers.person("bob").name();
     String text = "\ud83d\ude00".repeat(LONG_TEXT);
-    try (IrcSocket deaf = IrcSocket.signIn(irc, bob, "");
+    try (IrcSocket stalled = IrcSocket.signIn(irc, bob, "");
         RawClient writer = servers.as(alice, 1)) {
       for (int i = 0; i < LONG_TEXTS; i++) {
         writer.ok("SEND", "{'to':'@" + bob + "','text':'" + text + "'}");
         writer.forgetEvents();
       }
-      int lines = deaf.linesToTheEnd();
+      int lines = stalled.linesToTheEnd();
       assertTrue(
           lines < LONG_TEXTS * (LONG_TEXT * EMOJI_BYTES / LINE_BYTES),
           "all " + lines + " lines arrived");

@@ -16,7 +16,7 @@ import java.util.List;
 
 /// An IRC client for tests that sends and reads raw lines. It does not answer PINGs automatically.
 public final class IrcSocket implements AutoCloseable {
-  private static final int PATIENCE_MS = 30_000;
+  private static final int TIMEOUT_MS = 30_000;
 
   private final Socket socket;
   private final BufferedReader in;
@@ -26,22 +26,22 @@ public final class IrcSocket implements AutoCloseable {
 
   IrcSocket(int port) throws IOException {
     socket = new Socket(InetAddress.getLoopbackAddress(), port);
-    socket.setSoTimeout(PATIENCE_MS);
+    socket.setSoTimeout(TIMEOUT_MS);
     in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
     out = socket.getOutputStream();
   }
 
   /// Connects and signs in with the default password. Returns after the welcome messages.
-  static IrcSocket signIn(int port, String who, String capabilities) throws IOException {
-    return signIn(port, who, TestServers.PASSWORD, capabilities);
+  static IrcSocket signIn(int port, String username, String capabilities) throws IOException {
+    return signIn(port, username, TestServers.PASSWORD, capabilities);
   }
 
   /// Connects and signs in with this password.
-  public static IrcSocket signIn(int port, String who, String password, String capabilities)
+  public static IrcSocket signIn(int port, String username, String password, String capabilities)
       throws IOException {
     IrcSocket irc = new IrcSocket(port);
     irc.send("CAP LS 302", "CAP REQ :sasl " + capabilities, "AUTHENTICATE PLAIN");
-    irc.send(plain(who, password), "CAP END", "NICK x", "USER x 0 * :X");
+    irc.send(plain(username, password), "CAP END", "NICK x", "USER x 0 * :X");
     irc.until(" 376 ");
     return irc;
   }

@@ -21,9 +21,9 @@ class IrcTest {
   private static int irc;
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws Exception {
+  static void start(@TempDir Path tempDir) throws Exception {
     irc = FreePorts.take(1).getFirst();
-    servers = TestServers.start(folder, 1, "irc.port=" + irc);
+    servers = TestServers.start(tempDir, 1, "irc.port=" + irc);
   }
 
   @AfterAll
@@ -34,12 +34,12 @@ class IrcTest {
   @Test
   void statusReportsTheIrcPort() throws Exception {
     try (RawClient client = servers.client(1)) {
-      int told =
+      int reported =
           await()
               .until(
                   () -> client.ok("STATUS", "{}").at("/servers/0/irc_port").asInt(0),
                   port -> port != 0);
-      assertEquals(irc, told);
+      assertEquals(irc, reported);
     }
   }
 
@@ -355,7 +355,7 @@ class IrcTest {
         send(json, alice.name(), "second");
         client.until(":second");
         client.confirm();
-        awaitPlace(alice);
+        awaitCursor(alice);
       }
       send(json, alice.name(), "third");
       try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), "")) {
@@ -386,8 +386,8 @@ class IrcTest {
   }
 
   /// Waits until the cursor of the user's IRC device is stored.
-  private static void awaitPlace(TestServers.Person person) throws Exception {
-    try (RawClient json = servers.as(person, 1)) {
+  private static void awaitCursor(TestServers.Person user) throws Exception {
+    try (RawClient json = servers.as(user, 1)) {
       await()
           .until(() ->
               json.ok("PREFERENCES", "{}", "'read':'linearizable'")

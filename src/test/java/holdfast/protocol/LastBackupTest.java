@@ -41,9 +41,9 @@ final class LastBackupTest {
   private static final String WEB = "web.address=127.0.0.1:0";
   private static final String LINEARIZABLE = "'read':'linearizable'";
   private static final int PNG_HEADER_BYTES = 24;
-  private static final byte[] PICTURE = picture(2_000);
+  private static final byte[] IMAGE = picture(2_000);
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   /// Runs a command that must succeed.
   private static void run(Path config, String... arguments) {
@@ -58,7 +58,7 @@ final class LastBackupTest {
 
   private TestServers restore(Path backup, int count) throws Exception {
     return TestServers.startPrepared(
-        Files.createDirectories(folder.resolve("new")),
+        Files.createDirectories(tempDir.resolve("new")),
         count,
         config -> run(config, "restore", backup.toString()),
         WEB);
@@ -83,16 +83,16 @@ final class LastBackupTest {
   @Tag("slow")
   @Test
   void lastBackupStopsWritesUntilRestoreOrResume() throws Exception {
-    Path backup = folder.resolve("last.backup");
-    Path config = folder.resolve("servers.properties");
+    Path backup = tempDir.resolve("last.backup");
+    Path config = tempDir.resolve("servers.properties");
     Person alice;
     String file;
     String note;
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       alice = servers.person("alice");
       note = "{'to':'@%s','text':'later'}".formatted(alice.name());
       try (RawClient client = servers.as(alice, 1)) {
-        file = FileClient.send(client, "@" + alice.name(), PICTURE);
+        file = FileClient.send(client, "@" + alice.name(), IMAGE);
       }
       run(config, "backup", "--last", backup.toString());
       assertReadOnly(servers, alice, note);
@@ -111,7 +111,7 @@ final class LastBackupTest {
     }
     try (TestServers servers = restore(backup, 1);
         RawClient client = login(servers, 1, alice.name())) {
-      assertArrayEquals(PICTURE, download(servers, 1, link(client, file)));
+      assertArrayEquals(IMAGE, download(servers, 1, link(client, file)));
       assertEquals(2, client.ok("SEND", note).path("seq").asInt());
     }
   }
@@ -120,7 +120,7 @@ final class LastBackupTest {
   @Test
   @Tag("slow")
   void writeBehindUncommittedSetReadOnlyIsNotAccepted() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       Person alice = servers.person("alice");
       int primary = servers.primary();
       try (RawClient client = servers.as(alice, primary);
@@ -152,14 +152,14 @@ final class LastBackupTest {
     return false;
   }
 
-  private static void assertReadOnly(TestServers servers, Person person, String note)
+  private static void assertReadOnly(TestServers servers, Person user, String note)
       throws Exception {
     for (int number = 1; number <= servers.size(); number++) {
-      try (RawClient client = servers.as(person, number)) {
-        JsonNode refusal = client.error("FORBIDDEN", "SEND", note);
-        assertTrue(refusal.toString().contains("stopped all writes"), refusal::toString);
+      try (RawClient client = servers.as(user, number)) {
+        JsonNode rejection = client.error("FORBIDDEN", "SEND", note);
+        assertTrue(rejection.toString().contains("stopped all writes"), rejection::toString);
         client.error("FORBIDDEN", "SEND", note, "'ack':'primary'");
-        assertEquals(List.of("look"), texts(history(client, "@" + person.name())));
+        assertEquals(List.of("look"), texts(history(client, "@" + user.name())));
       }
     }
     try (RawClient client = servers.client(servers.primary())) {
@@ -173,7 +173,7 @@ final class LastBackupTest {
   @Test
   void theLastBackupBeforeVersion1IsRestored() throws Exception {
     unpack("/holdfast/storage/last-backup-before-1.zip");
-    try (TestServers servers = restore(folder.resolve("last.backup"), 3);
+    try (TestServers servers = restore(tempDir.resolve("last.backup"), 3);
         RawClient alice = login(servers, 1, "alice");
         RawClient bob = login(servers, 2, "bob")) {
       JsonNode garden = history(bob, "#garden");
@@ -185,7 +185,7 @@ final class LastBackupTest {
       byte[] stored = download(servers, 2, link(bob, file));
       // The test image of that build had a shorter header.
       assertArrayEquals(
-          Arrays.copyOfRange(PICTURE, PNG_HEADER_BYTES, PICTURE.length),
+          Arrays.copyOfRange(IMAGE, PNG_HEADER_BYTES, IMAGE.length),
           Arrays.copyOfRange(stored, PNG_HEADER_BYTES, stored.length));
       assertEquals(
           List.of("hello bob", "grüß dich", "are you there?"), texts(history(bob, "@alice")));
@@ -209,7 +209,7 @@ final class LastBackupTest {
   @Test
   void repliesInABackupOfVersion100FormThreads() throws Exception {
     unpack("/holdfast/storage/backup-1.0.0.zip");
-    try (TestServers servers = restore(folder.resolve("old.backup"), 1);
+    try (TestServers servers = restore(tempDir.resolve("old.backup"), 1);
         RawClient alice = login(servers, 1, "alice");
         RawClient bob = login(servers, 1, "bob")) {
       JsonNode thread = alice.ok("REPLIES", "{'conversation':'#garden','seq':1}");
@@ -229,7 +229,7 @@ final class LastBackupTest {
   @Test
   void aDataDirectoryOfVersion110OpensAndIsMigratedAfterARestore() throws Exception {
     unpack("/holdfast/storage/data-1.1.0.zip");
-    Path old = folder.resolve("data-1.1.0");
+    Path old = tempDir.resolve("data-1.1.0");
     CommandCodec codec = new CommandCodec();
     try (SqliteStore store = SqliteStore.open(old, StoreSettings.defaults(), codec, codec)) {
       assertEquals(2, Schema.versionOf(store.main));
@@ -250,7 +250,7 @@ final class LastBackupTest {
 
   /// Queries the database of the first restored server.
   private long number(String sql) {
-    Path file = folder.resolve("new/data/server-1").resolve(DataDirectory.MAIN);
+    Path file = tempDir.resolve("new/data/server-1").resolve(DataDirectory.MAIN);
     try (Sqlite database = Sqlite.openQueryOnly(file, 64)) {
       return database.number(sql);
     }
@@ -259,7 +259,7 @@ final class LastBackupTest {
   private void unpack(String resource) throws IOException {
     try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream(resource))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Path file = folder.resolve(entry.getName());
+        Path file = tempDir.resolve(entry.getName());
         Files.createDirectories(file.getParent());
         Files.copy(zip, file);
       }

@@ -12,18 +12,18 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests the last-seen time of users whose server crashes before it can record their disconnect.
 final class LastSeenTest {
   @Test
-  void usersOfACrashedServerWereLastSeenAtTheCrash(@TempDir Path folder) throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
-      int dying = servers.backup();
-      int other = 6 - dying - servers.primary();
+  void usersOfACrashedServerWereLastSeenAtTheCrash(@TempDir Path tempDir) throws Exception {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
+      int crashed = servers.backup();
+      int other = 6 - crashed - servers.primary();
       Person dora = servers.person("dora");
       try (RawClient client = servers.client(other)) {
         client.ok("LOGIN", "{'token':'%s'}".formatted(servers.person("bob").token()));
-        try (RawClient doras = servers.as(dora, dying)) {
+        try (RawClient doras = servers.as(dora, crashed)) {
           doras.ok("PING", "{}");
           awaitOnline(client, dora);
           long before = lastSeen(client, dora);
-          servers.server(dying).close();
+          servers.server(crashed).close();
           awaitSeenAfter(before, client, dora);
           assertTrue(user(client, dora).contains("\"online\":false"));
         }
@@ -31,21 +31,21 @@ final class LastSeenTest {
     }
   }
 
-  private static void awaitOnline(RawClient client, Person who) {
-    await().until(() -> user(client, who).contains("\"online\":true"));
+  private static void awaitOnline(RawClient client, Person user) {
+    await().until(() -> user(client, user).contains("\"online\":true"));
   }
 
-  private static void awaitSeenAfter(long time, RawClient client, Person who) {
-    await().until(() -> lastSeen(client, who) > time);
+  private static void awaitSeenAfter(long time, RawClient client, Person user) {
+    await().until(() -> lastSeen(client, user) > time);
   }
 
-  private static String user(RawClient client, Person who) throws IOException {
-    return client.ok("USERS", "{'pattern':'%s'}".formatted(who.name())).path("users").toString();
+  private static String user(RawClient client, Person user) throws IOException {
+    return client.ok("USERS", "{'pattern':'%s'}".formatted(user.name())).path("users").toString();
   }
 
-  private static long lastSeen(RawClient client, Person who) throws IOException {
+  private static long lastSeen(RawClient client, Person user) throws IOException {
     return client
-        .ok("USERS", "{'pattern':'%s'}".formatted(who.name()))
+        .ok("USERS", "{'pattern':'%s'}".formatted(user.name()))
         .path("users")
         .get(0)
         .path("last_seen")

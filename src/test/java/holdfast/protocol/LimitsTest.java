@@ -31,7 +31,7 @@ final class LimitsTest {
 
   private static final String LONG_TEXT = "\ud83d\ude00".repeat(8_000);
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
   private static Person alice;
 
@@ -41,7 +41,7 @@ final class LimitsTest {
   static void start() throws Exception {
     servers =
         TestServers.start(
-            folder, 3, "connections.max=" + CONNECTIONS_MAX, "http.address=127.0.0.1:0");
+            tempDir, 3, "connections.max=" + CONNECTIONS_MAX, "http.address=127.0.0.1:0");
     alice = servers.person("alice");
     number = servers.backup();
   }
@@ -117,19 +117,19 @@ final class LimitsTest {
         RawClient slow = RawClient.connect(servers.port(number), 8_192)) {
       String cursor =
           slow.ok("LOGIN", "{'token':'%s'}".formatted(dora.token())).path("cursor").asString();
-      int heard = 0;
+      int received = 0;
       int sent = 0;
       while (servers.slowConsumers(number) == 0) {
         assertTrue(sent < SENT, "the slow reader is still connected");
         for (int i = 0; i < 4; i++) {
           deliver(++sent, writer, dora, fast);
         }
-        cursor = cursorOf(++heard, slow.push());
+        cursor = cursorOf(++received, slow.push());
       }
       JsonNode frame = slow.push();
       while (frame.path("type").asString().equals("MESSAGE")) {
-        heard++;
-        cursor = cursorOf(heard, frame);
+        received++;
+        cursor = cursorOf(received, frame);
         frame = slow.push();
       }
       RawClient.errorPayload("SLOW_CONSUMER", frame);
@@ -142,7 +142,7 @@ final class LimitsTest {
         again.ok("LOGIN", "{'token':'%s','cursor':'%s'}".formatted(dora.token(), cursor));
         // Send another request before reading on, while the backlog exceeds the server's limit.
         again.ok("PING", "{}");
-        for (int i = heard + 1; i <= SENT; i++) {
+        for (int i = received + 1; i <= SENT; i++) {
           assertTrue(again.event("MESSAGE").path("text").asString().startsWith(i + " "));
         }
         again.ok("PING", "{}");

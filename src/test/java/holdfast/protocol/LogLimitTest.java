@@ -22,9 +22,9 @@ final class LogLimitTest {
   private static final int LONG_MESSAGES = 100;
 
   @Test
-  void writesContinueAtTheLimitAndTheAbsentMemberReturns(@TempDir Path folder) throws Exception {
+  void writesContinueAtTheLimitAndTheAbsentMemberReturns(@TempDir Path tempDir) throws Exception {
     try (TestServers servers =
-        TestServers.start(folder, 3, "survivor.takeover=1h", "log.keep=1MiB")) {
+        TestServers.start(tempDir, 3, "survivor.takeover=1h", "log.keep=1MiB")) {
       Person alice = servers.person("alice");
       int primary = servers.number(TestServers.Door.PRIMARY);
       int away = primary % 3 + 1;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class LostDatabaseTest {
   private static final String LONG_TEXT = "\ud83d\ude00".repeat(8_000);
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private TestServers servers;
   private Person alice;
   private int sent;
@@ -35,7 +35,7 @@ final class LostDatabaseTest {
   /// Writes until no server has its first log file.
   @BeforeEach
   void start() throws Exception {
-    servers = TestServers.start(folder, 3, "log.keep=1MiB");
+    servers = TestServers.start(tempDir, 3, "log.keep=1MiB");
     alice = servers.person("alice");
     await()
         .until(() -> {
@@ -57,22 +57,22 @@ final class LostDatabaseTest {
   /// Sends a message to server `through`, and returns once every server in sync has it.
   private void send(String text, int through) throws IOException {
     String payload = "{'to':'@%s','text':'%s'}".formatted(alice.name(), text);
-    AsyncRequest.Ask ask =
+    AsyncRequest.Ask spec =
         AsyncRequest.Ask.of(
             alice, "SEND", payload, "'ack':'all','request_id':'%d'".formatted(++sent));
     assertEquals(
         List.of("OK"),
         List.copyOf(
-            AsyncRequest.codes(AsyncRequest.lastReplies(servers, through, List.of(ask))).values()));
+            AsyncRequest.codes(AsyncRequest.lastReplies(servers, through, List.of(spec))).values()));
   }
 
   private void assertHasAllMessages(int number) throws Exception {
     String payload = "{'conversation':'@%s','limit':1}".formatted(alice.name());
-    AsyncRequest.Ask ask = AsyncRequest.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
+    AsyncRequest.Ask spec = AsyncRequest.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
     assertEquals(
         sent,
-        AsyncRequest.lastReplies(servers, number, List.of(ask))
-            .get(ask.name())
+        AsyncRequest.lastReplies(servers, number, List.of(spec))
+            .get(spec.name())
             .at("/payload/messages/0/seq")
             .asInt());
   }

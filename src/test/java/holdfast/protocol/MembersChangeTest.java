@@ -1,11 +1,5 @@
 package holdfast.protocol;
 
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import holdfast.node.members.ChangeResult;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -19,13 +13,18 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import tools.jackson.databind.JsonNode;
 
 /// Tests membership changes as clients and operators see them.
 final class MembersChangeTest {
   private static final long WAIT_SECONDS = 60;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private static ChangeResult change(Server server, MemberChange change) throws Exception {
     return server.change(change).get(WAIT_SECONDS, TimeUnit.SECONDS);
@@ -39,11 +38,11 @@ final class MembersChangeTest {
 
   /// Waits for a CLUSTER event with these servers.
   private static void awaitCluster(RawClient client, List<String> expected) throws Exception {
-    List<String> told = List.of();
-    while (!told.equals(expected)) {
+    List<String> reported = List.of();
+    while (!reported.equals(expected)) {
       JsonNode frame = client.next();
       if (frame.path("type").asString().equals("CLUSTER")) {
-        told = ids(frame.path("payload").path("servers"));
+        reported = ids(frame.path("payload").path("servers"));
       }
     }
   }
@@ -61,17 +60,17 @@ final class MembersChangeTest {
 
   /// Logs in on a server that has just joined. It responds with BEHIND until it has the cluster's
   /// state.
-  private static void awaitSignIn(TestServers servers, TestServers.Person person, int number)
+  private static void awaitSignIn(TestServers servers, TestServers.Person user, int number)
       throws Exception {
     try (RawClient client = servers.client(number)) {
-      String login = "{'token':'%s'}".formatted(person.token());
+      String login = "{'token':'%s'}".formatted(user.token());
       await().until(() -> client.ask("LOGIN", login), RawClient::isOk);
     }
   }
 
   @Test
   void aServerThatJoinsIsReportedToClientsAndServesThem() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       TestServers.Person alice = servers.person("alice");
       try (RawClient client = servers.as(alice, 1)) {
         servers.join(servers.backup());
@@ -84,7 +83,7 @@ final class MembersChangeTest {
               await()
                   .until(
                       () -> there.ok("STATUS", "{}"),
-                      told -> told.path("failures_tolerated").asInt() == 1);
+                      reported -> reported.path("failures_tolerated").asInt() == 1);
           assertEquals("4", status.path("servers").get(3).path("server_id").asString());
         }
       }
@@ -93,7 +92,7 @@ final class MembersChangeTest {
 
   @Test
   void removedPrimaryHandsOverAndExits() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       TestServers.Person alice = servers.person("alice");
       int primary = servers.primary();
       int asked = servers.backup();
@@ -118,7 +117,7 @@ final class MembersChangeTest {
   /// disconnect its clients immediately.
   @Test
   void aRemovedServerDisconnectsItsClientsAtOnce() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       TestServers.Person alice = servers.person("alice");
       int removed = servers.backup();
       try (RawClient client = servers.as(alice, removed)) {
@@ -128,9 +127,9 @@ final class MembersChangeTest {
                 servers.server(servers.primary()), new MemberChange.Remove(new ServerId(removed))));
         assertEquals(Server.REMOVED, servers.server(removed).awaitExit());
         servers.server(removed).stop();
-        JsonNode told = RawClient.errorPayload("SHUTTING_DOWN", client.push());
+        JsonNode reported = RawClient.errorPayload("SHUTTING_DOWN", client.push());
         assertEquals(
-            "this server has stopped; use another server", told.path("message").asString());
+            "this server has stopped; use another server", reported.path("message").asString());
         client.ended();
       }
     }
@@ -138,7 +137,7 @@ final class MembersChangeTest {
 
   @Test
   void changeThatLeavesTooFewVotersIsRejectedAndNamesTheServers() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       int primary = servers.primary();
       int closed = servers.backup();
       int other = 6 - primary - closed;
@@ -149,13 +148,13 @@ final class MembersChangeTest {
       servers.server(closed).close();
       awaitUp(servers, primary, closed, false);
       awaitUp(servers, primary, other, true);
-      String sentence =
+      String message =
           assertInstanceOf(
                   ChangeResult.Rejected.class,
                   change(servers.server(primary), new MemberChange.Remove(new ServerId(other))))
               .message();
-      assertTrue(sentence.contains("server %d is needed".formatted(other)), sentence);
-      assertTrue(sentence.contains("server %d is not responding".formatted(closed)), sentence);
+      assertTrue(message.contains("server %d is needed".formatted(other)), message);
+      assertTrue(message.contains("server %d is not responding".formatted(closed)), message);
       assertEquals(
           new ChangeResult.Done(),
           change(servers.server(other), new MemberChange.Remove(new ServerId(closed))));
@@ -164,7 +163,7 @@ final class MembersChangeTest {
 
   @Test
   void aTransferMakesTheNamedServerPrimary() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       int backup = servers.backup();
       int other = 6 - servers.primary() - backup;
       assertEquals(
@@ -178,7 +177,7 @@ final class MembersChangeTest {
 
   @Test
   void idOfARemovedServerCannotBeReused() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       int backup = servers.backup();
       assertEquals(
           new ChangeResult.Done(),
@@ -189,10 +188,10 @@ final class MembersChangeTest {
       assertEquals(
           new ChangeResult.Done(),
           change(servers.server(backup), new MemberChange.Remove(new ServerId(4))));
-      StartException refused =
+      StartException rejected =
           assertThrows(StartException.class, () -> servers.join(servers.primary()));
-      assertEquals(4, refused.exitCode());
-      assertTrue(refused.getMessage().contains("reused"), refused::getMessage);
+      assertEquals(4, rejected.exitCode());
+      assertTrue(rejected.getMessage().contains("reused"), rejected::getMessage);
     }
   }
 }

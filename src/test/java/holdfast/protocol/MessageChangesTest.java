@@ -61,32 +61,32 @@ final class MessageChangesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void anEditIsSentAsAnEventAndStored(Door door) throws IOException {
+  void anEditIsSentAsAnEventAndStored(Door role) throws IOException {
     String room = room();
-    try (RawClient writer = servers.as(alice, door);
-        RawClient reader = servers.as(bob, door)) {
+    try (RawClient writer = servers.as(alice, role);
+        RawClient reader = servers.as(bob, role)) {
       say(writer, room, "helo");
       reader.event("MESSAGE");
       assertTrue(writer.ok("EDIT", at(room, 1, ",'text':'hello'")).path("index").isString());
-      JsonNode told = reader.event("MESSAGE_EDITED");
-      assertEquals(room, told.path("conversation").asString());
-      assertEquals(1, told.path("seq").asInt());
-      assertEquals("hello", told.path("text").asString());
-      assertTrue(told.path("edited").isIntegralNumber(), told::toString);
+      JsonNode received = reader.event("MESSAGE_EDITED");
+      assertEquals(room, received.path("conversation").asString());
+      assertEquals(1, received.path("seq").asInt());
+      assertEquals("hello", received.path("text").asString());
+      assertTrue(received.path("edited").isIntegralNumber(), received::toString);
       JsonNode shown = history(reader, room).getFirst();
       assertEquals("hello", shown.path("text").asString());
-      assertEquals(told.path("edited"), shown.path("edited"));
+      assertEquals(received.path("edited"), shown.path("edited"));
       writer.event("MESSAGE");
-      assertEquals(told, writer.event("MESSAGE_EDITED"));
+      assertEquals(received, writer.event("MESSAGE_EDITED"));
     }
   }
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void deletedMessageIsATombstoneForAllMembers(Door door) throws IOException {
+  void deletedMessageIsATombstoneForAllMembers(Door role) throws IOException {
     String room = room();
-    try (RawClient writer = servers.as(alice, door);
-        RawClient reader = servers.as(bob, door)) {
+    try (RawClient writer = servers.as(alice, role);
+        RawClient reader = servers.as(bob, role)) {
       for (String text : List.of("one", "two", "three")) {
         say(writer, room, text);
         reader.event("MESSAGE");
@@ -94,8 +94,8 @@ final class MessageChangesTest {
       writer.ok("REACT", at(room, 3, ",'emoji':'+'"));
       reader.event("REACTION");
       writer.ok("DELETE", "{'conversation':'%s','seqs':[3,1,3]}".formatted(room));
-      JsonNode told = reader.event("MESSAGE_DELETED");
-      assertEquals("[1,3]", told.path("seqs").toString());
+      JsonNode received = reader.event("MESSAGE_DELETED");
+      assertEquals("[1,3]", received.path("seqs").toString());
       List<JsonNode> shown = history(reader, room);
       assertEquals(3, shown.size());
       assertTrue(shown.get(2).path("deleted").asBoolean() && shown.get(2).path("text").isNull());
@@ -112,10 +112,10 @@ final class MessageChangesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aHiddenMessageIsHiddenFromOneAccountOnly(Door door) throws IOException {
+  void aHiddenMessageIsHiddenFromOneAccountOnly(Door role) throws IOException {
     String room = room();
-    try (RawClient writer = servers.as(alice, door);
-        RawClient hider = servers.as(bob, door);
+    try (RawClient writer = servers.as(alice, role);
+        RawClient hider = servers.as(bob, role);
         RawClient hidersOther = servers.as(bob, 1)) {
       say(writer, room, "one");
       say(writer, room, "two");
@@ -139,17 +139,17 @@ final class MessageChangesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void reactionsAreSentAsEventsAndListed(Door door) throws IOException {
+  void reactionsAreSentAsEventsAndListed(Door role) throws IOException {
     String room = room();
-    try (RawClient one = servers.as(alice, door);
-        RawClient other = servers.as(bob, door)) {
+    try (RawClient one = servers.as(alice, role);
+        RawClient other = servers.as(bob, role)) {
       say(one, room, "hi");
       other.event("MESSAGE");
       other.ok("REACT", at(room, 1, ",'emoji':'🐙'"));
-      JsonNode told = other.event("REACTION");
-      assertEquals(bob.name(), told.path("username").asString());
-      assertEquals("🐙", told.path("emoji").asString());
-      assertFalse(told.path("removed").asBoolean());
+      JsonNode received = other.event("REACTION");
+      assertEquals(bob.name(), received.path("username").asString());
+      assertEquals("🐙", received.path("emoji").asString());
+      assertFalse(received.path("removed").asBoolean());
       one.ok("REACT", at(room, 1, ",'emoji':'🐙'"));
       other.event("REACTION");
       assertEquals(
@@ -164,10 +164,10 @@ final class MessageChangesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void mentionsCountUntilTheyAreRead(Door door) throws IOException {
+  void mentionsCountUntilTheyAreRead(Door role) throws IOException {
     String room = room();
-    try (RawClient writer = servers.as(alice, door);
-        RawClient mentioned = servers.as(bob, door)) {
+    try (RawClient writer = servers.as(alice, role);
+        RawClient mentioned = servers.as(bob, role)) {
       say(writer, room, "hello @" + bob.name() + "!");
       say(writer, room, "no mention");
       say(writer, room, "@" + carol.name() + " is not here");
@@ -233,11 +233,11 @@ final class MessageChangesTest {
       try (RawClient back = servers.client(1)) {
         login(back, "");
         back.ok("SYNC", "{'cursor':'" + cursor + "'}");
-        assertEquals(expected, told(back, expected.size()));
+        assertEquals(expected, receiveEvents(back, expected.size()));
       }
       try (RawClient back = servers.client(1)) {
         login(back, cursor);
-        assertEquals(expected, told(back, expected.size()), "from memory");
+        assertEquals(expected, receiveEvents(back, expected.size()), "from memory");
       }
     }
   }
@@ -250,9 +250,9 @@ final class MessageChangesTest {
         .asString();
   }
 
-  private static List<String> told(RawClient client, int count) throws IOException {
-    List<String> told = new ArrayList<>();
-    while (told.size() < count) {
+  private static List<String> receiveEvents(RawClient client, int count) throws IOException {
+    List<String> received = new ArrayList<>();
+    while (received.size() < count) {
       JsonNode frame = client.push();
       JsonNode event = frame.path("payload");
       StringBuilder line = new StringBuilder(frame.path("type").asString());
@@ -265,8 +265,8 @@ final class MessageChangesTest {
         line.append(event.has("edited") ? " edited" : "");
         line.append(event.has("deleted") ? " deleted" : "");
       }
-      told.add(line.toString());
+      received.add(line.toString());
     }
-    return told;
+    return received;
   }
 }

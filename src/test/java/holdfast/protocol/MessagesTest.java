@@ -57,18 +57,18 @@ final class MessagesTest {
     return new TreeSet<>(object.propertyNames());
   }
 
-  private static String to(Person person, String text) {
-    return "{'to':'@%s','text':'%s'}".formatted(person.name(), text);
+  private static String to(Person user, String text) {
+    return "{'to':'@%s','text':'%s'}".formatted(user.name(), text);
   }
 
   // ---- SEND
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void messageHasItsSeqAndNamesTheConversationPerRecipient(Door door) throws IOException {
+  void messageHasItsSeqAndNamesTheConversationPerRecipient(Door role) throws IOException {
     Person carol = servers.person("carol");
-    try (RawClient sender = servers.as(alice, door);
-        RawClient receiver = servers.as(carol, door)) {
+    try (RawClient sender = servers.as(alice, role);
+        RawClient receiver = servers.as(carol, role)) {
       for (int seq = 1; seq <= 3; seq++) {
         JsonNode sent =
             sender.ok(
@@ -77,27 +77,27 @@ final class MessagesTest {
         assertEquals("@" + carol.name(), sent.path("conversation").asString());
         assertEquals(seq, sent.path("seq").asInt());
         assertTrue(sent.path("index").isString(), sent::toString);
-        JsonNode heard = receiver.event("MESSAGE");
-        assertEquals("@" + alice.name(), heard.path("conversation").asString());
-        assertEquals(seq, heard.path("seq").asInt());
-        assertEquals(alice.name(), heard.path("sender").asString());
-        assertEquals("n" + seq, heard.path("text").asString());
-        assertEquals(sent.path("time"), heard.path("time"));
-        assertTrue(heard.path("cursor").isString(), heard::toString);
-        assertFalse(heard.hasNonNull("request_id"), heard::toString);
+        JsonNode received = receiver.event("MESSAGE");
+        assertEquals("@" + alice.name(), received.path("conversation").asString());
+        assertEquals(seq, received.path("seq").asInt());
+        assertEquals(alice.name(), received.path("sender").asString());
+        assertEquals("n" + seq, received.path("text").asString());
+        assertEquals(sent.path("time"), received.path("time"));
+        assertTrue(received.path("cursor").isString(), received::toString);
+        assertFalse(received.hasNonNull("request_id"), received::toString);
         JsonNode own = sender.event("MESSAGE");
         assertEquals("@" + carol.name(), own.path("conversation").asString());
         assertEquals(carol.name() + "-" + seq, own.path("request_id").asString());
-        assertEquals(heard.path("cursor"), own.path("cursor"));
+        assertEquals(received.path("cursor"), own.path("cursor"));
       }
     }
   }
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void messageToSelfAppearsOnce(Door door) throws IOException {
+  void messageToSelfAppearsOnce(Door role) throws IOException {
     Person self = servers.person("self");
-    try (RawClient client = servers.as(self, door)) {
+    try (RawClient client = servers.as(self, role)) {
       assertEquals(1, client.ok("SEND", to(self, "one")).path("seq").asInt());
       assertEquals(2, client.ok("SEND", to(self, "two")).path("seq").asInt());
       assertEquals("one", client.event("MESSAGE").path("text").asString());
@@ -111,7 +111,7 @@ final class MessagesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aTextIsReturnedUnchanged(Door door) throws IOException {
+  void aTextIsReturnedUnchanged(Door role) throws IOException {
     List<String> texts =
         List.of(
             "x",
@@ -126,7 +126,7 @@ final class MessagesTest {
             "\uffff\ufffe",
             "'; DROP TABLE message; --".replace("'", "\\u0027"),
             "%s %n \\\\u0000");
-    try (RawClient client = servers.as(alice, door)) {
+    try (RawClient client = servers.as(alice, role)) {
       for (String text : texts) {
         JsonNode sent = client.ok("SEND", to(bob, text));
         JsonNode own = client.event("MESSAGE");
@@ -159,8 +159,8 @@ final class MessagesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void historyPagesInBothDirectionsAndReportsMore(Door door) throws IOException {
-    try (RawClient client = servers.as(alice, door)) {
+  void historyPagesInBothDirectionsAndReportsMore(Door role) throws IOException {
+    try (RawClient client = servers.as(alice, role)) {
       String of = "{'conversation':'" + seeded + "'";
       assertPage(client.ok("HISTORY", of + "}"), 71, 120, true);
       assertPage(client.ok("HISTORY", of + ",'limit':200}"), 1, 120, false);
@@ -206,8 +206,8 @@ final class MessagesTest {
 
   @Test
   void aConversationWithoutMessagesHasAnEmptyPage() throws IOException {
-    Person stranger = servers.person("stranger");
-    try (RawClient client = servers.as(stranger, Door.PRIMARY)) {
+    Person outsider = servers.person("stranger");
+    try (RawClient client = servers.as(outsider, Door.PRIMARY)) {
       JsonNode page = client.ok("HISTORY", "{'conversation':'@" + bob.name() + "'}");
       assertEquals(0, page.path("messages").size());
       assertEquals("false", page.path("more").toString());
@@ -272,11 +272,11 @@ final class MessagesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void unreadCountsMessagesFromOthersUntilTheyAreMarkedRead(Door door) throws IOException {
+  void unreadCountsMessagesFromOthersUntilTheyAreMarkedRead(Door role) throws IOException {
     Person dora = servers.person("dora");
     String withAlice = "@" + alice.name();
-    try (RawClient writer = servers.as(alice, door);
-        RawClient reader = servers.as(dora, door)) {
+    try (RawClient writer = servers.as(alice, role);
+        RawClient reader = servers.as(dora, role)) {
       for (int i = 0; i < 5; i++) {
         writer.ok("SEND", to(dora, "n" + i));
         reader.event("MESSAGE");
@@ -315,12 +315,12 @@ final class MessagesTest {
       assertEquals(5, reader.event("READ").path("seq").asInt());
       assertEquals(0, conversation(reader, withAlice).path("unread").asInt());
       // The other user also gets the event, with the conversation named from their side.
-      JsonNode told = writer.push();
-      while (told.path("type").asString().equals("MESSAGE")) {
-        told = writer.push();
+      JsonNode received = writer.push();
+      while (received.path("type").asString().equals("MESSAGE")) {
+        received = writer.push();
       }
-      assertEquals("@" + dora.name(), told.path("payload").path("conversation").asString());
-      assertEquals(3, told.path("payload").path("seq").asInt());
+      assertEquals("@" + dora.name(), received.path("payload").path("conversation").asString());
+      assertEquals(3, received.path("payload").path("seq").asInt());
       // Sending a message marks the whole conversation as read.
       writer.ok("SEND", to(dora, "n5"));
       reader.event("MESSAGE");
@@ -350,10 +350,10 @@ final class MessagesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void conversationsAreListedNewestFirstInPages(Door door) throws IOException {
+  void conversationsAreListedNewestFirstInPages(Door role) throws IOException {
     Person host = servers.person("host");
     List<String> expected = new ArrayList<>();
-    try (RawClient client = servers.as(host, door)) {
+    try (RawClient client = servers.as(host, role)) {
       for (int i = 0; i < 7; i++) {
         String room = "#" + TestServers.freshName("page");
         client.ok("CREATE_ROOM", "{'room':'" + room + "'}");
@@ -382,10 +382,10 @@ final class MessagesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void usersAreListedByNameAndPattern(Door door) throws IOException {
+  void usersAreListedByNameAndPattern(Door role) throws IOException {
     String stem = TestServers.freshName("u");
     List<String> made = new ArrayList<>();
-    try (RawClient client = servers.as(alice, door)) {
+    try (RawClient client = servers.as(alice, role)) {
       for (String tail : List.of("b", "a.x", "c_y")) {
         made.add(stem + tail);
         client.ok("REGISTER", TestServers.credentials(stem + tail));

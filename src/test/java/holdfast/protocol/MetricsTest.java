@@ -34,7 +34,7 @@ final class MetricsTest {
 
   private static final Pattern HELP = Pattern.compile("(?m)^# HELP (holdfast_\\w+) (.+)$");
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private final HttpClient client = HttpClient.newHttpClient();
 
@@ -65,7 +65,7 @@ final class MetricsTest {
   void metricsAreWellFormedAndMatchTheDocumentation() throws Exception {
     try (TestServers servers =
         TestServers.start(
-            folder, 1, ANY_PORT, "backup.dir=backups", "cluster.secret=for the certificate")) {
+            tempDir, 1, ANY_PORT, "backup.dir=backups", "cluster.secret=for the certificate")) {
       String metrics = get(servers, 1, "/metrics").body();
       List<List<String>> rows = new ArrayList<>();
       HELP.matcher(metrics)
@@ -84,18 +84,18 @@ final class MetricsTest {
 
   @Test
   void metricsCountClientActivity() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 1, ANY_PORT)) {
+    try (TestServers servers = TestServers.start(tempDir, 1, ANY_PORT)) {
       TestServers.Person alice = servers.person("alice");
-      try (RawClient person = servers.as(alice, 1)) {
-        String refused = "holdfast_logins_total{result=\"BAD_CREDENTIALS\"}";
-        double before = value(get(servers, 1, "/metrics").body(), refused);
-        person.ok("SEND", "{'to':'@%s','text':'hello'}".formatted(alice.name()));
-        person.error("BAD_CREDENTIALS", "LOGIN", TestServers.credentials("nobody"));
+      try (RawClient user = servers.as(alice, 1)) {
+        String rejected = "holdfast_logins_total{result=\"BAD_CREDENTIALS\"}";
+        double before = value(get(servers, 1, "/metrics").body(), rejected);
+        user.ok("SEND", "{'to':'@%s','text':'hello'}".formatted(alice.name()));
+        user.error("BAD_CREDENTIALS", "LOGIN", TestServers.credentials("nobody"));
         String metrics = get(servers, 1, "/metrics").body();
         assertEquals(1, value(metrics, "holdfast_is_primary"));
         assertEquals(1, value(metrics, "holdfast_member_up{server=\"1\"}"));
-        assertEquals(before + 1, value(metrics, refused));
-        assertEquals(before + 1, value(metrics, refused.replace("logins", "replies")));
+        assertEquals(before + 1, value(metrics, rejected));
+        assertEquals(before + 1, value(metrics, rejected.replace("logins", "replies")));
         assertEquals(0, value(metrics, "holdfast_replies_total{result=\"BUSY\"}"));
         // The two writes are REGISTER and SEND.
         assertEquals(2, value(metrics, "holdfast_write_seconds_count"));
@@ -110,7 +110,7 @@ final class MetricsTest {
 
   @Test
   void serverWithoutPrimaryIsAliveButNotReady() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 2, ANY_PORT)) {
+    try (TestServers servers = TestServers.start(tempDir, 2, ANY_PORT)) {
       await().until(() -> get(servers, 1, "/readyz").statusCode(), status -> status == 200);
       servers.server(2).close();
       HttpResponse<String> ready =
@@ -128,7 +128,7 @@ final class MetricsTest {
   void serverStartsWithoutHttpIfItsPortIsInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         TestServers servers =
-            TestServers.start(folder, 1, "http.address=127.0.0.1:" + taken.getLocalPort())) {
+            TestServers.start(tempDir, 1, "http.address=127.0.0.1:" + taken.getLocalPort())) {
       assertTrue(servers.server(1).metrics().isEmpty());
       servers.person("alice");
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests servers whose address is changed only in the configuration file.
 final class NewAddressTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   /// The client port and peer port of server 1, then those of server 2, and so on.
   private final List<Integer> ports = new ArrayList<>();
@@ -32,7 +32,7 @@ final class NewAddressTest {
       text.append(
           "server.%d=127.0.0.1:%d:%d\n".formatted(i / 2 + 1, ports.get(i), ports.get(i + 1)));
     }
-    Path file = Files.writeString(folder.resolve("servers.properties"), text);
+    Path file = Files.writeString(tempDir.resolve("servers.properties"), text);
     servers.add(
         Server.start(
             ServerConfig.load(file, Map.of(), List.of("http.address=off", "web.address=off")),

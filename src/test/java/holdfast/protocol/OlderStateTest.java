@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 final class OlderStateTest {
   private static final String THREAD = "{'conversation':'#room','seq':1}";
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   private static void update(TestServers servers, int number, String sql) throws SQLException {
     Path database = servers.config().directory(new ServerId(number)).resolve("holdfast.db");
@@ -34,7 +34,7 @@ final class OlderStateTest {
 
   @Test
   void accountNamedAllCanSignInAndDoesNotShadowTheMention() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 1)) {
+    try (TestServers servers = TestServers.start(tempDir, 1)) {
       servers.person("anna");
       servers.endAll();
       update(servers, 1, "UPDATE account SET username = 'all'");
@@ -52,7 +52,7 @@ final class OlderStateTest {
 
   @Test
   void newRequestTypeIsRejectedWithoutBlockingWritesWhileAMemberIsDownInAnUpgrade() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       Person anna = servers.person("anna");
       try (RawClient client = servers.as(anna, 1)) {
         client.ok("CREATE_ROOM", "{'room':'#room'}");

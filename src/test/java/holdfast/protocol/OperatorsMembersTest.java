@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests the operator requests that change the membership. Any server accepts them.
 final class OperatorsMembersTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private static String server(String id, String host, int clientPort, int peerPort) {
     return "{'server_id':'%s','host':'%s','client_port':%d,'peer_port':%d}"
@@ -41,7 +41,7 @@ final class OperatorsMembersTest {
 
   @Test
   void successorOfAReplacedServerBecomesAVoter() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       int primary = servers.primary();
       int gone = servers.backup();
       List<Integer> ports = FreePorts.take(2);
@@ -65,10 +65,10 @@ final class OperatorsMembersTest {
 
   @Test
   void webClientOfARemovedServerCanConnectToAnotherServer() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3, "web.address=127.0.0.1:0")) {
+    try (TestServers servers = TestServers.start(tempDir, 3, "web.address=127.0.0.1:0")) {
       int removed = servers.backup();
       int other = 6 - removed - servers.primary();
-      String page = servers.server(removed).web().orElseThrow();
+      String origin = servers.server(removed).web().orElseThrow();
       URI address = URI.create(servers.server(other).web().orElseThrow());
       try (RawClient operator = servers.operator(other)) {
         await().until(() -> row(operator, "" + removed).hasNonNull("web"));
@@ -76,18 +76,18 @@ final class OperatorsMembersTest {
         await().until(() -> operator.ok("STATUS", "{}").path("servers").size() <= 2);
       }
       Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.getPort());
-      RawWebSocket.open(socket, address, page).close();
+      RawWebSocket.open(socket, address, origin).close();
     }
   }
 
   @Test
   void invalidChangesAreRejectedWithAReason() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3);
+    try (TestServers servers = TestServers.start(tempDir, 3);
         RawClient operator = servers.operator(1)) {
       JsonNode first = row(operator, "1");
       JsonNode second = row(operator, "2");
       int clientPort = first.path("client_port").asInt();
-      String[][] refused = {
+      String[][] rejected = {
         {"REMOVE_SERVER", "{'server_id':'9'}", "server 9 is not a member"},
         {"REMOVE_SERVER", "{}", "`server_id` is missing"},
         {"ADD_SERVER", server("2", "127.0.0.1", 7, 9), "holdfast move"},
@@ -100,9 +100,9 @@ final class OperatorsMembersTest {
         {"MOVE_SERVER", "{'server_id':'2'}", "`host` is missing"},
         {"REPLACE_SERVER", server("2", "127.0.0.1", 7, 9), "`successor` is missing"}
       };
-      for (String[] one : refused) {
-        String sentence = operator.error("BAD_REQUEST", one[0], one[1]).path("message").asString();
-        assertTrue(sentence.contains(one[2]), sentence);
+      for (String[] one : rejected) {
+        String message = operator.error("BAD_REQUEST", one[0], one[1]).path("message").asString();
+        assertTrue(message.contains(one[2]), message);
       }
       String where =
           server(

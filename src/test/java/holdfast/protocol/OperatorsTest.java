@@ -28,8 +28,8 @@ final class OperatorsTest {
   private static ServerConfig config;
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws Exception {
-    servers = TestServers.start(folder, 3);
+  static void start(@TempDir Path tempDir) throws Exception {
+    servers = TestServers.start(tempDir, 3);
     config = servers.config();
   }
 
@@ -78,8 +78,8 @@ final class OperatorsTest {
   @Test
   void withoutSurvivorTakeoverSurviveIsRejectedAndNothingIsUnreplayable() throws Exception {
     try (RawClient operator = servers.operator(1)) {
-      JsonNode refused = operator.error("BAD_REQUEST", "SURVIVE", "{}");
-      assertTrue(refused.path("message").asString().contains("survivor.takeover is off"));
+      JsonNode rejected = operator.error("BAD_REQUEST", "SURVIVE", "{}");
+      assertTrue(rejected.path("message").asString().contains("survivor.takeover is off"));
       JsonNode none = operator.ok("UNREPLAYABLE", "{'after':0}");
       assertEquals(0, none.path("count").asLong() + none.path("waiting").asLong());
       assertEquals(0, none.path("commands").size());
@@ -113,7 +113,7 @@ final class OperatorsTest {
   }
 
   @Test
-  void aBackupIsTransferredCompletelyInParts(@TempDir Path folder) throws Exception {
+  void aBackupIsTransferredCompletelyInParts(@TempDir Path tempDir) throws Exception {
     TestServers.Person alice = servers.person("alice");
     try (RawClient writer = servers.as(alice, 1);
         RawClient operator = servers.operator(2)) {
@@ -122,8 +122,8 @@ final class OperatorsTest {
         writer.ok("SEND", "{'to':'@%s','text':'%s'}".formatted(alice.name(), text));
       }
       operator.error("BAD_REQUEST", "BACKUP_DATABASE", "{'after':'x'}");
-      Path file = folder.resolve("backup");
-      try (SnapshotBuilder backup = new SnapshotBuilder(file, new SpareSpace(folder))) {
+      Path file = tempDir.resolve("backup");
+      try (SnapshotBuilder backup = new SnapshotBuilder(file, new SpareSpace(tempDir))) {
         JsonNode part = operator.ok("BACKUP_DATABASE", "{}");
         while (!backup.add(part(part))) {
           part = operator.ok("BACKUP_DATABASE", "{'after':'%s'}".formatted(backup.reached()));

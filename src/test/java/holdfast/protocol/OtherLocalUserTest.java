@@ -18,26 +18,26 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests an attack by another user of the machine, who can read `servers.properties` and reach all
 /// ports, but cannot read the data directory.
 final class OtherLocalUserTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @Test
   void otherUserCannotJoinAClusterThatHasNoConfiguredSecret() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 1)) {
-      ServerConfig his =
+    try (TestServers servers = TestServers.start(tempDir, 1)) {
+      ServerConfig attackerConfig =
           ServerConfig.load(
               servers.config().file(),
               Map.of(),
-              List.of("http.address=off", "web.address=off", "data.dir=" + folder.resolve("his")));
+              List.of("http.address=off", "web.address=off", "data.dir=" + tempDir.resolve("his")));
       List<Integer> ports = FreePorts.take(2);
       JoinClient join =
           JoinClient.of(
-              his,
+              attackerConfig,
               new ServerId(2),
               "127.0.0.1:%d:%d".formatted(ports.get(0), ports.get(1)),
-              "127.0.0.1:" + his.server(new ServerId(1)).peerPort());
-      StartException refusal =
-          assertThrows(StartException.class, () -> Server.join(his, join).close());
-      assertTrue(refusal.getMessage().contains("its secret differs"), refusal::getMessage);
+              "127.0.0.1:" + attackerConfig.server(new ServerId(1)).peerPort());
+      StartException rejection =
+          assertThrows(StartException.class, () -> Server.join(attackerConfig, join).close());
+      assertTrue(rejection.getMessage().contains("its secret differs"), rejection::getMessage);
       try (RawClient client = servers.client(1)) {
         assertEquals(1, client.ok("STATUS", "{}").path("servers").size());
       }

@@ -50,30 +50,30 @@ final class PresentMembersTest {
     }
   }
 
-  private enum Way {
+  private enum ResumeMode {
     LOGIN_FROM_MEMORY,
     LOGIN_FROM_DATABASE,
     SYNC
   }
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
   private static String secret;
   private static String open;
-  private static final Map<Reader, Person> people = new EnumMap<>(Reader.class);
+  private static final Map<Reader, Person> users = new EnumMap<>(Reader.class);
   private static final Map<Reader, String> cursors = new EnumMap<>(Reader.class);
 
   /// The events that each reader got when it resumed, by room.
-  private static final Map<Way, Map<Reader, Map<String, String>>> resumed =
-      new EnumMap<>(Way.class);
+  private static final Map<ResumeMode, Map<Reader, Map<String, String>>> resumed =
+      new EnumMap<>(ResumeMode.class);
 
   @BeforeAll
   static void prepare() throws Exception {
-    servers = TestServers.start(folder, 1);
+    servers = TestServers.start(tempDir, 1);
     secret = "#" + TestServers.freshName("secret");
     open = "#" + TestServers.freshName("open");
     for (Reader reader : Reader.values()) {
-      people.put(reader, servers.person(reader.name().toLowerCase(Locale.ROOT)));
+      users.put(reader, servers.person(reader.name().toLowerCase(Locale.ROOT)));
     }
     try (RawClient owner = servers.as(servers.person("owner"), 1)) {
       owner.ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(secret));
@@ -85,34 +85,34 @@ final class PresentMembersTest {
         }
       }
       for (Reader reader : Reader.values()) {
-        try (RawClient client = servers.as(people.get(reader), 1)) {
+        try (RawClient client = servers.as(users.get(reader), 1)) {
           cursors.put(reader, login(client, reader, ""));
         }
       }
-      tell(owner, secret);
-      tell(owner, open);
+      writeHistory(owner, secret);
+      writeHistory(owner, open);
     }
-    resume(Way.LOGIN_FROM_MEMORY);
+    resume(ResumeMode.LOGIN_FROM_MEMORY);
     // A server that has just started has no events in memory.
     servers.endAll();
     servers.restart(1);
     servers.awaitPrimary();
-    resume(Way.LOGIN_FROM_DATABASE);
-    resume(Way.SYNC);
+    resume(ResumeMode.LOGIN_FROM_DATABASE);
+    resume(ResumeMode.SYNC);
   }
 
-  private static void resume(Way way) throws IOException {
-    resumed.put(way, new EnumMap<>(Reader.class));
+  private static void resume(ResumeMode mode) throws IOException {
+    resumed.put(mode, new EnumMap<>(Reader.class));
     for (Reader reader : Reader.values()) {
       try (RawClient client = servers.client(1)) {
         String cursor = cursors.get(reader);
-        if (way == Way.SYNC) {
+        if (mode == ResumeMode.SYNC) {
           login(client, reader, "");
           client.ok("SYNC", "{'cursor':'%s','limit':1000}".formatted(cursor));
         } else {
           login(client, reader, cursor);
         }
-        resumed.get(way).put(reader, events(client, reader));
+        resumed.get(mode).put(reader, events(client, reader));
       }
     }
   }
@@ -122,7 +122,7 @@ final class PresentMembersTest {
     servers.close();
   }
 
-  private static void tell(RawClient owner, String room) throws IOException {
+  private static void writeHistory(RawClient owner, String room) throws IOException {
     String where = "'conversation':'" + room + "'";
     owner.ok("SEND", "{'to':'%s','text':'first'}".formatted(room));
     owner.ok("SEND", "{'to':'%s','text':'draft'}".formatted(room));
@@ -130,7 +130,7 @@ final class PresentMembersTest {
     owner.ok("REACT", "{" + where + ",'seq':1,'emoji':'+'}");
     owner.ok("KICK", about(room, Reader.KICKED));
     owner.ok("BAN", about(room, Reader.BANNED));
-    try (RawClient client = servers.as(people.get(Reader.LEFT), 1)) {
+    try (RawClient client = servers.as(users.get(Reader.LEFT), 1)) {
       client.ok("LEAVE_ROOM", "{'room':'%s'}".formatted(room));
     }
     owner.ok("EDIT", "{" + where + ",'seq':1,'text':'final'}");
@@ -143,26 +143,26 @@ final class PresentMembersTest {
 
   private static void join(RawClient owner, String room, Reader reader) throws IOException {
     owner.ok("INVITE", about(room, reader));
-    try (RawClient client = servers.as(people.get(reader), 1)) {
+    try (RawClient client = servers.as(users.get(reader), 1)) {
       client.ok("JOIN_ROOM", "{'room':'%s'}".formatted(room));
     }
   }
 
   private static String about(String room, Reader reader) {
-    return "{'room':'%s','username':'%s'}".formatted(room, people.get(reader).name());
+    return "{'room':'%s','username':'%s'}".formatted(room, users.get(reader).name());
   }
 
   /// Logs in, and passes `cursor` unless it is empty. Returns the cursor of the reply.
   private static String login(RawClient client, Reader reader, String cursor) throws IOException {
     String from = cursor.isEmpty() ? "" : ",'cursor':'" + cursor + "'";
-    String payload = "{'token':'%s'%s}".formatted(people.get(reader).token(), from);
+    String payload = "{'token':'%s'%s}".formatted(users.get(reader).token(), from);
     return client.ok("LOGIN", payload).path("cursor").asString();
   }
 
   /// Returns the events that the client receives, by room. A message to itself marks the end.
   private static Map<String, String> events(RawClient client, Reader reader) throws IOException {
     String end = TestServers.freshName("end");
-    client.ok("SEND", "{'to':'@%s','text':'%s'}".formatted(people.get(reader).name(), end));
+    client.ok("SEND", "{'to':'@%s','text':'%s'}".formatted(users.get(reader).name(), end));
     Map<String, List<String>> events = new HashMap<>();
     JsonNode frame = client.push();
     while (!frame.path("payload").path("text").asString("").equals(end)) {
@@ -191,15 +191,15 @@ final class PresentMembersTest {
   @EnumSource(Reader.class)
   void resumingDeliversTheEventsOfCurrentRoomsSinceJoining(Reader reader) {
     Map<String, String> expected = Map.of(secret, reader.events, open, reader.events);
-    for (Way way : Way.values()) {
-      assertEquals(expected, resumed.get(way).get(reader), way::toString);
+    for (ResumeMode mode : ResumeMode.values()) {
+      assertEquals(expected, resumed.get(mode).get(reader), mode::toString);
     }
   }
 
   @ParameterizedTest
   @EnumSource(Reader.class)
   void onlyMembersReadARoom(Reader reader) throws IOException {
-    try (RawClient client = servers.as(people.get(reader), 1)) {
+    try (RawClient client = servers.as(users.get(reader), 1)) {
       for (String room : List.of(secret, open)) {
         String others = room.equals(open) ? "NOT_A_MEMBER" : "NO_SUCH_ROOM";
         String members = reader.isMember() ? "OK" : others;

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests that only the user who runs a server can access its files, which contain messages, names,
 /// addresses and secrets.
 final class PrivateFilesTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @BeforeEach
   void makeTempDirWorldReadable() throws Exception {
     // JUnit creates the directory with owner-only permissions. A real parent directory is usually
     // readable by all users.
-    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.setPosixFilePermissions(tempDir, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   private static Set<String> openToOthers(Path top) throws Exception {
@@ -43,31 +43,31 @@ final class PrivateFilesTest {
 
   @Test
   void everyFileOfAServerIsOwnerOnly() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 1)) {
+    try (TestServers servers = TestServers.start(tempDir, 1)) {
       try (RawClient client = servers.as(servers.person("alice"), 1);
           RawClient operator = servers.operator(1)) {
         client.ok("SEND", "{'to':'@%s','text':'x'}".formatted(servers.person("bob").name()));
         operator.ok("BACKUP_DATABASE", "{}");
-        assertEquals(Set.of(), openToOthers(folder.resolve("data")));
+        assertEquals(Set.of(), openToOthers(tempDir.resolve("data")));
       }
     }
   }
 
   @Test
   void anExistingDirectoryIsClosedToOthers() throws Exception {
-    Path directory = Files.createDirectories(folder.resolve("data/server-1"));
+    Path directory = Files.createDirectories(tempDir.resolve("data/server-1"));
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-    TestServers.start(folder, 1).close();
+    TestServers.start(tempDir, 1).close();
     assertEquals(
         "rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)));
   }
 
   @Test
   void createdParentDirectoriesAreOwnerOnly() throws Exception {
-    OwnerOnly.createDirectories(folder.resolve("a/b"));
-    OwnerOnly.createFile(folder.resolve("a/b/c"));
-    OwnerOnly.createFile(folder.resolve("a/b/c"));
-    assertTrue(openToOthers(folder.resolve("a")).isEmpty());
-    assertEquals(List.of("c"), Stream.of(folder.resolve("a/b").toFile().list()).toList());
+    OwnerOnly.createDirectories(tempDir.resolve("a/b"));
+    OwnerOnly.createFile(tempDir.resolve("a/b/c"));
+    OwnerOnly.createFile(tempDir.resolve("a/b/c"));
+    assertTrue(openToOthers(tempDir.resolve("a")).isEmpty());
+    assertEquals(List.of("c"), Stream.of(tempDir.resolve("a/b").toFile().list()).toList());
   }
 }

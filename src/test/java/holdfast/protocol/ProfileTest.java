@@ -26,19 +26,19 @@ final class ProfileTest {
     servers = TestServers.shared();
   }
 
-  private static String picture(String format, int pixels) throws IOException {
+  private static String image(String format, int pixels) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ImageIO.write(new BufferedImage(pixels, pixels, BufferedImage.TYPE_INT_RGB), format, out);
     return Base64.getEncoder().encodeToString(out.toByteArray());
   }
 
-  private static String face(String base64) {
+  private static String avatar(String base64) {
     return "{'face':'%s'}".formatted(base64);
   }
 
   /// Returns the profile of `user` as the client sees it, or a missing node if there is none.
-  private static JsonNode profile(RawClient client, Person person) throws IOException {
-    String asked = "{'usernames':['%s','no-such'],'faces':true}".formatted(person.name());
+  private static JsonNode profile(RawClient client, Person user) throws IOException {
+    String asked = "{'usernames':['%s','no-such'],'faces':true}".formatted(user.name());
     return client.ok("PROFILES", asked, LINEARIZABLE).path("profiles").path(0);
   }
 
@@ -69,8 +69,8 @@ final class ProfileTest {
         RawClient second = servers.as(both.getLast(), 2)) {
       first.ok("SET_PROFILE", "{'name':'Anna %s'}".formatted(family));
       second.ok("SET_PROFILE", "{'name':'Anna %s'}".formatted(family));
-      String sought = "{'name':'%s'}".formatted(family.replace("Mü", "mu"));
-      JsonNode found = first.ok("USERS", sought, LINEARIZABLE).path("users");
+      String query = "{'name':'%s'}".formatted(family.replace("Mü", "mu"));
+      JsonNode found = first.ok("USERS", query, LINEARIZABLE).path("users");
       assertEquals(both.stream().map(Person::name).toList(), found.findValuesAsString("username"));
       assertEquals("Anna " + family, found.path(1).path("name").asString());
     }
@@ -81,16 +81,16 @@ final class ProfileTest {
     Person anna = servers.person("anna");
     try (RawClient own = servers.as(anna, 1)) {
       own.ok("SET_PROFILE", "{'name':'Anna'}");
-      own.error("BAD_REQUEST", "SET_PROFILE", face(picture("jpeg", 129)));
-      own.error("BAD_REQUEST", "SET_PROFILE", face(picture("png", 16)));
-      own.error("BAD_REQUEST", "SET_PROFILE", face(picture("jpeg", 16).substring(0, 40)));
+      own.error("BAD_REQUEST", "SET_PROFILE", avatar(image("jpeg", 129)));
+      own.error("BAD_REQUEST", "SET_PROFILE", avatar(image("png", 16)));
+      own.error("BAD_REQUEST", "SET_PROFILE", avatar(image("jpeg", 16).substring(0, 40)));
       for (int i = 0; i < Profile.AVATARS_PER_DAY; i++) {
-        String jpeg = picture("jpeg", 128 - i);
-        own.ok("SET_PROFILE", face(jpeg));
+        String jpeg = image("jpeg", 128 - i);
+        own.ok("SET_PROFILE", avatar(jpeg));
         assertEquals(jpeg, profile(own, anna).path("face").asString());
       }
-      own.error("LIMIT", "SET_PROFILE", face(picture("jpeg", 16)));
-      own.ok("SET_PROFILE", face(""));
+      own.error("LIMIT", "SET_PROFILE", avatar(image("jpeg", 16)));
+      own.ok("SET_PROFILE", avatar(""));
       assertFalse(profile(own, anna).has("face_id"));
       assertEquals("Anna", profile(own, anna).path("name").asString());
     }
@@ -99,13 +99,13 @@ final class ProfileTest {
   @Test
   void aProfileIsHiddenByABlockAndDeletedWithItsAccount() throws IOException {
     Person anna = servers.person("anna");
-    String whom = "{'username':'%s'}".formatted(anna.name());
+    String username = "{'username':'%s'}".formatted(anna.name());
     try (RawClient own = servers.as(anna, 1);
         RawClient other = servers.as(servers.person("other"), 2)) {
       own.ok("SET_PROFILE", "{'name':'Anna'}");
-      other.ok("BLOCK", whom);
+      other.ok("BLOCK", username);
       assertFalse(profile(other, anna).has("name"));
-      other.ok("UNBLOCK", whom);
+      other.ok("UNBLOCK", username);
       assertEquals("Anna", profile(other, anna).path("name").asString());
       own.ok("DELETE_ACCOUNT", TestServers.PASSWORD_ONLY);
       assertFalse(profile(other, anna).has("name"));

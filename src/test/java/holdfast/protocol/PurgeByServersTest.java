@@ -22,10 +22,10 @@ final class PurgeByServersTest {
   /// Enough messages for more than ten purge slices.
   private static final int MESSAGES = 250;
 
-  @TempDir Path temp;
+  @TempDir Path tempDir;
 
   private long messages(int server) throws Exception {
-    Path file = temp.resolve("data/server-%d/holdfast.db".formatted(server));
+    Path file = tempDir.resolve("data/server-%d/holdfast.db".formatted(server));
     try (Connection sqlite = DriverManager.getConnection("jdbc:sqlite:" + file);
         Statement statement = sqlite.createStatement();
         ResultSet row = statement.executeQuery("SELECT count(*) FROM message")) {
@@ -36,7 +36,7 @@ final class PurgeByServersTest {
   @Test
   void messagesOfAClosedRoomArePurgedAndOthersRemain() throws Exception {
     ChatLimits limits = new ChatLimits(2_000, 1_000_000, 100, 100);
-    try (TestServers servers = TestServers.startWithLimits(temp, 3, limits);
+    try (TestServers servers = TestServers.startWithLimits(tempDir, 3, limits);
         RawClient alice = servers.client(2)) {
       alice.ok("REGISTER", credentials("alice"));
       alice.ok("LOGIN", credentials("alice"));

@@ -34,7 +34,7 @@ final class PushTest {
   private static final PushSender.Settings SETTINGS =
       new PushSender.Settings(url -> "127.0.0.1".equals(url.getHost()), Duration.ofHours(1));
 
-  @TempDir private static Path commonFolder;
+  @TempDir private static Path commonDir;
   private static PushService service;
   private static TestServers common;
 
@@ -43,7 +43,7 @@ final class PushTest {
   @BeforeAll
   static void start() throws Exception {
     service = new PushService();
-    common = TestServers.startWithPush(commonFolder, 1, SETTINGS);
+    common = TestServers.startWithPush(commonDir, 1, SETTINGS);
   }
 
   @AfterAll
@@ -52,8 +52,8 @@ final class PushTest {
     service.close();
   }
 
-  private Device subscribe(Person person) throws Exception {
-    try (RawClient client = servers.as(person, Door.BACKUP)) {
+  private Device subscribe(Person user) throws Exception {
+    try (RawClient client = servers.as(user, Door.BACKUP)) {
       Device device = service.new Device(client.ok("PUSH", "{}").path("key").asString());
       client.ok("SET_PUSH", device.subscription());
       return device;
@@ -61,15 +61,15 @@ final class PushTest {
   }
 
   /// Starts another login session of the account.
-  private Person signIn(Person person) throws IOException {
+  private Person signIn(Person user) throws IOException {
     try (RawClient client = servers.client(Door.PRIMARY)) {
       return new Person(
-          person.name(), client.ok("LOGIN", credentials(person.name())).path("token").asString());
+          user.name(), client.ok("LOGIN", credentials(user.name())).path("token").asString());
     }
   }
 
-  private JsonNode ask(Person person, String type, String payload) throws IOException {
-    try (RawClient client = servers.as(person, Door.PRIMARY)) {
+  private JsonNode ask(Person user, String type, String payload) throws IOException {
+    try (RawClient client = servers.as(user, Door.PRIMARY)) {
       return client.ok(type, payload);
     }
   }
@@ -153,14 +153,14 @@ final class PushTest {
     Device other = subscribe(cat);
     String left = room(ann, bob);
     String talk = room(ann, bob);
-    try (RawClient desk = servers.as(bob, Door.PRIMARY)) {
+    try (RawClient desktop = servers.as(bob, Door.PRIMARY)) {
       send(ann, bob, "read");
       send(ann, left, "@all left");
       send(ann, talk, "@all deleted");
       send(ann, cat, "all before this one were seen by the sender");
       other.next();
-      desk.ok("MARK_READ", "{'conversation':'@%s','seq':1}".formatted(ann.name()));
-      desk.ok("LEAVE_ROOM", "{'room':'%s'}".formatted(left));
+      desktop.ok("MARK_READ", "{'conversation':'@%s','seq':1}".formatted(ann.name()));
+      desktop.ok("LEAVE_ROOM", "{'room':'%s'}".formatted(left));
       ask(ann, "DELETE", "{'conversation':'%s','seq':1}".formatted(talk));
       send(cat, bob, "unread");
     }
@@ -210,9 +210,9 @@ final class PushTest {
   }
 
   @Test
-  void newPrimarySendsPendingNotificationsButNoOlderOnes(@TempDir Path folder)
+  void newPrimarySendsPendingNotificationsButNoOlderOnes(@TempDir Path tempDir)
       throws Exception {
-    try (TestServers three = TestServers.startWithPush(folder, 3, SETTINGS)) {
+    try (TestServers three = TestServers.startWithPush(tempDir, 3, SETTINGS)) {
       servers = three;
       Person ann = servers.person("ann");
       Person bob = servers.person("bob");
@@ -237,10 +237,10 @@ final class PushTest {
         awaitHeartbeat(primary, backups);
         boolean isSameTerm = ask(ann, "HELLO", "{}").path("term").asLong() == term;
         servers.server(primary).close();
-        String repeated = bobs.nextRequest().path("text").asString();
+        String resent = bobs.nextRequest().path("text").asString();
         // An earlier election may have preceded the heartbeat, in which case a duplicate is
         // allowed.
-        assertFalse(isSameTerm && repeated.equals("old"));
+        assertFalse(isSameTerm && resent.equals("old"));
       }
       assertGets(cats, "waiting");
     }
@@ -249,9 +249,9 @@ final class PushTest {
   /// Bob is connected only to the primary, so his notification is still pending when the primary
   /// crashes.
   @Test
-  void replyIsPushedOnceAcrossAFailoverAndNeverToAFormerMember(@TempDir Path folder)
+  void replyIsPushedOnceAcrossAFailoverAndNeverToAFormerMember(@TempDir Path tempDir)
       throws Exception {
-    try (TestServers three = TestServers.startWithPush(folder, 3, SETTINGS)) {
+    try (TestServers three = TestServers.startWithPush(tempDir, 3, SETTINGS)) {
       servers = three;
       Person ann = servers.person("ann");
       Person bob = servers.person("bob");
@@ -333,8 +333,8 @@ final class PushTest {
   }
 
   @Test
-  void restartKeepsSubscriptionsAndRestoreDropsThem(@TempDir Path folder) throws Exception {
-    try (TestServers one = TestServers.startWithPush(folder, 1, SETTINGS)) {
+  void restartKeepsSubscriptionsAndRestoreDropsThem(@TempDir Path tempDir) throws Exception {
+    try (TestServers one = TestServers.startWithPush(tempDir, 1, SETTINGS)) {
       servers = one;
       Person ann = servers.person("ann");
       Person bob = servers.person("bob");
@@ -348,7 +348,7 @@ final class PushTest {
       assertGets(old, "before the restart");
       servers.endAll();
       ServerConfig config = servers.config();
-      Path left = Files.move(config.directory(new ServerId(1)), folder.resolve("left"));
+      Path left = Files.move(config.directory(new ServerId(1)), tempDir.resolve("left"));
       Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
       servers.restart(1);
       Person again = signIn(bob);

@@ -14,10 +14,10 @@ import tools.jackson.databind.JsonNode;
 final class RatesTest {
   @ParameterizedTest
   @EnumSource(Door.class)
-  void noWriteOvertakesARateLimitedWrite(Door door) throws Exception {
+  void noWriteOvertakesARateLimitedWrite(Door role) throws Exception {
     TestServers servers = TestServers.shared();
     Person alice = servers.person("order");
-    try (RawClient client = servers.as(alice, door)) {
+    try (RawClient client = servers.as(alice, role)) {
       Callable<JsonNode> createRoom =
           () -> {
             // Exhaust the rate limit on name lookups, which also applies to CREATE_ROOM.

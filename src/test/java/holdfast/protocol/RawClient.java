@@ -30,12 +30,12 @@ public final class RawClient implements AutoCloseable {
   /// The timeout for reading one frame. No test depends on it; it only stops tests that would hang.
   public static final int PATIENCE_MS = 60_000;
 
-  private static final int BUSY_REPEATS_MAX = 20;
+  private static final int BUSY_RETRIES_MAX = 20;
 
   /// The longest line a server may send, in bytes.
   public static final int FRAME_BYTES_MAX = 262_144;
 
-  private static final Set<String> RETRY =
+  private static final Set<String> RETRYABLE_CODES =
       Set.of(
           "RATE_LIMITED",
           "BUSY",
@@ -224,12 +224,12 @@ public final class RawClient implements AutoCloseable {
   /// Returns the reply to the request with this id. Frames that arrive before it are queued.
   public JsonNode reply(String id) throws IOException {
     while (!replies.containsKey(id)) {
-      sort(next());
+      enqueue(next());
     }
     return replies.remove(id);
   }
 
-  private void sort(JsonNode frame) {
+  private void enqueue(JsonNode frame) {
     if (frame.has("id")) {
       String id = frame.path("id").asString();
       assertFalse(replies.containsKey(id), () -> "answered twice: " + frame);
@@ -249,7 +249,7 @@ public final class RawClient implements AutoCloseable {
   /// stream.
   JsonNode ownChange() throws IOException {
     while (ownChanges.isEmpty()) {
-      sort(next());
+      enqueue(next());
     }
     return ownChanges.remove();
   }
@@ -258,7 +258,7 @@ public final class RawClient implements AutoCloseable {
   /// others.
   JsonNode profile() throws IOException {
     while (profiles.isEmpty()) {
-      sort(next());
+      enqueue(next());
     }
     return profiles.remove();
   }
@@ -267,7 +267,7 @@ public final class RawClient implements AutoCloseable {
   /// others.
   public JsonNode presence() throws IOException {
     while (presences.isEmpty()) {
-      sort(next());
+      enqueue(next());
     }
     return presences.remove();
   }
@@ -277,7 +277,7 @@ public final class RawClient implements AutoCloseable {
   public JsonNode push() throws IOException {
     while (true) {
       while (pushed.isEmpty()) {
-        sort(next());
+        enqueue(next());
       }
       JsonNode first = pushed.remove();
       if (!first.path("type").asString().equals("CLUSTER")) {
@@ -322,7 +322,7 @@ public final class RawClient implements AutoCloseable {
   /// limit.
   public JsonNode ok(String type, String payload, String... extras) throws IOException {
     JsonNode reply = ask(type, payload, extras);
-    for (int i = 0; i < BUSY_REPEATS_MAX && isBusy(reply); i++) {
+    for (int i = 0; i < BUSY_RETRIES_MAX && isBusy(reply); i++) {
       reply = ask(type, payload, extras);
     }
     return okPayload(reply);
@@ -367,7 +367,7 @@ public final class RawClient implements AutoCloseable {
     assertTrue(payload.path("message").isString(), reply::toString);
     assertFalse(payload.path("message").asString().isBlank(), reply::toString);
     assertTrue(payload.path("retry").isBoolean(), reply::toString);
-    assertEquals(RETRY.contains(code), payload.path("retry").asBoolean(), reply::toString);
+    assertEquals(RETRYABLE_CODES.contains(code), payload.path("retry").asBoolean(), reply::toString);
     assertEquals(
         code.equals("RATE_LIMITED"),
         payload.path("retry_after_ms").isIntegralNumber(),

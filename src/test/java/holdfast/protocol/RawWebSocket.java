@@ -59,10 +59,10 @@ final class RawWebSocket implements AutoCloseable {
   static RawWebSocket open(Socket socket, URI address, String origin) throws IOException {
     RawWebSocket opened = new RawWebSocket(socket);
     opened.out.write(upgrade(address.getAuthority(), origin).getBytes(US_ASCII));
-    String answer = opened.head();
-    assertTrue(answer.startsWith("HTTP/1.1 101 "), answer);
+    String response = opened.head();
+    assertTrue(response.startsWith("HTTP/1.1 101 "), response);
     // RFC 6455, section 1.3.
-    assertTrue(answer.contains("Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n"), answer);
+    assertTrue(response.contains("Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n"), response);
     return opened;
   }
 

@@ -33,42 +33,42 @@ final class ReloadTest {
   /// The minimum allowed value: three times the maximum election timeout.
   private static final String TAKEOVER = "survivor.takeover=4500ms";
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   /// A position in the event stream.
   ///
   /// @param cursor the cursor of the last event
   /// @param index the index of the command that caused that event
-  private record Place(String cursor, String index) {}
+  private record Position(String cursor, String index) {}
 
   /// Sends a message from alice to herself through server `number`, and returns its position.
-  private static Place say(TestServers servers, Person alice, int number) throws IOException {
+  private static Position say(TestServers servers, Person alice, int number) throws IOException {
     try (RawClient client = servers.as(alice, number)) {
       JsonNode sent = client.ok("SEND", "{'to':'@%s','text':'x'}".formatted(alice.name()));
       JsonNode event = client.event("MESSAGE");
-      return new Place(event.path("cursor").asString(), sent.path("index").asString());
+      return new Position(event.path("cursor").asString(), sent.path("index").asString());
     }
   }
 
   /// Asserts that server `number` treats `position` as part of a lost timeline, and tells the
   /// client to reset.
-  private static void assertLost(TestServers servers, Person alice, int number, Place place)
+  private static void assertLost(TestServers servers, Person alice, int number, Position position)
       throws IOException {
     // Flush events that are still in flight to this server: they all precede the event of this
     // message.
     say(servers, alice, number);
     try (RawClient client = servers.client(number)) {
-      JsonNode login = client.ok("LOGIN", withCursor(alice, place.cursor()));
+      JsonNode login = client.ok("LOGIN", withCursor(alice, position.cursor()));
       assertTrue(login.path("reset").asBoolean(), login::toString);
       // After a reset, events start at the current position.
-      Place fresh = say(servers, alice, number);
+      Position fresh = say(servers, alice, number);
       assertEquals(fresh.cursor(), client.event("MESSAGE").path("cursor").asString());
-      JsonNode synced = client.ok("SYNC", "{'cursor':'%s'}".formatted(place.cursor()));
+      JsonNode synced = client.ok("SYNC", "{'cursor':'%s'}".formatted(position.cursor()));
       assertReset(synced);
       // A command of the lost timeline is either lost or applied here too, so the read must not
       // block.
-      client.ok("ROOMS", "{}", "'min_index':'%s'".formatted(place.index()));
-      assertGoesOn(servers, alice, number, new Place(login.path("cursor").asString(), ""));
+      client.ok("ROOMS", "{}", "'min_index':'%s'".formatted(position.index()));
+      assertResumes(servers, alice, number, new Position(login.path("cursor").asString(), ""));
     }
   }
 
@@ -79,11 +79,11 @@ final class ReloadTest {
   }
 
   /// Asserts that a client can resume from `position` without a reset.
-  private static void assertGoesOn(TestServers servers, Person alice, int number, Place place)
+  private static void assertResumes(TestServers servers, Person alice, int number, Position position)
       throws IOException {
-    Place now = say(servers, alice, number);
+    Position now = say(servers, alice, number);
     try (RawClient client = servers.client(number)) {
-      JsonNode login = client.ok("LOGIN", withCursor(alice, place.cursor()));
+      JsonNode login = client.ok("LOGIN", withCursor(alice, position.cursor()));
       assertFalse(login.path("reset").asBoolean(), login::toString);
       JsonNode event = client.event("MESSAGE");
       while (!event.path("cursor").asString().equals(now.cursor())) {
@@ -91,14 +91,14 @@ final class ReloadTest {
       }
     }
     try (RawClient client = servers.as(alice, number)) {
-      JsonNode synced = client.ok("SYNC", "{'cursor':'%s'}".formatted(place.cursor()));
+      JsonNode synced = client.ok("SYNC", "{'cursor':'%s'}".formatted(position.cursor()));
       assertFalse(synced.path("reset").asBoolean(), synced::toString);
       assertTrue(synced.path("cursor").isString(), synced::toString);
     }
   }
 
-  private static String withCursor(Person person, String cursor) {
-    return "{'token':'%s','cursor':'%s'}".formatted(person.token(), cursor);
+  private static String withCursor(Person user, String cursor) {
+    return "{'token':'%s','cursor':'%s'}".formatted(user.token(), cursor);
   }
 
   /// Waits until server `number` has a primary. Each read waits up to three seconds for one.
@@ -111,7 +111,7 @@ final class ReloadTest {
   }
 
   /// Starts a server, waits until it has installed the state of a later timeline, and restarts it.
-  private static void awaitTakenIn(TestServers servers, int number) throws Exception {
+  private static void awaitRejoined(TestServers servers, int number) throws Exception {
     servers.restart(number);
     assertEquals(Server.RESTART, servers.server(number).awaitExit());
     servers.server(number).stop();
@@ -120,22 +120,22 @@ final class ReloadTest {
 
   @Test
   void cursorFromBeforeARecoveryCausesReset() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       Person alice = servers.person("alice");
-      Place before = say(servers, alice, servers.primary());
+      Position before = say(servers, alice, servers.primary());
       ServerConfig config = servers.config();
-      Path left = config.directory(new ServerId(servers.primary()));
+      Path surviving = config.directory(new ServerId(servers.primary()));
       servers.endAll();
-      Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
+      Recovery.look(List.of(surviving)).begin(config, NewCluster.here(config), Instant.now());
       for (int number = 1; number <= servers.size(); number++) {
         servers.restart(number);
       }
       servers.awaitPrimary();
       Person again = new Person(alice.name(), signIn(servers, alice));
-      Place after = say(servers, again, servers.backup());
-      for (Door door : Door.values()) {
-        assertLost(servers, again, servers.number(door), before);
-        assertGoesOn(servers, again, servers.number(door), after);
+      Position after = say(servers, again, servers.backup());
+      for (Door role : Door.values()) {
+        assertLost(servers, again, servers.number(role), before);
+        assertResumes(servers, again, servers.number(role), after);
       }
     }
   }
@@ -143,24 +143,24 @@ final class ReloadTest {
   /// The two restored clusters assign the same ids to different commands.
   @Test
   void cursorFromBetweenTwoRestoresCausesReset() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       Person alice = servers.person("alice");
       Path directory = servers.config().directory(new ServerId(servers.primary()));
       servers.endAll();
-      Path backup = Files.move(directory, folder.resolve("backup"));
+      Path backup = Files.move(directory, tempDir.resolve("backup"));
       restore(servers, backup);
       Person first = new Person(alice.name(), signIn(servers, alice));
-      Place between = say(servers, first, servers.primary());
+      Position between = say(servers, first, servers.primary());
       for (int i = 0; i < 5; i++) {
         between = say(servers, first, servers.primary());
       }
       servers.endAll();
       restore(servers, backup);
       Person second = new Person(alice.name(), signIn(servers, first));
-      for (Door door : Door.values()) {
+      for (Door role : Door.values()) {
         // Check both before and after this history grows as long as the previous one.
         for (int i = 0; i < 10; i++) {
-          assertLost(servers, second, servers.number(door), between);
+          assertLost(servers, second, servers.number(role), between);
         }
       }
     }
@@ -177,10 +177,10 @@ final class ReloadTest {
   }
 
   /// Signs in with the password, after asserting that the token of the previous cluster is invalid.
-  private static String signIn(TestServers servers, Person person) throws IOException {
+  private static String signIn(TestServers servers, Person user) throws IOException {
     try (RawClient client = servers.client(Door.BACKUP)) {
-      client.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(person.token()));
-      JsonNode login = client.ok("LOGIN", TestServers.credentials(person.name()));
+      client.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(user.token()));
+      JsonNode login = client.ok("LOGIN", TestServers.credentials(user.name()));
       return login.path("token").asString();
     }
   }
@@ -189,32 +189,32 @@ final class ReloadTest {
   /// created by the server with the higher id would win.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void cursorOfALostTimelineIsResetAndOtherCursorsResume(boolean greaterIsLeft) throws Exception {
+  void cursorOfALostTimelineIsResetAndOtherCursorsResume(boolean higherIdSurvives) throws Exception {
     try (TestServers servers =
-        TestServers.start(folder, 3, TAKEOVER, "election.timeout=1s-1500ms")) {
+        TestServers.start(tempDir, 3, TAKEOVER, "election.timeout=1s-1500ms")) {
       Person alice = servers.person("alice");
       int primary = servers.primary();
       int backup = servers.backup();
-      int first = greaterIsLeft ? Math.min(primary, backup) : Math.max(primary, backup);
+      int first = higherIdSurvives ? Math.min(primary, backup) : Math.max(primary, backup);
       int second = primary + backup - first;
       int third = 6 - first - second;
-      Place before = say(servers, alice, first);
+      Position before = say(servers, alice, first);
       servers.server(third).close();
       awaitTwoVoters(servers, alice, primary);
       servers.server(second).close();
       awaitAPrimary(servers, alice, first);
-      assertGoesOn(servers, alice, first, before);
-      Place there = say(servers, alice, first);
+      assertResumes(servers, alice, first, before);
+      Position there = say(servers, alice, first);
       servers.server(first).close();
       servers.restart(second);
       awaitAPrimary(servers, alice, second);
       assertLost(servers, alice, second, there);
-      assertGoesOn(servers, alice, second, before);
-      awaitTakenIn(servers, third);
+      assertResumes(servers, alice, second, before);
+      awaitRejoined(servers, third);
       awaitAPrimary(servers, alice, third);
       assertEquals(second, servers.primary());
       assertLost(servers, alice, third, there);
-      assertGoesOn(servers, alice, third, before);
+      assertResumes(servers, alice, third, before);
     }
   }
 

@@ -23,7 +23,7 @@ record RequestFixture(
     Person leaver,
     Person gone,
     String newcomer,
-    String talk,
+    String chatRoom,
     String toJoin,
     String toLeave,
     String toBeKicked,
@@ -51,7 +51,7 @@ record RequestFixture(
           Map.entry("REACTION", 1));
 
   static RequestFixture make(TestServers servers) throws IOException {
-    RequestFixture world =
+    RequestFixture fixture =
         new RequestFixture(
             servers.person("owner"),
             servers.person("member"),
@@ -65,30 +65,30 @@ record RequestFixture(
             "#" + TestServers.freshName("to-be-kicked"),
             "#" + TestServers.freshName("for-guests"),
             "#" + TestServers.freshName("to-make"));
-    try (RawClient owner = servers.as(world.owner, 1);
-        RawClient member = servers.as(world.member, 2)) {
-      for (String room : List.of(world.talk, world.toJoin, world.toLeave, world.toBeKicked)) {
+    try (RawClient owner = servers.as(fixture.owner, 1);
+        RawClient member = servers.as(fixture.member, 2)) {
+      for (String room : List.of(fixture.chatRoom, fixture.toJoin, fixture.toLeave, fixture.toBeKicked)) {
         owner.ok("CREATE_ROOM", in(room));
       }
-      owner.ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(world.forGuests));
-      for (String room : List.of(world.talk, world.toLeave, world.toBeKicked)) {
+      owner.ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(fixture.forGuests));
+      for (String room : List.of(fixture.chatRoom, fixture.toLeave, fixture.toBeKicked)) {
         member.ok("JOIN_ROOM", in(room));
       }
       for (int i = 1; i <= 4; i++) {
-        owner.ok("SEND", "{'to':'%s','text':'word %d'}".formatted(world.talk, i));
+        owner.ok("SEND", "{'to':'%s','text':'word %d'}".formatted(fixture.chatRoom, i));
       }
-      owner.ok("PIN", "{'room':'%s','seq':4}".formatted(world.talk));
-      owner.ok("BLOCK", "{'username':'%s'}".formatted(world.member.name()));
+      owner.ok("PIN", "{'room':'%s','seq':4}".formatted(fixture.chatRoom));
+      owner.ok("BLOCK", "{'username':'%s'}".formatted(fixture.member.name()));
       owner.ok(
           "SET_INVITE_CODE",
-          "{'invite_code':'%s','room':'%s'}".formatted(world.code("used"), world.talk));
+          "{'invite_code':'%s','room':'%s'}".formatted(fixture.code("used"), fixture.chatRoom));
     }
-    return world;
+    return fixture;
   }
 
   /// Returns one of the invite codes for `chatRoom`.
   String code(String which) {
-    return "kibomu-tasole-%s-%s".formatted(which, talk.substring(1));
+    return "kibomu-tasole-%s-%s".formatted(which, chatRoom.substring(1));
   }
 
   private static String in(String room) {
@@ -99,14 +99,14 @@ record RequestFixture(
     return "{'room':'%s','username':'%s'%s}".formatted(room, member.name(), more);
   }
 
-  private String said(int seq, String more) {
-    return "{'conversation':'%s','seq':%d%s}".formatted(talk, seq, more);
+  private String messageAt(int seq, String more) {
+    return "{'conversation':'%s','seq':%d%s}".formatted(chatRoom, seq, more);
   }
 
   /// Returns one write of each kind. All must succeed.
   List<Ask> writes() {
     // This ban causes no event, because the account is not a member.
-    String banned = "{'room':'%s','username':'%s'}".formatted(talk, leaver.name());
+    String banned = "{'room':'%s','username':'%s'}".formatted(chatRoom, leaver.name());
     List<Ask> writes =
         List.of(
             Ask.ofNobody("REGISTER", TestServers.credentials(newcomer), ""),
@@ -116,7 +116,7 @@ record RequestFixture(
                 "CREATE_GROUP",
                 "{'room':'%s-g','title':'Two','usernames':['%s']}"
                     .formatted(toMake, leaver.name())),
-            Ask.of(owner, "SET_ROOM", "{'room':'%s','title':'Büro'}".formatted(talk)),
+            Ask.of(owner, "SET_ROOM", "{'room':'%s','title':'Büro'}".formatted(chatRoom)),
             Ask.of(member, "JOIN_ROOM", in(toJoin)),
             Ask.of(member, "LEAVE_ROOM", in(toLeave)),
             // Invite `leaver`, because `member` blocks the owner.
@@ -128,33 +128,33 @@ record RequestFixture(
             Ask.of(owner, "SET_PUSH", "{}"),
             Ask.of(owner, "BAN", banned),
             Ask.of(owner, "UNBAN", banned),
-            Ask.of(owner, "SET_ROLE", memberIn(talk, ",'role':'moderator'")),
-            Ask.of(owner, "SET_TOPIC", "{'room':'%s','topic':'news'}".formatted(talk)),
-            Ask.of(owner, "SET_PRIVATE", "{'room':'%s','private':true}".formatted(talk)),
+            Ask.of(owner, "SET_ROLE", memberIn(chatRoom, ",'role':'moderator'")),
+            Ask.of(owner, "SET_TOPIC", "{'room':'%s','topic':'news'}".formatted(chatRoom)),
+            Ask.of(owner, "SET_PRIVATE", "{'room':'%s','private':true}".formatted(chatRoom)),
             Ask.of(
                 owner,
                 "SET_INVITE_CODE",
-                "{'invite_code':'%s','room':'%s'}".formatted(code("made"), talk)),
+                "{'invite_code':'%s','room':'%s'}".formatted(code("made"), chatRoom)),
             Ask.of(member, "USE_INVITE_CODE", "{'invite_code':'%s'}".formatted(code("used"))),
-            Ask.of(owner, "SEND", "{'to':'%s','text':'one more'}".formatted(talk)),
-            Ask.of(owner, "EDIT", said(1, ",'text':'better'")),
-            Ask.of(member, "REACT", said(2, ",'emoji':'+'")),
-            Ask.of(owner, "DELETE", said(3, "")),
-            Ask.of(owner, "PIN", "{'room':'%s','seq':2}".formatted(talk)),
-            Ask.of(owner, "UNPIN", "{'room':'%s','seq':4}".formatted(talk)),
-            Ask.of(member, "SAVE", said(4, "")),
-            Ask.of(member, "MUTE_THREAD", said(4, "")),
-            Ask.of(member, "MARK_SEEN", "{'conversation':'%s','seqs':[4]}".formatted(talk)),
-            Ask.of(member, "MARK_READ", said(4, "")),
+            Ask.of(owner, "SEND", "{'to':'%s','text':'one more'}".formatted(chatRoom)),
+            Ask.of(owner, "EDIT", messageAt(1, ",'text':'better'")),
+            Ask.of(member, "REACT", messageAt(2, ",'emoji':'+'")),
+            Ask.of(owner, "DELETE", messageAt(3, "")),
+            Ask.of(owner, "PIN", "{'room':'%s','seq':2}".formatted(chatRoom)),
+            Ask.of(owner, "UNPIN", "{'room':'%s','seq':4}".formatted(chatRoom)),
+            Ask.of(member, "SAVE", messageAt(4, "")),
+            Ask.of(member, "MUTE_THREAD", messageAt(4, "")),
+            Ask.of(member, "MARK_SEEN", "{'conversation':'%s','seqs':[4]}".formatted(chatRoom)),
+            Ask.of(member, "MARK_READ", messageAt(4, "")),
             Ask.of(member, "BLOCK", "{'username':'%s'}".formatted(owner.name())),
             Ask.of(owner, "UNBLOCK", "{'username':'%s'}".formatted(member.name())),
             Ask.of(member, "SET_PROFILE", "{'name':'Em Member'}"),
             Ask.of(
                 owner,
                 "CREATE_WEBHOOK",
-                "{'room':'%s','secret':'%s','name':'ci'}".formatted(talk, code("of-a-webhook"))),
+                "{'room':'%s','secret':'%s','name':'ci'}".formatted(chatRoom, code("of-a-webhook"))),
             Ask.of(
-                owner, "END_WEBHOOK", "{'room':'%s','webhook':'00ff00ff00ff00ff'}".formatted(talk)),
+                owner, "END_WEBHOOK", "{'room':'%s','webhook':'00ff00ff00ff00ff'}".formatted(chatRoom)),
             Ask.of(member, "SET_PREFERENCE", "{'name':'theme','value':'dark'}"),
             Ask.of(
                 changer,
@@ -162,14 +162,14 @@ record RequestFixture(
                 "{'old':'%s','new':'%s'}".formatted(TestServers.PASSWORD, NEW_PASSWORD)),
             Ask.of(leaver, "LOGOUT", "{'all':true}"),
             Ask.of(gone, "DELETE_ACCOUNT", "{'password':'%s'}".formatted(TestServers.PASSWORD)));
-    return writes.stream().map(ask -> ask.repeatable("the " + ask.type())).toList();
+    return writes.stream().map(spec -> spec.repeatable("the " + spec.type())).toList();
   }
 
   /// Returns the writes that can be sent to two servers concurrently: those that do not end a login
   /// session.
   List<Ask> writesForTwo() {
     Set<String> endLogins = Set.of("SET_PASSWORD", "LOGOUT", "DELETE_ACCOUNT");
-    return writes().stream().filter(ask -> !endLogins.contains(ask.type())).toList();
+    return writes().stream().filter(spec -> !endLogins.contains(spec.type())).toList();
   }
 
   /// Returns retries of all writes, to be sent after the writes have completed. Senders who were
@@ -177,27 +177,27 @@ record RequestFixture(
   List<Ask> repeats(TestServers servers, int number) throws IOException {
     Person changed = signIn(servers, number, changer, NEW_PASSWORD);
     Person back = signIn(servers, number, leaver, TestServers.PASSWORD);
-    List<Ask> repeats = new ArrayList<>();
-    for (Ask ask : writes()) {
-      switch (ask.type()) {
-        case "SET_PASSWORD" -> repeats.add(ask.by(changed));
-        case "LOGOUT" -> repeats.add(ask.by(back));
+    List<Ask> retries = new ArrayList<>();
+    for (Ask spec : writes()) {
+      switch (spec.type()) {
+        case "SET_PASSWORD" -> retries.add(spec.by(changed));
+        case "LOGOUT" -> retries.add(spec.by(back));
         case "DELETE_ACCOUNT" -> {}
-        default -> repeats.add(ask);
+        default -> retries.add(spec);
       }
     }
-    return repeats;
+    return retries;
   }
 
-  static Person signIn(TestServers servers, int number, Person person, String password)
+  static Person signIn(TestServers servers, int number, Person user, String password)
       throws IOException {
     try (RawClient client = servers.client(number)) {
       String token =
           client
-              .ok("LOGIN", "{'username':'%s','password':'%s'}".formatted(person.name(), password))
+              .ok("LOGIN", "{'username':'%s','password':'%s'}".formatted(user.name(), password))
               .path("token")
               .asString();
-      return new Person(person.name(), token);
+      return new Person(user.name(), token);
     }
   }
 }

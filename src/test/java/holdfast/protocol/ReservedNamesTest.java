@@ -32,8 +32,8 @@ final class ReservedNamesTest {
   @Test
   void aClientCannotUseTheRequestIdThatDeletesAGuest() throws Exception {
     TestServers servers = TestServers.shared();
-    Person person = servers.person("anna");
-    try (RawClient client = servers.as(person, 1)) {
+    Person user = servers.person("anna");
+    try (RawClient client = servers.as(user, 1)) {
       client.error(
           "BAD_REQUEST", "SET_PREFERENCE", "{'name':'a','value':'b'}", "'request_id':'~left'");
     }

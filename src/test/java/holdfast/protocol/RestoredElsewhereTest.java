@@ -26,21 +26,21 @@ import tools.jackson.databind.JsonNode;
 @Tag("slow")
 @Order(1)
 final class RestoredElsewhereTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   /// Server 3 still has the old state, and the empty server 2 connects to it first.
   @Test
   void emptyServerJoinsTheRestoredClusterAlthoughAnOldServerRejectsIt() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       Person alice = servers.person("alice");
       ServerConfig config = servers.config();
       Path old = config.directory(new ServerId(3));
       servers.endAll();
-      Path left = Files.move(old, folder.resolve("left"));
+      Path left = Files.move(old, tempDir.resolve("left"));
       Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
-      Files.move(old, folder.resolve("restored-3"));
+      Files.move(old, tempDir.resolve("restored-3"));
       Files.move(left, old);
-      Files.move(config.directory(new ServerId(2)), folder.resolve("restored-2"));
+      Files.move(config.directory(new ServerId(2)), tempDir.resolve("restored-2"));
       servers.restart(3);
       servers.restart(2);
       try (RawClient empty = servers.client(2)) {
@@ -77,12 +77,12 @@ final class RestoredElsewhereTest {
   /// The remaining member rejects both servers. They must not bootstrap an empty cluster.
   @Test
   void twoMembersThatLostTheirDisksDoNotBootstrapACluster() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       servers.person("alice");
       ServerConfig config = servers.config();
       servers.endAll();
       for (int lost : List.of(2, 3)) {
-        Files.move(config.directory(new ServerId(lost)), folder.resolve("lost-" + lost));
+        Files.move(config.directory(new ServerId(lost)), tempDir.resolve("lost-" + lost));
       }
       servers.restart(1);
       servers.restart(2);

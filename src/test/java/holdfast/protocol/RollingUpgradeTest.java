@@ -30,21 +30,21 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests peer links from other versions to a server of this version. The test impersonates 1.0.0
 /// and a hypothetical next version.
 final class RollingUpgradeTest {
-  private static final Duration LONG = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   /// The result of a handshake.
   ///
   /// @param by the identity of the server that was dialled
-  private record Verdict(String text, Optional<PeerIdentity> by) {}
+  private record HandshakeResult(String text, Optional<PeerIdentity> by) {}
 
   /// Records the result of the first handshake on a link.
   private static final class Dialler implements PeerLinks.Handler {
-    private final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+    private final CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
 
-    Verdict awaitVerdict() throws Exception {
-      return verdict.get(LONG.toSeconds(), TimeUnit.SECONDS);
+    HandshakeResult awaitResult() throws Exception {
+      return result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Override
@@ -57,7 +57,7 @@ final class RollingUpgradeTest {
 
     @Override
     public void onLinkUp(int peer, PeerIdentity identity) {
-      verdict.complete(new Verdict("linked", Optional.of(identity)));
+      result.complete(new HandshakeResult("linked", Optional.of(identity)));
     }
 
     @Override
@@ -68,7 +68,7 @@ final class RollingUpgradeTest {
 
     @Override
     public void onRejected(int peer, PeerLinks.Rejection why, Optional<PeerIdentity> by) {
-      verdict.complete(new Verdict(why.code() + ": " + why.sentence(), by));
+      result.complete(new HandshakeResult(why.code() + ": " + why.sentence(), by));
     }
 
     @Override
@@ -77,17 +77,17 @@ final class RollingUpgradeTest {
     }
   }
 
-  private static Verdict dial(TestServers servers, PeerIdentity shown, int from, int to)
+  private static HandshakeResult dial(TestServers servers, PeerIdentity presented, int from, int to)
       throws Exception {
     Dialler dialler = new Dialler();
-    try (PeerLinks _ = links(servers, shown, from, to, dialler)) {
-      return dialler.awaitVerdict();
+    try (PeerLinks _ = links(servers, presented, from, to, dialler)) {
+      return dialler.awaitResult();
     }
   }
 
   /// Returns peer links that impersonate server `from` and dial server `to`.
   private static PeerLinks links(
-      TestServers servers, PeerIdentity shown, int from, int to, Dialler dialler) throws Exception {
+      TestServers servers, PeerIdentity presented, int from, int to, Dialler dialler) throws Exception {
     ClusterSecret secret = LocalSecret.forCommand(servers.config());
     PeerLinks.Settings settings =
         new PeerLinks.Settings(
@@ -100,12 +100,12 @@ final class RollingUpgradeTest {
             new PeerEncryption(Optional.empty()),
             1 << 20,
             1 << 20,
-            LONG,
-            LONG,
-            LONG,
+            TIMEOUT,
+            TIMEOUT,
+            TIMEOUT,
             Duration.ofMillis(20),
             Duration.ofSeconds(1));
-    PeerLinks links = new PeerLinks(settings, () -> shown, dialler);
+    PeerLinks links = new PeerLinks(settings, () -> presented, dialler);
     links.start("127.0.0.1", 0);
     int port = servers.config().server(new ServerId(to)).peerPort();
     links.peers(List.of(new PeerLinks.PeerAddress(to, "127.0.0.1", port)));
@@ -113,12 +113,12 @@ final class RollingUpgradeTest {
   }
 
   /// Stops a server and returns its identity, so that the test can take its place.
-  private static PeerIdentity takePlaceOf(TestServers servers, int number) throws Exception {
+  private static PeerIdentity impersonate(TestServers servers, int number) throws Exception {
     // Waits until the server has joined the cluster.
     servers.as(servers.person("alice"), number).close();
     // A server reveals its identity even to an unknown peer that it rejects.
-    PeerIdentity stranger = TestIdentities.of(Optional.empty(), "key", "boot");
-    PeerIdentity identity = dial(servers, stranger, 9, number).by().orElseThrow();
+    PeerIdentity unknownPeer = TestIdentities.of(Optional.empty(), "key", "boot");
+    PeerIdentity identity = dial(servers, unknownPeer, 9, number).by().orElseThrow();
     servers.server(number).close();
     return identity;
   }
@@ -138,12 +138,12 @@ final class RollingUpgradeTest {
 
   @Test
   void nextVersionCanConnectUntilItsCommandsAreInUse() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
-      PeerIdentity three = takePlaceOf(servers, 3);
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
+      PeerIdentity three = impersonate(servers, 3);
 
-      String refusal = dial(servers, upgraded(three, CommandCodec.VERSION + 1), 3, 1).text();
-      assertTrue(refusal.startsWith("VERSION: server 1 runs an older version"), refusal);
-      Verdict linked = dial(servers, upgraded(three, CommandCodec.VERSION), 3, 1);
+      String rejection = dial(servers, upgraded(three, CommandCodec.VERSION + 1), 3, 1).text();
+      assertTrue(rejection.startsWith("VERSION: server 1 runs an older version"), rejection);
+      HandshakeResult linked = dial(servers, upgraded(three, CommandCodec.VERSION), 3, 1);
       assertEquals("linked", linked.text());
       assertEquals(PeerIdentity.FRAME_VERSION, linked.by().orElseThrow().frameVersion());
     }
@@ -151,14 +151,14 @@ final class RollingUpgradeTest {
 
   @Test
   void probesOfVersion100AreIgnoredAndTheirLinkStaysOpen() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       int primary = servers.primary();
       int backup = servers.backup();
       Dialler dialler = new Dialler();
       try (PeerLinks links =
-              links(servers, takePlaceOf(servers, backup), backup, primary, dialler);
+              links(servers, impersonate(servers, backup), backup, primary, dialler);
           RawClient client = servers.client(primary)) {
-        assertEquals("linked", dialler.awaitVerdict().text());
+        assertEquals("linked", dialler.awaitResult().text());
         String frames =
             """
             {"type":"PROBE","term":0,"server_id":"%1$d","payload":{"number":3,"writers":12,"trips":[{"server_id":"1","round_trip_us":90123}]}}
@@ -171,7 +171,7 @@ final class RollingUpgradeTest {
         }
         links.flush();
         await()
-            .atMost(LONG)
+            .atMost(TIMEOUT)
             .until(() -> client.ok("STATUS", "{}").toString().contains("sent after the probes"));
       }
     }

@@ -42,12 +42,12 @@ final class RoomRolesTest {
     return "#" + TestServers.freshName("room");
   }
 
-  private static String about(String room, Person who) {
-    return "{'room':'%s','username':'%s'}".formatted(room, who.name());
+  private static String about(String room, Person user) {
+    return "{'room':'%s','username':'%s'}".formatted(room, user.name());
   }
 
-  private static String role(String room, Person who, String role) {
-    return "{'room':'%s','username':'%s','role':'%s'}".formatted(room, who.name(), role);
+  private static String role(String room, Person user, String role) {
+    return "{'room':'%s','username':'%s','role':'%s'}".formatted(room, user.name(), role);
   }
 
   private static String topic(String room, String topic) {
@@ -55,11 +55,11 @@ final class RoomRolesTest {
   }
 
   private static JsonNode assertChange(
-      RawClient client, String room, String change, Person who, Person by) throws IOException {
+      RawClient client, String room, String change, Person user, Person by) throws IOException {
     JsonNode event = client.event("ROOM");
     assertEquals(room, event.path("room").asString(), event::toString);
     assertEquals(change, event.path("change").asString(), event::toString);
-    assertEquals(who.name(), event.path("username").asString(), event::toString);
+    assertEquals(user.name(), event.path("username").asString(), event::toString);
     assertEquals(by.name(), event.path("by").asString(), event::toString);
     assertEquals(change.equals("role"), event.has("role"), event::toString);
     assertEquals(change.equals("topic"), event.has("topic"), event::toString);
@@ -77,17 +77,17 @@ final class RoomRolesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aPrivateRoomIsOpenToInvitedAccounts(Door door) throws IOException {
+  void aPrivateRoomIsOpenToInvitedAccounts(Door serverRole) throws IOException {
     String name = fresh();
-    try (RawClient a = servers.as(alice, door);
+    try (RawClient a = servers.as(alice, serverRole);
         RawClient b = servers.as(bob, 1);
         RawClient b2 = servers.as(bob, 2)) {
       a.ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(name));
       assertChange(a, name, "created", alice, alice);
       b.error("NO_SUCH_ROOM", "JOIN_ROOM", room(name));
       a.ok("INVITE", about(name, bob));
-      for (RawClient told : List.of(a, b, b2)) {
-        assertChange(told, name, "invited", bob, alice);
+      for (RawClient recipient : List.of(a, b, b2)) {
+        assertChange(recipient, name, "invited", bob, alice);
       }
       assertEquals(name, b.ok("CONVERSATIONS", "{}").path("invited").path(0).asString());
       a.ok("INVITE", about(name, bob));
@@ -97,8 +97,8 @@ final class RoomRolesTest {
       b.error("NOT_A_MEMBER", "MEMBERS", room(name));
       b.error("NOT_A_MEMBER", "HISTORY", "{'conversation':'" + name + "'}");
       b.ok("JOIN_ROOM", room(name));
-      for (RawClient told : List.of(a, b, b2)) {
-        assertChange(told, name, "joined", bob, bob);
+      for (RawClient recipient : List.of(a, b, b2)) {
+        assertChange(recipient, name, "joined", bob, bob);
       }
       JsonNode own = b.ok("ROOMS", "{'pattern':'" + name + "'}").path("rooms").get(0);
       assertFalse(own.has("invited"));
@@ -108,7 +108,7 @@ final class RoomRolesTest {
       // A kick revokes an unused invitation.
       a.ok("INVITE", about(name, carol));
       a.ok("KICK", about(name, carol));
-      try (RawClient c = servers.as(carol, door)) {
+      try (RawClient c = servers.as(carol, serverRole)) {
         c.error("NO_SUCH_ROOM", "JOIN_ROOM", room(name));
         c.error("NO_SUCH_ROOM", "INVITE", about(name, carol));
         c.error("NO_SUCH_ROOM", "SET_TOPIC", topic(name, "x"));
@@ -120,9 +120,9 @@ final class RoomRolesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void kickedAccountLosesAccessImmediately(Door door) throws IOException {
+  void kickedAccountLosesAccessImmediately(Door serverRole) throws IOException {
     String name = fresh();
-    try (RawClient a = servers.as(alice, door);
+    try (RawClient a = servers.as(alice, serverRole);
         RawClient b = servers.as(bob, 2)) {
       a.ok("CREATE_ROOM", room(name));
       b.ok("JOIN_ROOM", room(name));
@@ -145,9 +145,9 @@ final class RoomRolesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void membersAreNotifiedOfPinsAndCanListThem(Door door) throws IOException {
+  void membersAreNotifiedOfPinsAndCanListThem(Door serverRole) throws IOException {
     String name = fresh();
-    try (RawClient a = servers.as(alice, door);
+    try (RawClient a = servers.as(alice, serverRole);
         RawClient b = servers.as(bob, 1)) {
       a.ok("CREATE_ROOM", room(name));
       a.event("ROOM");
@@ -159,8 +159,8 @@ final class RoomRolesTest {
       b.event("MESSAGE");
       String first = "{'room':'%s','seq':1}".formatted(name);
       a.ok("PIN", first);
-      for (RawClient told : List.of(a, b)) {
-        assertEquals(1, assertChange(told, name, "pinned", alice, alice).path("seq").asInt());
+      for (RawClient recipient : List.of(a, b)) {
+        assertEquals(1, assertChange(recipient, name, "pinned", alice, alice).path("seq").asInt());
       }
       JsonNode pins = b.ok("PINS", room(name)).path("messages");
       assertEquals(1, pins.size());
@@ -245,9 +245,9 @@ final class RoomRolesTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void onlyModeratorsAndOwnersSetRolesAndTopics(Door door) throws IOException {
+  void onlyModeratorsAndOwnersSetRolesAndTopics(Door serverRole) throws IOException {
     String name = fresh();
-    try (RawClient a = servers.as(alice, door);
+    try (RawClient a = servers.as(alice, serverRole);
         RawClient b = servers.as(bob, 1)) {
       a.ok("CREATE_ROOM", room(name));
       a.event("ROOM");
@@ -261,14 +261,14 @@ final class RoomRolesTest {
       a.error("BAD_REQUEST", "SET_TOPIC", topic(name, "x".repeat(513)));
       a.error("BAD_REQUEST", "SET_TOPIC", room(name));
       a.ok("SET_ROLE", role(name, bob, "moderator"));
-      for (RawClient told : List.of(a, b)) {
-        JsonNode event = assertChange(told, name, "role", bob, alice);
+      for (RawClient recipient : List.of(a, b)) {
+        JsonNode event = assertChange(recipient, name, "role", bob, alice);
         assertEquals("moderator", event.path("role").asString());
       }
       a.ok("SET_ROLE", role(name, bob, "moderator"));
       b.ok("SET_TOPIC", topic(name, "ours"));
-      for (RawClient told : List.of(a, b)) {
-        assertEquals("ours", assertChange(told, name, "topic", bob, bob).path("topic").asString());
+      for (RawClient recipient : List.of(a, b)) {
+        assertEquals("ours", assertChange(recipient, name, "topic", bob, bob).path("topic").asString());
       }
       b.ok("SET_TOPIC", topic(name, "ours"));
       assertEquals(
@@ -282,10 +282,10 @@ final class RoomRolesTest {
       a.error("NOT_A_MEMBER", "SET_ROLE", role(name, carol, "owner"));
       // The last owner steps down, and the moderator becomes owner.
       a.ok("SET_ROLE", role(name, alice, "member"));
-      for (RawClient told : List.of(a, b)) {
+      for (RawClient recipient : List.of(a, b)) {
         assertEquals(
-            "member", assertChange(told, name, "role", alice, alice).path("role").asString());
-        assertEquals("owner", assertChange(told, name, "role", bob, alice).path("role").asString());
+            "member", assertChange(recipient, name, "role", alice, alice).path("role").asString());
+        assertEquals("owner", assertChange(recipient, name, "role", bob, alice).path("role").asString());
       }
       assertEquals(Map.of(alice.name(), "member", bob.name(), "owner"), roles(a, name));
       a.ok("LEAVE_ROOM", room(name));
@@ -323,14 +323,14 @@ final class RoomRolesTest {
           }
           assertEquals(List.of(open + " role", closed + " invited", open + " kicked"), changes);
           b.ok("SEND", "{'to':'@%s','text':'mark'}".formatted(bob.name()));
-          assertEquals("mark", lastOf(b).path("text").asString());
+          assertEquals("mark", nextMessage(b).path("text").asString());
         }
       }
     }
   }
 
   /// Returns the next event, which must be a message and not a room event.
-  private static JsonNode lastOf(RawClient client) throws IOException {
+  private static JsonNode nextMessage(RawClient client) throws IOException {
     return client.event("MESSAGE");
   }
 }

@@ -46,11 +46,11 @@ final class RoomsTest {
   }
 
   private static void assertRoomEvent(
-      JsonNode event, String room, String change, Person who, Person by) {
+      JsonNode event, String room, String change, Person user, Person by) {
     assertTrue(event.path("time").isIntegralNumber(), event::toString);
     assertEquals(room, event.path("room").asString(), event::toString);
     assertEquals(change, event.path("change").asString(), event::toString);
-    assertEquals(who.name(), event.path("username").asString(), event::toString);
+    assertEquals(user.name(), event.path("username").asString(), event::toString);
     assertEquals(by.name(), event.path("by").asString(), event::toString);
     assertTrue(event.path("cursor").isString(), event::toString);
   }
@@ -84,10 +84,10 @@ final class RoomsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aRoomIsCreatedUsedAndClosed(Door door) throws IOException {
+  void aRoomIsCreatedUsedAndClosed(Door serverRole) throws IOException {
     String name = fresh();
-    try (RawClient a = servers.as(alice, door);
-        RawClient b = servers.as(bob, door)) {
+    try (RawClient a = servers.as(alice, serverRole);
+        RawClient b = servers.as(bob, serverRole)) {
       assertTrue(
           a.ok(
                   "CREATE_ROOM",
@@ -134,29 +134,29 @@ final class RoomsTest {
       // The name can be reused, and the new room has an empty history.
       b.ok("CREATE_ROOM", room(name));
       assertEquals(1, b.ok("SEND", say(name, "new")).path("seq").asInt());
-      JsonNode anew = b.ok("HISTORY", "{'conversation':'" + name + "'}");
-      assertEquals(1, anew.path("messages").size());
+      JsonNode newHistory = b.ok("HISTORY", "{'conversation':'" + name + "'}");
+      assertEquals(1, newHistory.path("messages").size());
       a.error("NOT_A_MEMBER", "HISTORY", "{'conversation':'" + name + "'}");
     }
   }
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void aPrivateRoomIsVisibleToItsMembersOnly(Door door) throws IOException {
+  void aPrivateRoomIsVisibleToItsMembersOnly(Door serverRole) throws IOException {
     String name = fresh();
-    try (RawClient a = servers.as(alice, door);
-        RawClient b = servers.as(bob, door)) {
+    try (RawClient a = servers.as(alice, serverRole);
+        RawClient b = servers.as(bob, serverRole)) {
       a.ok("CREATE_ROOM", "{'room':'%s','topic':'secret','private':true}".formatted(name));
       for (String type :
           List.of(
               "JOIN_ROOM HISTORY SEND LEAVE_ROOM MEMBERS TYPING MARK_READ PINS SET_TOPIC BANS"
                   .split(" "))) {
-        String ask =
+        String payload =
             "{'room':'%1$s','conversation':'%1$s','to':'%1$s','text':'x','topic':'x','seq':1}";
         String none = fresh();
         assertEquals(
-            b.error("NO_SUCH_ROOM", type, ask.formatted(none)).toString().replace(none, name),
-            b.error("NO_SUCH_ROOM", type, ask.formatted(name)).toString(),
+            b.error("NO_SUCH_ROOM", type, payload.formatted(none)).toString().replace(none, name),
+            b.error("NO_SUCH_ROOM", type, payload.formatted(name)).toString(),
             "the error must not reveal that the room exists");
       }
       // Paging after an inaccessible private room is not an error, because the user may have just
@@ -175,12 +175,12 @@ final class RoomsTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void roomsAndMembersAreListedByNameInPages(Door door) throws IOException {
+  void roomsAndMembersAreListedByNameInPages(Door serverRole) throws IOException {
     String stem = fresh();
     List<String> made = new ArrayList<>();
-    try (RawClient a = servers.as(alice, door);
-        RawClient b = servers.as(bob, door);
-        RawClient c = servers.as(carol, door)) {
+    try (RawClient a = servers.as(alice, serverRole);
+        RawClient b = servers.as(bob, serverRole);
+        RawClient c = servers.as(carol, serverRole)) {
       for (String tail : List.of("c", "a", "b")) {
         made.add(stem + tail);
         a.ok("CREATE_ROOM", room(stem + tail));

@@ -66,12 +66,12 @@ final class ScrubTest {
 
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private TestServers servers;
   private Person alice;
 
-  private void start(Scrubber.Settings scrub, String... sets) throws Exception {
-    servers = TestServers.startWithScrub(folder, 3, scrub, sets);
+  private void start(Scrubber.Settings scrub, String... settings) throws Exception {
+    servers = TestServers.startWithScrub(tempDir, 3, scrub, settings);
     alice = servers.person("alice");
     try (RawClient client = servers.as(alice, 1)) {
       for (int seq = 1; seq <= MESSAGES; seq++) {
@@ -170,7 +170,7 @@ final class ScrubTest {
   }
 
   /// The state of the third server while another server is corrupt.
-  enum Third {
+  enum ThirdServer {
     AWAY,
     BEHIND,
     WITHOUT_DATABASE,
@@ -180,7 +180,7 @@ final class ScrubTest {
   @Tag("nightly")
   @Test
   void suspectedPrimaryNeitherStopsWritesNorOverwritesCorrectRows() throws Exception {
-    damageBeside(Door.PRIMARY, Third.BEHIND);
+    corruptOneAndStopThird(Door.PRIMARY, ThirdServer.BEHIND);
   }
 
   @Tag("nightly")
@@ -194,55 +194,55 @@ final class ScrubTest {
     "BACKUP, WITHOUT_DATABASE",
     "BACKUP, REPLACED"
   })
-  void clusterRecoversWithOneCorruptAndOneMissingServer(Door damaged, Third third) throws Exception {
-    damageBeside(damaged, third);
+  void clusterRecoversWithOneCorruptAndOneMissingServer(Door corrupt, ThirdServer third) throws Exception {
+    corruptOneAndStopThird(corrupt, third);
   }
 
-  private void damageBeside(Door door, Third state) throws Exception {
+  private void corruptOneAndStopThird(Door role, ThirdServer state) throws Exception {
     start(OFTEN, "log.keep=1MiB");
     int primary = servers.primary();
     int backup = primary % 3 + 1;
-    int damaged = door == Door.PRIMARY ? primary : backup;
-    int intact = primary + backup - damaged;
+    int corrupt = role == Door.PRIMARY ? primary : backup;
+    int intact = primary + backup - corrupt;
     int third = 6 - primary - backup;
-    leave(third, state);
-    forge(damaged, 1);
+    takeDown(third, state);
+    forge(corrupt, 1);
     await("the warning").until(() -> warning().contains("no majority shows"));
-    if (state == Third.REPLACED) {
+    if (state == ThirdServer.REPLACED) {
       servers.replace(third);
       third = 4;
     } else {
       servers.restart(third);
     }
-    if (state != Third.AWAY) {
+    if (state != ThirdServer.AWAY) {
       install(third, exit(third));
-      assertEquals(state == Third.BEHIND, Files.exists(beside(third, "behind.db")));
+      assertEquals(state == ThirdServer.BEHIND, Files.exists(fileOf(third, "behind.db")));
       await("a third voter in sync").until(() -> status().path("failures_tolerated").asInt() == 1);
       long rounds = rounds(Scrubber.Counts::differing);
       await("rounds with the copy").until(() -> rounds(Scrubber.Counts::differing) > rounds + 2);
       assertTrue(warning().contains("no majority shows"), "an unconfirmed snapshot must not vote");
-      choose(intact, damaged);
+      acceptIntactDatabase(intact, corrupt);
     }
-    List<Integer> members = List.of(damaged, intact, third);
+    List<Integer> members = List.of(corrupt, intact, third);
     repairUntil(
         members,
-        () -> members.stream().noneMatch(n -> Files.exists(beside(n, "snapshot.unverified"))));
-    assertFalse(Files.exists(beside(third, "behind.db")));
-    assertTrue(Files.exists(beside(damaged, "replaced.db")));
-    assertFalse(Files.exists(beside(intact, "replaced.db")));
+        () -> members.stream().noneMatch(n -> Files.exists(fileOf(n, "snapshot.unverified"))));
+    assertFalse(Files.exists(fileOf(third, "behind.db")));
+    assertTrue(Files.exists(fileOf(corrupt, "replaced.db")));
+    assertFalse(Files.exists(fileOf(intact, "replaced.db")));
   }
 
   /// Stops a server. Unless its state is `AWAY`, it cannot catch up from the log afterwards.
-  private void leave(int number, Third state) throws Exception {
-    await("a compaction").until(() -> !Files.exists(beside(number, "log/0000000001")));
+  private void takeDown(int number, ThirdServer state) throws Exception {
+    await("a compaction").until(() -> !Files.exists(fileOf(number, "log/0000000001")));
     assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
     servers.server(number).close();
-    if (state == Third.WITHOUT_DATABASE) {
+    if (state == ThirdServer.WITHOUT_DATABASE) {
       Files.delete(database(number));
     }
-    if (state == Third.BEHIND) {
+    if (state == ThirdServer.BEHIND) {
       Path newest;
-      try (Stream<Path> files = Files.list(beside(servers.primary(), "log"))) {
+      try (Stream<Path> files = Files.list(fileOf(servers.primary(), "log"))) {
         newest = files.max(Comparator.naturalOrder()).orElseThrow();
       }
       try (RawClient client = servers.as(alice, servers.primary())) {
@@ -257,12 +257,12 @@ final class ScrubTest {
 
   /// Follows the advice of the warning: inspects the differing row, and accepts the intact
   /// database.
-  private void choose(int intact, int damaged) throws Exception {
+  private void acceptIntactDatabase(int intact, int corrupt) throws Exception {
     String row = "table message, row " + value(intact, "SELECT id FROM message WHERE seq = 1");
     String named = run(1, "check");
     assertTrue(named.contains(row) && !named.contains("forged"), named);
     String shown = run(1, "check", "--show");
-    assertTrue(shown.matches("(?s).*%d[ and\\d]*: text = 'forged'.*".formatted(damaged)), shown);
+    assertTrue(shown.matches("(?s).*%d[ and\\d]*: text = 'forged'.*".formatted(corrupt)), shown);
     assertTrue(shown.matches("(?s).*%d[ and\\d]*: text = 'original'.*".formatted(intact)), shown);
     run(0, "check", "--accept=" + intact, "--yes");
   }
@@ -273,14 +273,14 @@ final class ScrubTest {
     Map<Integer, CompletableFuture<Integer>> exits = new HashMap<>();
     await("the repair")
         .until(() -> {
-          boolean areRight = true;
+          boolean areCorrect = true;
           for (int number : members) {
             if (exits.computeIfAbsent(number, this::exit).isDone()) {
               install(number, exits.remove(number));
             }
-            areRight &= value(number, "SELECT text FROM message WHERE seq = 1").equals("original");
+            areCorrect &= value(number, "SELECT text FROM message WHERE seq = 1").equals("original");
           }
-          return areRight && isDone.call();
+          return areCorrect && isDone.call();
         });
   }
 
@@ -297,14 +297,14 @@ final class ScrubTest {
     try (RawClient client = servers.as(bob, primary)) {
       client.ok("SEND", "{'to':'@%s','text':'secret'}".formatted(bob.name()));
     }
-    String place =
+    String position =
         "SELECT max(low || ' ' || high || ' ' || seq) FROM message WHERE text = 'secret'";
-    await("the message").until(() -> value(primary, place) != null && value(intact, place) != null);
-    leave(lost, Third.WITHOUT_DATABASE);
+    await("the message").until(() -> value(primary, position) != null && value(intact, position) != null);
+    takeDown(lost, ThirdServer.WITHOUT_DATABASE);
     change(primary, "UPDATE message SET %s WHERE text = 'secret'".formatted(flip));
     servers.restart(lost);
     install(lost, exit(lost));
-    assertEquals(value(intact, place), value(lost, place));
+    assertEquals(value(intact, position), value(lost, position));
   }
 
   @Test
@@ -318,8 +318,8 @@ final class ScrubTest {
     try (RawClient client = servers.as(alice, primary)) {
       JsonNode reply = client.ask("HISTORY", "{'conversation':'@%s'}".formatted(alice.name()));
       assertEquals("ERROR", reply.path("type").asString());
-      assertFalse(Files.exists(beside(primary, "holdfast.db-damaged")));
-      assertFalse(Files.exists(beside(primary, "holdfast.db-suspected")));
+      assertFalse(Files.exists(fileOf(primary, "holdfast.db-damaged")));
+      assertFalse(Files.exists(fileOf(primary, "holdfast.db-suspected")));
       client.ok("HISTORY", "{'conversation':'@%s','before':2}".formatted(alice.name()));
     }
   }
@@ -327,29 +327,29 @@ final class ScrubTest {
   @Test
   void corruptLastDatabaseIsCopiedOnlyAfterTheOperatorAcceptsIt() throws Exception {
     start(OFTEN, "log.keep=1MiB");
-    int damaged = servers.backup();
-    int lost = damaged % 3 + 1;
-    await("a compaction").until(() -> !Files.exists(beside(lost, "log/0000000001")));
+    int corrupt = servers.backup();
+    int lost = corrupt % 3 + 1;
+    await("a compaction").until(() -> !Files.exists(fileOf(lost, "log/0000000001")));
     assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
-    forge(damaged, 1);
-    await("the mark").until(() -> Files.exists(beside(damaged, "holdfast.db-untrusted")));
+    forge(corrupt, 1);
+    await("the mark").until(() -> Files.exists(fileOf(corrupt, "holdfast.db-untrusted")));
     servers.endAll();
     // Simulate that the other servers stopped before their snapshot was complete.
-    Files.deleteIfExists(beside(damaged, "snapshot-ready.db"));
+    Files.deleteIfExists(fileOf(corrupt, "snapshot-ready.db"));
     Files.delete(database(lost));
-    servers.restart(damaged);
+    servers.restart(corrupt);
     servers.restart(lost);
     CompletableFuture<Integer> exit = exit(lost);
-    try (RawClient operator = servers.operator(damaged)) {
+    try (RawClient operator = servers.operator(corrupt)) {
       await("the advice")
           .until(
-              () -> operator.ok("STATUS", "{}").toString().contains("`check --accept " + damaged));
+              () -> operator.ok("STATUS", "{}").toString().contains("`check --accept " + corrupt));
     }
-    try (RawClient client = servers.as(alice, damaged)) {
+    try (RawClient client = servers.as(alice, corrupt)) {
       client.ok("SEND", "{'to':'@%s','text':'writes go on'}".formatted(alice.name()));
     }
     assertFalse(exit.isDone());
-    run(0, "check", "--accept=" + damaged, "--yes");
+    run(0, "check", "--accept=" + corrupt, "--yes");
     install(lost, exit);
     assertEquals("forged", value(lost, "SELECT text FROM message WHERE seq = 1"));
   }
@@ -415,17 +415,17 @@ final class ScrubTest {
   /// Sends pipelined writes that change messages, reactions and a small table. Ignores rejections,
   /// and returns the number of successful writes.
   private int writeUntil(AtomicBoolean isOver) throws IOException {
-    String there = "'conversation':'@%s'".formatted(alice.name());
+    String conversation = "'conversation':'@%s'".formatted(alice.name());
     int done = 0;
     try (RawClient client = servers.as(alice, servers.backup())) {
       for (int i = 0; done == 0 || !isOver.get(); i++) {
         List<String> requests =
             List.of(
                 client.send("SEND", "{'to':'@%s','text':'new'}".formatted(alice.name())),
-                client.send("EDIT", "{%s,'seq':1,'text':'edit %d'}".formatted(there, i)),
+                client.send("EDIT", "{%s,'seq':1,'text':'edit %d'}".formatted(conversation, i)),
                 client.send(
-                    "REACT", "{%s,'seq':2,'emoji':'+','remove':%b}".formatted(there, i % 2 == 1)),
-                client.send("DELETE", "{%s,'seq':%d}".formatted(there, i + 3)),
+                    "REACT", "{%s,'seq':2,'emoji':'+','remove':%b}".formatted(conversation, i % 2 == 1)),
+                client.send("DELETE", "{%s,'seq':%d}".formatted(conversation, i + 3)),
                 client.send("SET_PREFERENCE", "{'name':'a','value':'%d'}".formatted(i % 2)));
         for (String request : requests) {
           done += client.reply(request).path("type").asString().equals("OK") ? 1 : 0;
@@ -500,7 +500,7 @@ final class ScrubTest {
     return servers.config().directory(new ServerId(number)).resolve("holdfast.db");
   }
 
-  private Path beside(int number, String name) {
+  private Path fileOf(int number, String name) {
     return database(number).resolveSibling(name);
   }
 

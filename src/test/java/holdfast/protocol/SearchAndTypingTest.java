@@ -45,12 +45,12 @@ final class SearchAndTypingTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void messageIsFoundImmediatelyAndOnlyByAccountsThatMaySeeIt(Door door) throws IOException {
+  void messageIsFoundImmediatelyAndOnlyByAccountsThatMaySeeIt(Door role) throws IOException {
     String word = TestServers.freshName("octopus").replace("-", "");
     String room = "#" + TestServers.freshName("search");
-    try (RawClient writer = servers.as(alice, door);
-        RawClient other = servers.as(bob, door);
-        RawClient stranger = servers.as(carol, door)) {
+    try (RawClient writer = servers.as(alice, role);
+        RawClient other = servers.as(bob, role);
+        RawClient outsider = servers.as(carol, role)) {
       writer.ok("CREATE_ROOM", "{'room':'" + room + "'}");
       other.ok("JOIN_ROOM", "{'room':'" + room + "'}");
       say(writer, room, "an " + word + " in the room");
@@ -63,10 +63,10 @@ final class SearchAndTypingTest {
       assertEquals("@" + alice.name(), found.at("/messages/0/conversation").asString());
       assertEquals(room, found.at("/messages/1/conversation").asString());
       assertTrue(found.path("next").isNull() && !found.path("more").asBoolean());
-      assertEquals(List.of(), texts(stranger.search(query, "'read':'linearizable'")));
+      assertEquals(List.of(), texts(outsider.search(query, "'read':'linearizable'")));
       String there = "{'query':'%s*','conversation':'%s'}".formatted(word.substring(0, 5), room);
       assertEquals(1, texts(other.search(there)).size());
-      stranger.error("NOT_A_MEMBER", "SEARCH", there);
+      outsider.error("NOT_A_MEMBER", "SEARCH", there);
       other.error("NO_SUCH_ROOM", "SEARCH", "{'query':'x','conversation':'#no-such'}");
       other.error("NO_SUCH_USER", "SEARCH", "{'query':'x','conversation':'@no-such'}");
     }
@@ -74,10 +74,10 @@ final class SearchAndTypingTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void searchResultsArePaged(Door door) throws IOException {
+  void searchResultsArePaged(Door role) throws IOException {
     String word = TestServers.freshName("page").replace("-", "");
     Person self = servers.person("self");
-    try (RawClient client = servers.as(self, door)) {
+    try (RawClient client = servers.as(self, role)) {
       for (int i = 0; i < 5; i++) {
         say(client, "@" + self.name(), word + " " + i);
       }
@@ -110,11 +110,11 @@ final class SearchAndTypingTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void typingIsSentToTheOtherMembersOnEveryServer(Door door) throws IOException {
+  void typingIsSentToTheOtherMembersOnEveryServer(Door role) throws IOException {
     String room = "#" + TestServers.freshName("typing");
-    try (RawClient typist = servers.as(alice, door);
-        RawClient here = servers.as(bob, door);
-        RawClient there = servers.as(carol, door == Door.PRIMARY ? Door.BACKUP : Door.PRIMARY)) {
+    try (RawClient typist = servers.as(alice, role);
+        RawClient here = servers.as(bob, role);
+        RawClient there = servers.as(carol, role == Door.PRIMARY ? Door.BACKUP : Door.PRIMARY)) {
       typist.ok("CREATE_ROOM", "{'room':'" + room + "'}");
       for (RawClient other : List.of(here, there)) {
         other.ok("JOIN_ROOM", "{'room':'" + room + "'}");
@@ -130,10 +130,10 @@ final class SearchAndTypingTest {
       }
       typist.ok("TYPING", "{'conversation':'" + room + "'}");
       for (RawClient other : List.of(here, there)) {
-        JsonNode told = other.event("TYPING");
-        assertEquals(room, told.path("conversation").asString());
-        assertEquals(alice.name(), told.path("username").asString());
-        assertFalse(told.has("cursor"), told::toString);
+        JsonNode received = other.event("TYPING");
+        assertEquals(room, received.path("conversation").asString());
+        assertEquals(alice.name(), received.path("username").asString());
+        assertFalse(received.has("cursor"), received::toString);
       }
       typist.error("NO_SUCH_ROOM", "TYPING", "{'conversation':'#no-such'}");
       typist.error("NO_SUCH_USER", "TYPING", "{'conversation':'@no-such'}");
@@ -147,12 +147,12 @@ final class SearchAndTypingTest {
   void typingInADirectConversationIsSentToTheOtherParty() throws IOException {
     try (RawClient typist = servers.as(alice, 1);
         RawClient other = servers.as(bob, 2);
-        RawClient stranger = servers.as(carol, 1)) {
+        RawClient outsider = servers.as(carol, 1)) {
       typist.ok("TYPING", "{'conversation':'@" + bob.name() + "'}");
       assertEquals("@" + alice.name(), other.event("TYPING").path("conversation").asString());
       String room = "#" + TestServers.freshName("closed");
       typist.ok("CREATE_ROOM", "{'room':'" + room + "'}");
-      stranger.error("NOT_A_MEMBER", "TYPING", "{'conversation':'" + room + "'}");
+      outsider.error("NOT_A_MEMBER", "TYPING", "{'conversation':'" + room + "'}");
     }
   }
 
@@ -164,13 +164,13 @@ final class SearchAndTypingTest {
         typist.ok("TYPING", "{'conversation':'@" + bob.name() + "'}");
       }
       say(typist, "@" + bob.name(), "done");
-      int told = 0;
+      int received = 0;
       JsonNode frame = other.push();
       while (frame.path("type").asString().equals("TYPING")) {
-        told++;
+        received++;
         frame = other.push();
       }
-      assertTrue(told >= 1 && told < 100, told + " TYPING events");
+      assertTrue(received >= 1 && received < 100, received + " TYPING events");
     }
   }
 
@@ -178,10 +178,10 @@ final class SearchAndTypingTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void ackPrimaryReturnsAcceptedAndARetryReturnsTheOutcome(Door door) throws IOException {
+  void ackPrimaryReturnsAcceptedAndARetryReturnsTheOutcome(Door role) throws IOException {
     Person self = servers.person("self");
     String message = "{'to':'@" + self.name() + "','text':'soon'}";
-    try (RawClient client = servers.as(self, door)) {
+    try (RawClient client = servers.as(self, role)) {
       String[] header = {"'ack':'primary'", "'request_id':'p-1'"};
       JsonNode accepted = client.ok("SEND", message, header);
       assertEquals("{\"accepted\":true}", accepted.toString());

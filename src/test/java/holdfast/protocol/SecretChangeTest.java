@@ -34,16 +34,16 @@ final class SecretChangeTest {
   private static final int SERVERS = 2;
   private static final String OLD = "correct horse battery\n";
   private static final String NEW = "staple of another stable\n";
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
   private TestServers servers;
 
   private String key(int server) throws Exception {
     ServerConfig config = servers.config();
     List<Member> asked = List.of(config.server(new ServerId(server)));
     return await()
-        .until(() -> ClusterStatus.ask(config, asked, LONG).key(), Optional::isPresent)
+        .until(() -> ClusterStatus.ask(config, asked, TIMEOUT).key(), Optional::isPresent)
         .orElseThrow();
   }
 
@@ -62,7 +62,7 @@ final class SecretChangeTest {
   }
 
   private ClusterStatus status() throws Exception {
-    return ClusterStatus.askCluster(servers.config(), LONG);
+    return ClusterStatus.askCluster(servers.config(), TIMEOUT);
   }
 
   /// Restarts the servers one by one with `secrets`. After each restart, verifies that users and
@@ -74,7 +74,7 @@ final class SecretChangeTest {
     String last = token;
     for (int changed = 1; changed <= SERVERS; changed++) {
       servers.server(changed).close();
-      Files.writeString(folder.resolve("secret"), secrets);
+      Files.writeString(tempDir.resolve("secret"), secrets);
       servers.reload();
       servers.restart(changed);
       // A primary proves that the servers are linked, because the quorum needs both.
@@ -92,9 +92,9 @@ final class SecretChangeTest {
   @Test
   @Tag("nightly")
   void secretIsRotatedWithoutDisruptingClients() throws Exception {
-    Files.writeString(folder.resolve("secret"), OLD);
+    Files.writeString(tempDir.resolve("secret"), OLD);
     try (TestServers started =
-        TestServers.start(folder, SERVERS, "cluster.secret.file=" + folder.resolve("secret"))) {
+        TestServers.start(tempDir, SERVERS, "cluster.secret.file=" + tempDir.resolve("secret"))) {
       servers = started;
       TestServers.Person alice = servers.person("alice");
       String first = alice.token();
@@ -102,7 +102,7 @@ final class SecretChangeTest {
       assertEquals(first, login(2, first), "the token must not change");
       try (ChatClient client = open(oldKey)) {
         ChatClient.await(client.login(alice.name(), TestServers.PASSWORD));
-        Files.writeString(folder.resolve("secret"), NEW);
+        Files.writeString(tempDir.resolve("secret"), NEW);
         servers.reload();
         assertEquals(
             Set.of(new ServerId(1), new ServerId(2)),

@@ -22,18 +22,18 @@ final class SessionsTest {
   }
 
   /// Signs in with the password. Returns the token.
-  private static String signIn(RawClient client, TestServers.Person person, String program)
+  private static String signIn(RawClient client, TestServers.Person user, String program)
       throws IOException {
     client.ok("HELLO", "{'client':'%s'}".formatted(program));
-    return client.ok("LOGIN", TestServers.credentials(person.name())).path("token").asString();
+    return client.ok("LOGIN", TestServers.credentials(user.name())).path("token").asString();
   }
 
   /// Waits for the session of `program`, which reaches the log shortly after the login, and returns
   /// it.
-  private static JsonNode session(RawClient asker, String request, String payload, String program) {
+  private static JsonNode session(RawClient client, String request, String payload, String program) {
     Callable<Optional<JsonNode>> session =
         () ->
-            asker
+            client
                 .ok(request, payload)
                 .path("sessions")
                 .valueStream()

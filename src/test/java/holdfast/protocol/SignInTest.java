@@ -38,15 +38,15 @@ final class SignInTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void helloReportsTheServersAndThePrimary(Door door) throws IOException {
-    int number = servers.number(door);
+  void helloReportsTheServersAndThePrimary(Door role) throws IOException {
+    int number = servers.number(role);
     try (RawClient client = servers.client(number)) {
       client.ok("PING", "{}");
       JsonNode hello = client.ok("HELLO", "{'client':'test/1'}");
       assertEquals(1, hello.path("protocol").asInt());
       assertTrue(hello.path("cluster").isString(), hello::toString);
       assertEquals("\"" + number + "\"", hello.path("server_id").toString());
-      assertEquals(door.name(), hello.path("role").asString());
+      assertEquals(role.name(), hello.path("role").asString());
       assertTrue(hello.path("term").isIntegralNumber(), hello::toString);
       assertEquals("\"" + servers.primary() + "\"", hello.path("primary").toString());
       assertEquals("false", hello.path("solo").toString());
@@ -63,23 +63,23 @@ final class SignInTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void electionHistoryEndsWithTheCurrentPrimary(Door door) throws IOException {
-    try (RawClient client = servers.client(door)) {
+  void electionHistoryEndsWithTheCurrentPrimary(Door role) throws IOException {
+    try (RawClient client = servers.client(role)) {
       long term = client.ok("STATUS", "{}").path("term").asLong();
       JsonNode reply = client.ok("ELECTIONS", "{}");
       JsonNode last = reply.path("elections").values().stream().toList().getLast();
       assertEquals(term, last.path("term").asLong());
       assertEquals("" + servers.primary(), last.path("primary").asString());
       assertTrue(last.path("time").asLong() <= reply.path("now").asLong(), reply::toString);
-      assertEquals(door == Door.PRIMARY, last.path("votes").size() >= 2, reply::toString);
+      assertEquals(role == Door.PRIMARY, last.path("votes").size() >= 2, reply::toString);
       assertTrue(last.path("ended").isMissingNode(), reply::toString);
     }
   }
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void statusHasARowWithEveryFieldForEveryServer(Door door) throws IOException {
-    try (RawClient client = servers.client(door)) {
+  void statusHasARowWithEveryFieldForEveryServer(Door role) throws IOException {
+    try (RawClient client = servers.client(role)) {
       JsonNode status = client.ok("STATUS", "{}");
       Set<String> fields =
           Set.of("servers", "primary", "term", "quorum", "failures_tolerated", "solo");
@@ -125,15 +125,15 @@ final class SignInTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void registerCreatesAnAccountWithoutLogin(Door door) throws IOException {
+  void registerCreatesAnAccountWithoutLogin(Door role) throws IOException {
     String name = freshName("reg");
-    try (RawClient client = servers.client(door)) {
+    try (RawClient client = servers.client(role)) {
       assertEquals(name, client.ok("REGISTER", credentials(name)).path("username").asString());
       client.error("NOT_LOGGED_IN", "CONVERSATIONS", "{}");
       client.error("USERNAME_TAKEN", "REGISTER", credentials(name));
-      String shouted = name.toUpperCase(java.util.Locale.ROOT);
-      client.error("USERNAME_TAKEN", "REGISTER", credentials(shouted));
-      assertEquals(name, client.ok("LOGIN", credentials(shouted)).path("username").asString());
+      String upperCase = name.toUpperCase(java.util.Locale.ROOT);
+      client.error("USERNAME_TAKEN", "REGISTER", credentials(upperCase));
+      assertEquals(name, client.ok("LOGIN", credentials(upperCase)).path("username").asString());
     }
   }
 
@@ -185,10 +185,10 @@ final class SignInTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void loginWorksByPasswordAndTokenOnEveryServer(Door door) throws IOException {
+  void loginWorksByPasswordAndTokenOnEveryServer(Door role) throws IOException {
     String name = freshName("log");
     String token;
-    try (RawClient client = servers.client(door)) {
+    try (RawClient client = servers.client(role)) {
       client.ok("REGISTER", credentials(name));
       JsonNode login = client.ok("LOGIN", credentials(name));
       assertEquals(
@@ -210,24 +210,24 @@ final class SignInTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void badCredentialsGiveNoDetails(Door door) throws IOException {
-    Person person = servers.person("secretive");
-    try (RawClient client = servers.client(door)) {
+  void badCredentialsGiveNoDetails(Door role) throws IOException {
+    Person user = servers.person("secretive");
+    try (RawClient client = servers.client(role)) {
       String wrong = "{'username':'%s','password':'wrong horse'}";
-      JsonNode ofSomebody =
-          client.error("BAD_CREDENTIALS", "LOGIN", wrong.formatted(person.name()));
-      JsonNode ofNobody =
+      JsonNode knownUser =
+          client.error("BAD_CREDENTIALS", "LOGIN", wrong.formatted(user.name()));
+      JsonNode unknownUser =
           client.error("BAD_CREDENTIALS", "LOGIN", wrong.formatted(freshName("nobody")));
-      assertEquals(ofSomebody, ofNobody);
+      assertEquals(knownUser, unknownUser);
       for (String token :
-          List.of("x", "h1.", "h1.AAAA", person.token() + "A", person.token().substring(1))) {
+          List.of("x", "h1.", "h1.AAAA", user.token() + "A", user.token().substring(1))) {
         client.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(token));
       }
       // Changing any character invalidates the token.
-      for (int place : List.of(5, 12, 20, person.token().length() - 3)) {
-        char other = person.token().charAt(place) == 'A' ? 'B' : 'A';
+      for (int position : List.of(5, 12, 20, user.token().length() - 3)) {
+        char other = user.token().charAt(position) == 'A' ? 'B' : 'A';
         String forged =
-            person.token().substring(0, place) + other + person.token().substring(place + 1);
+            user.token().substring(0, position) + other + user.token().substring(position + 1);
         client.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(forged));
       }
     }
@@ -287,13 +287,13 @@ final class SignInTest {
   /// Otherwise the LOGOUT would end a later LOGIN of another account.
   @ParameterizedTest
   @EnumSource(Door.class)
-  void requestsAfterALogoutOfAllAreHandledAfterIt(Door door) throws IOException {
-    Person person = servers.person("leaves");
+  void requestsAfterALogoutOfAllAreHandledAfterIt(Door role) throws IOException {
+    Person user = servers.person("leaves");
     Person next = servers.person("comes");
-    try (RawClient client = servers.as(person, door)) {
+    try (RawClient client = servers.as(user, role)) {
       String logout = client.send("LOGOUT", "{'all':true}");
-      String late = client.send("SEND", "{'to':'@%s','text':'late'}".formatted(person.name()));
-      String history = client.send("HISTORY", "{'conversation':'@%s'}".formatted(person.name()));
+      String late = client.send("SEND", "{'to':'@%s','text':'late'}".formatted(user.name()));
+      String history = client.send("HISTORY", "{'conversation':'@%s'}".formatted(user.name()));
       String login = client.send("LOGIN", "{'token':'%s'}".formatted(next.token()));
       String send = client.send("SEND", "{'to':'@%s','text':'mine'}".formatted(next.name()));
       RawClient.okPayload(client.reply(logout));
@@ -307,18 +307,18 @@ final class SignInTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void logoutEndsOnlyThisConnectionsLogin(Door door) throws IOException {
-    Person person = servers.person("leaver");
-    try (RawClient client = servers.as(person, door);
-        RawClient other = servers.as(person, door)) {
+  void logoutEndsOnlyThisConnectionsLogin(Door role) throws IOException {
+    Person user = servers.person("leaver");
+    try (RawClient client = servers.as(user, role);
+        RawClient other = servers.as(user, role)) {
       JsonNode payload = client.ok("LOGOUT", "{}");
       assertTrue(payload.path("index").isNull() || payload.path("index").isMissingNode());
       client.error("NOT_LOGGED_IN", "LOGOUT", "{}");
-      other.ok("SEND", "{'to':'@%s','text':'still here'}".formatted(person.name()));
+      other.ok("SEND", "{'to':'@%s','text':'still here'}".formatted(user.name()));
       other.event("MESSAGE");
       client.ok("PING", "{}");
-      client.ok("LOGIN", "{'token':'%s'}".formatted(person.token()));
-      other.ok("SEND", "{'to':'@%s','text':'again'}".formatted(person.name()));
+      client.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
+      other.ok("SEND", "{'to':'@%s','text':'again'}".formatted(user.name()));
       // Messages sent while logged out are not pushed.
       assertEquals("again", client.event("MESSAGE").path("text").asString());
     }
@@ -327,12 +327,12 @@ final class SignInTest {
   /// This must also work right after LOGIN, before the session has reached the log.
   @ParameterizedTest
   @EnumSource(Door.class)
-  void logoutWithEndInvalidatesTheTokenOfThisLoginOnly(Door door) throws IOException {
-    Person person = servers.person("browser");
-    try (RawClient client = servers.as(person, door);
+  void logoutWithEndInvalidatesTheTokenOfThisLoginOnly(Door role) throws IOException {
+    Person user = servers.person("browser");
+    try (RawClient client = servers.as(user, role);
         RawClient copy = servers.client(1);
-        RawClient other = servers.as(person, door)) {
-      String token = client.ok("LOGIN", credentials(person.name())).path("token").asString();
+        RawClient other = servers.as(user, role)) {
+      String token = client.ok("LOGIN", credentials(user.name())).path("token").asString();
       copy.ok("LOGIN", "{'token':'%s'}".formatted(token));
       String index = client.ok("LOGOUT", "{'end':true}").path("index").asString();
       assertFalse(index.isEmpty());
@@ -349,29 +349,29 @@ final class SignInTest {
 
   @ParameterizedTest
   @EnumSource(Door.class)
-  void logoutOfAllInvalidatesEveryTokenAndKeepsConnectionsOpen(Door door) throws IOException {
-    Person person = servers.person("everywhere");
-    try (RawClient client = servers.as(person, door);
-        RawClient one = servers.as(person, 1);
-        RawClient two = servers.as(person, 2);
-        RawClient three = servers.as(person, 3)) {
+  void logoutOfAllInvalidatesEveryTokenAndKeepsConnectionsOpen(Door role) throws IOException {
+    Person user = servers.person("everywhere");
+    try (RawClient client = servers.as(user, role);
+        RawClient one = servers.as(user, 1);
+        RawClient two = servers.as(user, 2);
+        RawClient three = servers.as(user, 3)) {
       JsonNode payload = client.ok("LOGOUT", "{'all':true}");
       String index = payload.path("index").asString();
       assertFalse(index.isEmpty(), payload::toString);
       for (RawClient other : List.of(one, two, three)) {
-        JsonNode told = other.push();
-        RawClient.errorPayload("NOT_LOGGED_IN", told);
-        assertFalse(told.has("id"), told::toString);
+        JsonNode received = other.push();
+        RawClient.errorPayload("NOT_LOGGED_IN", received);
+        assertFalse(received.has("id"), received::toString);
         other.error("NOT_LOGGED_IN", "CONVERSATIONS", "{}");
         other.error(
             "BAD_CREDENTIALS",
             "LOGIN",
-            "{'token':'%s'}".formatted(person.token()),
+            "{'token':'%s'}".formatted(user.token()),
             "'min_index':'%s'".formatted(index));
       }
       client.error("NOT_LOGGED_IN", "CONVERSATIONS", "{}");
-      String token = one.ok("LOGIN", credentials(person.name())).path("token").asString();
-      assertNotEquals(person.token(), token);
+      String token = one.ok("LOGIN", credentials(user.name())).path("token").asString();
+      assertNotEquals(user.token(), token);
       two.ok("LOGIN", "{'token':'%s'}".formatted(token));
     }
   }
@@ -401,16 +401,16 @@ final class SignInTest {
     try (RawClient asker = servers.as(asking, 1)) {
       asker.ok("REGISTER", credentials(name));
       long registered = lastSeen(asker, name);
-      long said;
+      long sentAt;
       try (RawClient leaving = servers.client(2)) {
         leaving.ok("LOGIN", credentials(name));
-        said =
+        sentAt =
             leaving.ok("SEND", "{'to':'@%s','text':'bye'}".formatted(name)).path("time").asLong();
         assertEquals(registered, lastSeen(asker, name), "last_seen must not change at login");
       }
       // The last-seen time reaches the log within a second.
       long left = await().until(() -> lastSeen(asker, name), time -> time != registered);
-      assertTrue(left >= said, "left at " + left + ", but wrote at " + said);
+      assertTrue(left >= sentAt, "left at " + left + ", but wrote at " + sentAt);
       try (RawClient back = servers.client(1)) {
         assertEquals(left, back.ok("LOGIN", credentials(name)).path("last_seen").asLong());
       }

@@ -22,19 +22,19 @@ final class SilenceTest {
   /// Short enough for the test, but long compared with a stall of a busy machine.
   private static final String SHORT = "idle.timeout=5s";
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   /// Two connections to one server.
-  private record Pair(RawClient silent, RawClient speaking) {}
+  private record Pair(RawClient idle, RawClient active) {}
 
   @Test
   void onlyTheIdleConnectionIsClosed() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3, SHORT)) {
+    try (TestServers servers = TestServers.start(tempDir, 3, SHORT)) {
       List<Pair> pairs = new ArrayList<>();
-      for (Door door : Door.values()) {
-        Pair pair = new Pair(servers.client(door), servers.client(door));
-        pair.silent().ok("PING", "{}");
-        pair.silent().patience(500);
+      for (Door role : Door.values()) {
+        Pair pair = new Pair(servers.client(role), servers.client(role));
+        pair.idle().ok("PING", "{}");
+        pair.idle().patience(500);
         pairs.add(pair);
       }
       List<Pair> open = new ArrayList<>(pairs);
@@ -42,16 +42,16 @@ final class SilenceTest {
           .until(() -> {
             for (Pair pair : pairs) {
               // Any line counts, even an invalid one.
-              pair.speaking().line("");
-              RawClient.errorPayload("BAD_FRAME", pair.speaking().next());
+              pair.active().line("");
+              RawClient.errorPayload("BAD_FRAME", pair.active().next());
             }
-            open.removeIf(pair -> hasEnded(pair.silent()));
+            open.removeIf(pair -> isClosed(pair.idle()));
             return open.isEmpty();
           });
       for (Pair pair : pairs) {
-        pair.speaking().ok("PING", "{}");
-        pair.silent().close();
-        pair.speaking().close();
+        pair.active().ok("PING", "{}");
+        pair.idle().close();
+        pair.active().close();
       }
     }
   }
@@ -60,7 +60,7 @@ final class SilenceTest {
   /// silent.
   @Test
   void aClientSilentForLongerThanAnnouncedIsOffline() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       TestServers.Person alice = servers.person("alice");
       TestServers.Person bob = servers.person("bob");
       try (RawClient watching = servers.as(alice, 1);
@@ -77,7 +77,7 @@ final class SilenceTest {
   }
 
   /// Returns true if the server has closed the connection. Fails if the server sends a frame.
-  private static boolean hasEnded(RawClient client) {
+  private static boolean isClosed(RawClient client) {
     try {
       assertEquals(Optional.empty(), client.nextOrEnd());
       return true;

@@ -48,7 +48,7 @@ import tools.jackson.databind.JsonNode;
 final class SingleSignOnTest {
   private static final String FLOW = "'verifier':'%s','redirect_uri':'https://chat.example.org/'";
 
-  @TempDir static Path folder;
+  @TempDir static Path tempDir;
 
   /// The offset of all clocks, in milliseconds.
   private static final AtomicLong ahead = new AtomicLong();
@@ -78,7 +78,7 @@ final class SingleSignOnTest {
     Files.writeString(secretFile(), FakeProvider.SECRET + "\n");
     servers =
         TestServers.startWithClocks(
-            folder,
+            tempDir,
             Collections.nCopies(3, clock),
             "oidc.issuer=" + provider.issuer(),
             "oidc.client=" + FakeProvider.CLIENT,
@@ -87,7 +87,7 @@ final class SingleSignOnTest {
   }
 
   private static Path secretFile() {
-    return folder.resolve("oidc.secret");
+    return tempDir.resolve("oidc.secret");
   }
 
   private static Logger rootLogger() {
@@ -129,8 +129,8 @@ final class SingleSignOnTest {
     String verifier = "verifier-" + UUID.randomUUID();
     provider.secrets.add(verifier);
     String flow = FLOW.formatted(verifier);
-    try (RawClient page = servers.client(1)) {
-      String url = page.ok("SSO_URL", "{'state':'s',%s}".formatted(flow)).path("url").asString();
+    try (RawClient browser = servers.client(1)) {
+      String url = browser.ok("SSO_URL", "{'state':'s',%s}".formatted(flow)).path("url").asString();
       assertFalse(url.contains(verifier));
       return "'code':'%s',%s".formatted(provider.authorize(url, claims, userinfo, signature), flow);
     }
@@ -141,21 +141,21 @@ final class SingleSignOnTest {
   }
 
   private static Person finish(String fields) throws IOException {
-    try (RawClient page = servers.client(2)) {
-      JsonNode answer = page.ok("SSO_TOKEN", "{" + fields + "}");
-      provider.secrets.add(answer.path("token").asString());
-      return new Person(answer.path("username").asString(), answer.path("token").asString());
+    try (RawClient browser = servers.client(2)) {
+      JsonNode response = browser.ok("SSO_TOKEN", "{" + fields + "}");
+      provider.secrets.add(response.path("token").asString());
+      return new Person(response.path("username").asString(), response.path("token").asString());
     }
   }
 
-  private static JsonNode refuse(String code, String fields) throws IOException {
-    try (RawClient page = servers.client(2)) {
-      return page.error(code, "SSO_TOKEN", "{" + fields + "}");
+  private static JsonNode assertRejected(String code, String fields) throws IOException {
+    try (RawClient browser = servers.client(2)) {
+      return browser.error(code, "SSO_TOKEN", "{" + fields + "}");
     }
   }
 
-  private static String token(Person person) {
-    return "{'token':'%s'}".formatted(person.token());
+  private static String token(Person user) {
+    return "{'token':'%s'}".formatted(user.token());
   }
 
   private static String password(String name, String password) {
@@ -165,11 +165,11 @@ final class SingleSignOnTest {
   /// Advances all clocks, and waits until every server has the new time. It waits for the primary
   /// first, because the primary's heartbeats would reset the backups to the old time.
   private static void advance(Duration time) throws IOException {
-    Person witness = servers.person("witness");
+    Person observer = servers.person("witness");
     long wanted = clock.millis() + time.toMillis();
     ahead.addAndGet(time.toMillis());
     for (int number : List.of(servers.primary(), 1, 2, 3)) {
-      try (RawClient client = servers.as(witness, number)) {
+      try (RawClient client = servers.as(observer, number)) {
         await().until(() -> expiryOfNewTicket(client) >= wanted);
       }
     }
@@ -189,7 +189,7 @@ final class SingleSignOnTest {
     String fields = visit(claims, Map.of("name", "Jörg Meier"), Signature.VALID);
     Person first = finish(fields);
     assertEquals("jorg.meier", first.name());
-    refuse("BAD_CREDENTIALS", fields);
+    assertRejected("BAD_CREDENTIALS", fields);
     claims.put("preferred_username", "renamed");
     assertEquals("jorg.meier", finish(visit(claims)).name());
     try (RawClient client = servers.client(3)) {
@@ -206,12 +206,12 @@ final class SingleSignOnTest {
   @Test
   void newUserWhoseNameIsTakenMustChooseAnother() throws Exception {
     Map<String, Object> claims = staff(servers.person("anna").name());
-    refuse("USERNAME_TAKEN", visit(claims));
+    assertRejected("USERNAME_TAKEN", visit(claims));
     for (String name : List.of("holdfast", "NickServ", "all", "山田")) {
-      refuse("USERNAME_TAKEN", visit(staff(name)));
+      assertRejected("USERNAME_TAKEN", visit(staff(name)));
     }
     assertEquals("anna.b", finish(visit(claims) + ",'username':'anna.b'").name());
-    refuse("USERNAME_TAKEN", visit(staff("anna.b")));
+    assertRejected("USERNAME_TAKEN", visit(staff("anna.b")));
   }
 
   static Stream<Arguments> invalidTokens() {
@@ -235,7 +235,7 @@ final class SingleSignOnTest {
       throws Exception {
     Map<String, Object> claims = staff("forger");
     claims.putAll(wrong);
-    JsonNode error = refuse("BAD_CREDENTIALS", visit(claims, Map.of(), signature));
+    JsonNode error = assertRejected("BAD_CREDENTIALS", visit(claims, Map.of(), signature));
     Facts.assertMentions(error.path("message").asString(), reason);
     try (RawClient client = servers.client(2)) {
       assertFalse(client.ok("EXISTS", "{'username':'forger'}").path("exists").asBoolean());
@@ -244,7 +244,7 @@ final class SingleSignOnTest {
 
   @Test
   void aStolenCodeIsUselessWithoutItsVerifier() throws Exception {
-    refuse("BAD_CREDENTIALS", visit(staff("victim")).replace("verifier-", "guessing-"));
+    assertRejected("BAD_CREDENTIALS", visit(staff("victim")).replace("verifier-", "guessing-"));
   }
 
   @Test
@@ -267,13 +267,13 @@ final class SingleSignOnTest {
               Map.of("email", "v@example.org"),
               Map.of("email", "v@example.org", "email_verified", false),
               Map.of("email", "v@notexample.org", "email_verified", true))) {
-        refuse("FORBIDDEN", visit(claims, userinfo, Signature.VALID));
+        assertRejected("FORBIDDEN", visit(claims, userinfo, Signature.VALID));
       }
-      refuse("PROVIDER_FAILED", visit(claims, staff("other"), Signature.VALID));
+      assertRejected("PROVIDER_FAILED", visit(claims, staff("other"), Signature.VALID));
       finish(
           visit(claims, Map.of("email", "V@Example.org", "email_verified", true), Signature.VALID));
       // Having an account does not bypass the allow list.
-      refuse("FORBIDDEN", visit(claims));
+      assertRejected("FORBIDDEN", visit(claims));
       operator.ok("SET_REGISTRATION", "{'registration':'open'}");
     }
   }
@@ -285,35 +285,35 @@ final class SingleSignOnTest {
     try (RawClient operator = servers.operator(2)) {
       operator.ok("DISABLE_ACCOUNT", "{'username':'leaver'}");
     }
-    refuse("FORBIDDEN", visit(claims));
+    assertRejected("FORBIDDEN", visit(claims));
   }
 
   @Test
   void linkingReplacesThePasswordUntilAnOperatorResetsIt() throws Exception {
     Person owner = servers.person("owner");
     Map<String, Object> claims = staff(owner.name());
-    refuse("NOT_LOGGED_IN", visit(claims) + ",'link':true");
-    try (RawClient page = servers.as(owner, 2);
+    assertRejected("NOT_LOGGED_IN", visit(claims) + ",'link':true");
+    try (RawClient browser = servers.as(owner, 2);
         RawClient second = servers.as(servers.person("second"), 2);
         RawClient operator = servers.operator(2)) {
       String link = "{%s,'link':true,'password':'" + TestServers.PASSWORD + "'}";
       // A recent token is not enough, and a rejection does not consume the code.
       String fields = visit(claims);
-      page.error("BAD_REQUEST", "SSO_TOKEN", "{%s,'link':true}".formatted(fields));
-      page.error(
+      browser.error("BAD_REQUEST", "SSO_TOKEN", "{%s,'link':true}".formatted(fields));
+      browser.error(
           "BAD_CREDENTIALS",
           "SSO_TOKEN",
           "{%s,'link':true,'password':'a guess'}".formatted(fields));
-      JsonNode linked = page.ok("SSO_TOKEN", link.formatted(fields));
-      page.error("BAD_CREDENTIALS", "LOGIN", token(owner));
-      page.error("BAD_CREDENTIALS", "LOGIN", TestServers.credentials(owner.name()));
-      page.ok("LOGIN", "{'token':'%s'}".formatted(linked.path("token").asString()));
+      JsonNode linked = browser.ok("SSO_TOKEN", link.formatted(fields));
+      browser.error("BAD_CREDENTIALS", "LOGIN", token(owner));
+      browser.error("BAD_CREDENTIALS", "LOGIN", TestServers.credentials(owner.name()));
+      browser.ok("LOGIN", "{'token':'%s'}".formatted(linked.path("token").asString()));
       assertEquals(owner.name(), finish(visit(claims)).name());
       second.error("FORBIDDEN", "SSO_TOKEN", link.formatted(visit(claims)));
-      page.error("FORBIDDEN", "SSO_TOKEN", link.formatted(visit(staff("another"))));
+      browser.error("FORBIDDEN", "SSO_TOKEN", link.formatted(visit(staff("another"))));
 
       operator.ok("RESET_PASSWORD", password(owner.name(), "one-time password"));
-      refuse("USERNAME_TAKEN", visit(claims));
+      assertRejected("USERNAME_TAKEN", visit(claims));
     }
   }
 
@@ -321,14 +321,14 @@ final class SingleSignOnTest {
   void sensitiveRequestsNeedARecentAuthentication() throws Exception {
     Map<String, Object> claims = staff("careful");
     claims.put("auth_time", clock.instant().getEpochSecond() - 3_600);
-    try (RawClient page = servers.as(finish(visit(claims)), 3)) {
+    try (RawClient browser = servers.as(finish(visit(claims)), 3)) {
       for (String type : List.of("TICKET", "APP_PASSWORD", "DELETE_ACCOUNT")) {
-        page.error("SIGN_IN_AGAIN", type, "{}");
+        browser.error("SIGN_IN_AGAIN", type, "{}");
       }
       claims.put("auth_time", clock.instant().getEpochSecond());
-      page.ok("LOGIN", token(finish(visit(claims))));
-      page.ok("TICKET", "{}");
-      page.ok("DELETE_ACCOUNT", "{}");
+      browser.ok("LOGIN", token(finish(visit(claims))));
+      browser.ok("TICKET", "{}");
+      browser.ok("DELETE_ACCOUNT", "{}");
     }
     // Until server 2 has applied the deletion, it finds the old account.
     servers.as(servers.person("witness"), 2).close();
@@ -343,33 +343,33 @@ final class SingleSignOnTest {
     Map<String, Object> colleague = staff("colleague");
     finish(visit(colleague));
     try (RawClient operator = servers.operator(3);
-        RawClient page = servers.as(chief, 3)) {
+        RawClient browser = servers.as(chief, 3)) {
       operator.ok("SET_ADMINISTRATOR", "{'username':'chief'}");
       String reset = password(servers.person("forgetful").name(), "one-time password");
-      page.error("SIGN_IN_AGAIN", "RESET_PASSWORD", reset);
+      browser.error("SIGN_IN_AGAIN", "RESET_PASSWORD", reset);
       claims.put("auth_time", clock.instant().getEpochSecond());
-      page.ok("LOGIN", token(finish(visit(claims))));
-      page.ok("RESET_PASSWORD", reset);
-      page.error("FORBIDDEN", "RESET_PASSWORD", password("colleague", "one-time password"));
+      browser.ok("LOGIN", token(finish(visit(claims))));
+      browser.ok("RESET_PASSWORD", reset);
+      browser.error("FORBIDDEN", "RESET_PASSWORD", password("colleague", "one-time password"));
       assertEquals("colleague", finish(visit(colleague)).name());
-      page.ok("DISABLE_ACCOUNT", "{'username':'colleague'}");
+      browser.ok("DISABLE_ACCOUNT", "{'username':'colleague'}");
     }
   }
 
   @Test
   void appPasswordCanBeRevokedAndExpiresWithTheSignInAfterTwoWeeks() throws Exception {
-    Person person = finish(visit(staff("irc.user")));
+    Person user = finish(visit(staff("irc.user")));
     Person withPassword = servers.person("lasting");
-    try (RawClient page = servers.as(person, 3);
+    try (RawClient browser = servers.as(user, 3);
         RawClient lasting = servers.as(withPassword, 3);
         RawClient app = servers.client(3)) {
-      String ended = page.ok("APP_PASSWORD", "{}").path("password").asString();
+      String ended = browser.ok("APP_PASSWORD", "{}").path("password").asString();
       app.error("BAD_CREDENTIALS", "LOGIN", password(withPassword.name(), ended));
       app.ok("LOGIN", password("irc.user", ended));
       app.ok("LOGOUT", "{'end':true}");
       app.error("BAD_CREDENTIALS", "LOGIN", password("irc.user", ended));
 
-      String kept = page.ok("APP_PASSWORD", "{}").path("password").asString();
+      String kept = browser.ok("APP_PASSWORD", "{}").path("password").asString();
       provider.secrets.add(kept);
       advance(Duration.ofDays(13));
       app.ok("LOGIN", password("irc.user", kept));
@@ -377,9 +377,9 @@ final class SingleSignOnTest {
       app.error("SIGN_IN_AGAIN", "APP_PASSWORD", "{}");
       advance(Duration.ofDays(2));
       app.error("BAD_CREDENTIALS", "LOGIN", password("irc.user", kept));
-      app.error("BAD_CREDENTIALS", "LOGIN", token(person));
-      await().until(() -> page.ask("SESSIONS", "{}").path("type").asString().equals("ERROR"));
-      page.error("NOT_LOGGED_IN", "SESSIONS", "{}");
+      app.error("BAD_CREDENTIALS", "LOGIN", token(user));
+      await().until(() -> browser.ask("SESSIONS", "{}").path("type").asString().equals("ERROR"));
+      browser.error("NOT_LOGGED_IN", "SESSIONS", "{}");
       lasting.ok("SESSIONS", "{}");
       app.ok("LOGIN", token(withPassword));
     }
@@ -389,17 +389,17 @@ final class SingleSignOnTest {
   @Test
   void whileTheProviderFailsOnlyNewSignInsFailAndStatusWarns() throws Exception {
     Map<String, Object> claims = staff("patient");
-    Person person = finish(visit(claims));
+    Person user = finish(visit(claims));
     try (RawClient client = servers.client(2)) {
       for (Fault fault : List.of(Fault.DISCONNECTS, Fault.HUGE_BODY, Fault.ENDLESS_BODY)) {
         provider.fault = fault;
-        refuse("PROVIDER_FAILED", visit(claims));
-        client.ok("LOGIN", token(person));
+        assertRejected("PROVIDER_FAILED", visit(claims));
+        client.ok("LOGIN", token(user));
       }
       Facts.assertMentions(warning(client), provider.issuer());
       provider.fault = Fault.NONE;
       Files.writeString(secretFile(), "an old secret");
-      refuse("PROVIDER_FAILED", visit(claims));
+      assertRejected("PROVIDER_FAILED", visit(claims));
       Facts.assertMentions(warning(client), "oidc.secret.file");
       Files.writeString(secretFile(), FakeProvider.SECRET);
       finish(visit(claims));
@@ -430,12 +430,12 @@ final class SingleSignOnTest {
   void attackerCausesFewProviderRequestsAndLocksOutNoOtherUser() throws Exception {
     String flow = FLOW.formatted("v".repeat(43));
     int before = provider.requests.get();
-    try (RawClient stranger = RawClient.connectFrom("127.0.0.9", servers.port(2))) {
+    try (RawClient attacker = RawClient.connectFrom("127.0.0.9", servers.port(2))) {
       for (int i = 0; i < 100; i++) {
-        stranger.ok("SSO_URL", "{'state':'s',%s}".formatted(flow));
-        stranger.ask("SSO_TOKEN", "{'code':'guess',%s}".formatted(flow));
+        attacker.ok("SSO_URL", "{'state':'s',%s}".formatted(flow));
+        attacker.ask("SSO_TOKEN", "{'code':'guess',%s}".formatted(flow));
       }
-      stranger.error("RATE_LIMITED", "SSO_TOKEN", "{'code':'guess',%s}".formatted(flow));
+      attacker.error("RATE_LIMITED", "SSO_TOKEN", "{'code':'guess',%s}".formatted(flow));
     }
     assertTrue(provider.requests.get() - before < 50);
     finish(visit(staff("bystander")));

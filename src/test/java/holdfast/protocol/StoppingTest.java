@@ -20,11 +20,11 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests what clients see during a graceful shutdown.
 final class StoppingTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
   void aStoppingPrimaryServesAsABackupUntilItsClientsHaveLeft() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       Person alice = servers.person("alice");
       Person bob = servers.person("bob");
       int primary = servers.primary();
@@ -46,7 +46,7 @@ final class StoppingTest {
 
   @Test
   void clientsThatStayAreWarnedAgainAndDisconnected() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 1);
+    try (TestServers servers = TestServers.start(tempDir, 1);
         RawClient client = servers.client(1)) {
       client.ok("HELLO", "{}");
       Thread stop = Thread.ofPlatform().start(servers.server(1)::stop);
@@ -61,7 +61,7 @@ final class StoppingTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void lateRequestsAreRejectedAndEarlierOnesAnswered(int count) throws Exception {
-    try (TestServers servers = TestServers.start(folder, count)) {
+    try (TestServers servers = TestServers.start(tempDir, count)) {
       Person alice = servers.person("alice");
       int number = count == 1 ? 1 : servers.backup();
       String say = "{'to':'@%s','text':'x'}".formatted(alice.name());
@@ -104,8 +104,8 @@ final class StoppingTest {
   /// A test timeout causes such an interrupt. The replica thread must exit before its store is
   /// closed.
   @Test
-  void interruptedThreadClosesAServerCleanly(@TempDir Path own) throws Exception {
-    try (TestServers one = TestServers.start(own, 1)) {
+  void interruptedThreadClosesAServerCleanly(@TempDir Path ownDir) throws Exception {
+    try (TestServers one = TestServers.start(ownDir, 1)) {
       TestServers.Person alice = one.person("alice");
       try (RawClient client = one.as(alice, 1)) {
         for (int i = 0; i < 100; i++) {

@@ -1,7 +1,5 @@
 package holdfast.protocol;
 
-import static org.awaitility.Awaitility.await;
-
 import holdfast.chat.model.ChatLimits;
 import holdfast.config.ConfigException;
 import holdfast.config.LocalSecret;
@@ -36,6 +34,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import static org.awaitility.Awaitility.await;
 
 /// An in-process cluster for tests. Its servers listen on free loopback ports, and store their data
 /// in the test's directory.
@@ -47,7 +46,7 @@ public final class TestServers implements AutoCloseable {
 
   /// A long election timeout, so that a busy machine does not cause an election in an unrelated
   /// test.
-  private static final String CALM = "election.timeout=2s-3s";
+  private static final String LONG_ELECTION_TIMEOUT = "election.timeout=2s-3s";
 
   /// The memory cost of a password hash. With the real cost, hashing would dominate the run time of
   /// the tests.
@@ -77,64 +76,64 @@ public final class TestServers implements AutoCloseable {
   private final List<Server> servers = new ArrayList<>();
   private final List<Integer> clientPorts = new ArrayList<>();
   private ServerConfig config;
-  private List<Server.Dependencies> surroundings = List.of();
-  private List<String> sets = List.of();
+  private List<Server.Dependencies> dependencies = List.of();
+  private List<String> settings = List.of();
 
   /// Returns a three-server cluster that all tests of this process share. A test may use it if it
   /// needs no special settings, stops no server, and uses only fresh names.
   static synchronized TestServers shared() throws Exception {
     if (shared.isEmpty()) {
-      Path folder = TempDirectories.create("shared-servers");
-      TestServers started = start(folder, 3);
+      Path directory = TempDirectories.create("shared-servers");
+      TestServers started = start(directory, 3);
       shared = Optional.of(started);
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> started.closeAndDelete(folder)));
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> started.closeAndDelete(directory)));
     }
     return shared.get();
   }
 
-  private void closeAndDelete(Path folder) {
+  private void closeAndDelete(Path directory) {
     close();
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  public static TestServers start(Path folder, int count, String... sets) throws Exception {
-    return startAt(folder, FreePorts.take(2 * count), sets);
+  public static TestServers start(Path directory, int count, String... settings) throws Exception {
+    return startAt(directory, FreePorts.take(2 * count), settings);
   }
 
   /// Starts servers after `prepare` has created their data. `prepare` receives the path of the
   /// configuration file.
-  static TestServers startPrepared(Path folder, int count, Consumer<Path> prepare, String... sets)
+  static TestServers startPrepared(Path directory, int count, Consumer<Path> prepare, String... settings)
       throws Exception {
     return start(
-        folder, FreePorts.take(2 * count), Collections.nCopies(count, CHEAP), prepare, sets);
+        directory, FreePorts.take(2 * count), Collections.nCopies(count, CHEAP), prepare, settings);
   }
 
   /// Starts one server per wall clock.
-  static TestServers startWithClocks(Path folder, List<InstantSource> clocks, String... sets)
+  static TestServers startWithClocks(Path directory, List<InstantSource> clocks, String... settings)
       throws Exception {
     return start(
-        folder,
+        directory,
         FreePorts.take(2 * clocks.size()),
         clocks.stream().map(clock -> with(clock, ChatLimits.defaults())).toList(),
-        sets);
+        settings);
   }
 
-  static TestServers startWithLimits(Path folder, int count, ChatLimits limits, String... sets)
+  static TestServers startWithLimits(Path directory, int count, ChatLimits limits, String... settings)
       throws Exception {
     return start(
-        folder,
+        directory,
         FreePorts.take(2 * count),
         Collections.nCopies(count, with(InstantSource.system(), limits)),
-        sets);
+        settings);
   }
 
-  static TestServers startWithPush(Path folder, int count, PushSender.Settings push)
+  static TestServers startWithPush(Path directory, int count, PushSender.Settings push)
       throws Exception {
-    var surroundings =
+    var dependencies =
         new Server.Dependencies(
             InstantSource.system(),
             ChatLimits.defaults(),
@@ -142,20 +141,20 @@ public final class TestServers implements AutoCloseable {
             push,
             Scrubber.Settings.DEFAULT,
             SMALL_FILES);
-    return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings));
+    return start(directory, FreePorts.take(2 * count), Collections.nCopies(count, dependencies));
   }
 
   static TestServers startWithClockAndPush(
-      Path folder, InstantSource clock, PushSender.Settings push, String... sets) throws Exception {
-    var surroundings =
+      Path directory, InstantSource clock, PushSender.Settings push, String... settings) throws Exception {
+    var dependencies =
         new Server.Dependencies(
             clock, ChatLimits.defaults(), HASH_KIB, push, Scrubber.Settings.DEFAULT, SMALL_FILES);
-    return start(folder, FreePorts.take(2), List.of(surroundings), sets);
+    return start(directory, FreePorts.take(2), List.of(dependencies), settings);
   }
 
-  static TestServers startWithScrub(Path folder, int count, Scrubber.Settings scrub, String... sets)
+  static TestServers startWithScrub(Path directory, int count, Scrubber.Settings scrub, String... settings)
       throws Exception {
-    var surroundings =
+    var dependencies =
         new Server.Dependencies(
             InstantSource.system(),
             ChatLimits.defaults(),
@@ -163,13 +162,13 @@ public final class TestServers implements AutoCloseable {
             PushSender.Settings.DEFAULT,
             scrub,
             SMALL_FILES);
-    return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings), sets);
+    return start(directory, FreePorts.take(2 * count), Collections.nCopies(count, dependencies), settings);
   }
 
   /// Starts servers on these ports: the client port and peer port of server 1, then those of server
   /// 2, and so on.
-  static TestServers startAt(Path folder, List<Integer> ports, String... sets) throws Exception {
-    return start(folder, ports, Collections.nCopies(ports.size() / 2, CHEAP), sets);
+  static TestServers startAt(Path directory, List<Integer> ports, String... settings) throws Exception {
+    return start(directory, ports, Collections.nCopies(ports.size() / 2, CHEAP), settings);
   }
 
   private static Server.Dependencies with(InstantSource clock, ChatLimits limits) {
@@ -183,36 +182,36 @@ public final class TestServers implements AutoCloseable {
   }
 
   private static TestServers start(
-      Path folder, List<Integer> ports, List<Server.Dependencies> surroundings, String... sets)
+      Path directory, List<Integer> ports, List<Server.Dependencies> dependencies, String... settings)
       throws Exception {
-    return start(folder, ports, surroundings, _ -> {}, sets);
+    return start(directory, ports, dependencies, _ -> {}, settings);
   }
 
   private static TestServers start(
-      Path folder,
+      Path directory,
       List<Integer> ports,
-      List<Server.Dependencies> surroundings,
+      List<Server.Dependencies> dependencies,
       Consumer<Path> prepare,
-      String... sets)
+      String... settings)
       throws Exception {
-    int count = surroundings.size();
+    int count = dependencies.size();
     TestServers cluster = new TestServers();
-    cluster.surroundings = surroundings;
+    cluster.dependencies = dependencies;
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < count; i++) {
       text.append(
           "server.%d=127.0.0.1:%d:%d\n".formatted(i + 1, ports.get(2 * i), ports.get(2 * i + 1)));
       cluster.clientPorts.add(ports.get(2 * i));
     }
-    Path file = Files.writeString(folder.resolve("servers.properties"), text);
+    Path file = Files.writeString(directory.resolve("servers.properties"), text);
     prepare.accept(file);
-    List<String> all = new ArrayList<>(List.of(CALM, "http.address=off", "web.address=off"));
-    all.addAll(Arrays.asList(sets));
-    cluster.sets = all;
+    List<String> all = new ArrayList<>(List.of(LONG_ELECTION_TIMEOUT, "http.address=off", "web.address=off"));
+    all.addAll(Arrays.asList(settings));
+    cluster.settings = all;
     cluster.config = ServerConfig.load(file, Map.of(), all);
     try {
       for (int i = 0; i < count; i++) {
-        cluster.servers.add(cluster.startServer(i + 1, surroundings.get(i)));
+        cluster.servers.add(cluster.startServer(i + 1, dependencies.get(i)));
       }
       cluster.awaitPrimary();
       return cluster;
@@ -281,17 +280,17 @@ public final class TestServers implements AutoCloseable {
                 "server.%d=127.0.0.1:%d:%d".formatted(next, ports.get(0), ports.get(1))));
     reload();
     clientPorts.add(ports.get(0));
-    servers.add(Server.start(config, new ServerId(next), surroundings.getFirst()));
+    servers.add(Server.start(config, new ServerId(next), dependencies.getFirst()));
   }
 
   /// Reloads the configuration, which applies to later restarts.
   void reload() throws ConfigException {
-    config = ServerConfig.load(config.file(), Map.of(), sets);
+    config = ServerConfig.load(config.file(), Map.of(), settings);
   }
 
   /// Restarts the stopped server `number`.
   void restart(int number) throws StartException {
-    servers.set(number - 1, startServer(number, surroundings.getFirst()));
+    servers.set(number - 1, startServer(number, dependencies.getFirst()));
   }
 
   private Server startServer(int number, Server.Dependencies dependencies) throws StartException {
@@ -368,15 +367,15 @@ public final class TestServers implements AutoCloseable {
     return primary() % servers.size() + 1;
   }
 
-  int number(Door door) throws IOException {
-    return switch (door) {
+  int number(Door role) throws IOException {
+    return switch (role) {
       case PRIMARY -> primary();
       case BACKUP -> backup();
     };
   }
 
-  RawClient client(Door door) throws IOException {
-    return client(number(door));
+  RawClient client(Door role) throws IOException {
+    return client(number(role));
   }
 
   /// Returns a name that no other test uses.
@@ -403,18 +402,18 @@ public final class TestServers implements AutoCloseable {
 
   /// Returns a connection to server `number` that is logged in as `user`. It first waits until that
   /// server has caught up, so that the connection gets no events of earlier writes.
-  RawClient as(Person person, int number) throws IOException {
+  RawClient as(Person user, int number) throws IOException {
     try (RawClient before = client(number)) {
-      before.ok("LOGIN", "{'token':'%s'}".formatted(person.token()));
+      before.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
       before.ok("ROOMS", "{}", "'read':'linearizable'");
     }
     RawClient client = client(number);
-    client.ok("LOGIN", "{'token':'%s'}".formatted(person.token()));
+    client.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
     return client;
   }
 
-  RawClient as(Person person, Door door) throws IOException {
-    return as(person, number(door));
+  RawClient as(Person user, Door role) throws IOException {
+    return as(user, number(role));
   }
 
   /// Closes all servers. They can be restarted.

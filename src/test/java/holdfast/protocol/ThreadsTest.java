@@ -25,9 +25,9 @@ final class ThreadsTest {
   private Member bob;
   private Member cat;
 
-  private record Member(Person person, RawClient client) {
+  private record Member(Person user, RawClient client) {
     String name() {
-      return person.name();
+      return user.name();
     }
 
     JsonNode ok(String type, String payload) throws IOException {
@@ -54,9 +54,9 @@ final class ThreadsTest {
     }
   }
 
-  private Member member(String stem, Door door, String entry) throws IOException {
-    Person person = servers.person(stem);
-    Member member = new Member(person, servers.as(person, door));
+  private Member member(String stem, Door role, String entry) throws IOException {
+    Person user = servers.person(stem);
+    Member member = new Member(user, servers.as(user, role));
     member.ok(entry, "{'room':'%s'}".formatted(room));
     return member;
   }
@@ -155,7 +155,7 @@ final class ThreadsTest {
     say(ann, "one");
     say(bob, "@%s two".formatted(cat.name()));
     say(ann, "three");
-    try (RawClient phone = servers.as(cat.person, Door.PRIMARY)) {
+    try (RawClient phone = servers.as(cat.user, Door.PRIMARY)) {
       cat.ok("SET_PREFERENCE", "{'name':'ignore','value':'nobody  %s'}".formatted(bob.name()));
       assertEquals("ignore", phone.ownChange().at("/payload/name").asString());
       assertEquals("[1,3]", timelineOf(cat).path("unread_seqs").toString());

@@ -22,9 +22,9 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests one-time tickets, which sign in another device.
 final class TicketTest {
-  private static final long QUIET_MS = 600_000;
+  private static final long IDLE_MS = 600_000;
 
-  @TempDir static Path folder;
+  @TempDir static Path tempDir;
 
   /// The offset of the servers' clocks, in milliseconds.
   private static final AtomicLong ahead = new AtomicLong();
@@ -34,7 +34,7 @@ final class TicketTest {
   @BeforeAll
   static void start() throws Exception {
     InstantSource clock = () -> Instant.now().plusMillis(ahead.get());
-    servers = TestServers.startWithClocks(folder, Collections.nCopies(3, clock));
+    servers = TestServers.startWithClocks(tempDir, Collections.nCopies(3, clock));
   }
 
   @AfterAll
@@ -50,22 +50,22 @@ final class TicketTest {
   @Test
   void ticketStartsExactlyOneSessionOnAnyServer() throws Exception {
     TestServers.Person alice = servers.person("alice");
-    try (RawClient desk = servers.as(alice, 1);
+    try (RawClient desktop = servers.as(alice, 1);
         RawClient phone = servers.client(2);
         RawClient thief = servers.client(3)) {
-      String ticket = ticket(desk);
+      String ticket = ticket(desktop);
       phone.ok("HELLO", "{'client':'phone/1'}");
       JsonNode in = phone.ok("LOGIN", ticket);
       assertEquals(alice.name(), in.path("username").asString());
       thief.error("BAD_CREDENTIALS", "LOGIN", ticket);
-      desk.error("BAD_CREDENTIALS", "LOGIN", ticket);
+      desktop.error("BAD_CREDENTIALS", "LOGIN", ticket);
       assertTrue(phone.ok("SESSIONS", "{}").toString().contains("phone/1"));
       String token = "{'token':'%s'}".formatted(in.path("token").asString());
       thief.ok("LOGIN", token);
-      desk.ok("END_SESSION", "{'session':%d}".formatted(own(phone)));
+      desktop.ok("END_SESSION", "{'session':%d}".formatted(currentSession(phone)));
       assertTrue(thief.push().toString().contains("this session was ended"));
       thief.error("BAD_CREDENTIALS", "LOGIN", token);
-      desk.ok("PREFERENCES", "{}");
+      desktop.ok("PREFERENCES", "{}");
     }
   }
 
@@ -78,7 +78,7 @@ final class TicketTest {
       phone.ok("LOGIN", TestServers.credentials(alice.name()));
       laptop.error("BAD_REQUEST", "TICKET", "{}");
       laptop.error("BAD_CREDENTIALS", "TICKET", "{'password':'a guess'}");
-      long session = own(laptop);
+      long session = currentSession(laptop);
       JsonNode in = thief.ok("LOGIN", ticket(laptop));
       phone.ok("END_SESSION", "{'session':%d}".formatted(session));
       assertTrue(thief.push().toString().contains("this session was ended"));
@@ -88,7 +88,7 @@ final class TicketTest {
     }
   }
 
-  private static long own(RawClient client) {
+  private static long currentSession(RawClient client) {
     Callable<Optional<JsonNode>> current =
         () ->
             client
@@ -103,10 +103,10 @@ final class TicketTest {
   @Test
   void ticketLoginCanBeRetriedAfterALostResponse() throws Exception {
     TestServers.Person alice = servers.person("alice");
-    try (RawClient desk = servers.as(alice, 1);
+    try (RawClient desktop = servers.as(alice, 1);
         RawClient phone = servers.client(2);
         RawClient again = servers.client(3)) {
-      String ticket = ticket(desk);
+      String ticket = ticket(desktop);
       JsonNode first = phone.ok("LOGIN", ticket, "'request_id':'scanned'");
       JsonNode second = again.ok("LOGIN", ticket, "'request_id':'scanned'");
       assertEquals(first.path("token"), second.path("token"));
@@ -117,16 +117,16 @@ final class TicketTest {
   /// The cluster time advances without writes, so a new ticket is always valid for a full minute.
   @Test
   void ticketIsValidForAMinuteOnAnIdleCluster() throws Exception {
-    try (RawClient desk = servers.as(servers.person("alice"), 1)) {
-      await().until(() -> !desk.ok("SESSIONS", "{}").path("sessions").isEmpty());
+    try (RawClient desktop = servers.as(servers.person("alice"), 1)) {
+      await().until(() -> !desktop.ok("SESSIONS", "{}").path("sessions").isEmpty());
       // Now the login is in the log, and nothing more is written.
-      long first = until(desk);
-      ahead.addAndGet(QUIET_MS);
-      await().until(() -> until(desk) >= first + QUIET_MS);
+      long first = expiry(desktop);
+      ahead.addAndGet(IDLE_MS);
+      await().until(() -> expiry(desktop) >= first + IDLE_MS);
     }
   }
 
-  private static long until(RawClient client) throws IOException {
+  private static long expiry(RawClient client) throws IOException {
     String ticket = client.ok("TICKET", TestServers.PASSWORD_ONLY).path("ticket").asString();
     byte[] fields = Base64.getUrlDecoder().decode(ticket.substring("t1.".length()));
     return ByteBuffer.wrap(fields).getLong(3 * Long.BYTES);
@@ -135,10 +135,10 @@ final class TicketTest {
   @Test
   void ticketOfADeletedAccountIsRejected() throws Exception {
     TestServers.Person alice = servers.person("alice");
-    try (RawClient desk = servers.as(alice, 1);
+    try (RawClient desktop = servers.as(alice, 1);
         RawClient phone = servers.client(2)) {
-      String ticket = ticket(desk);
-      desk.ok("DELETE_ACCOUNT", "{'password':'%s'}".formatted(TestServers.PASSWORD));
+      String ticket = ticket(desktop);
+      desktop.ok("DELETE_ACCOUNT", "{'password':'%s'}".formatted(TestServers.PASSWORD));
       phone.error("BAD_CREDENTIALS", "LOGIN", ticket);
     }
   }
@@ -146,10 +146,10 @@ final class TicketTest {
   @Test
   void revokingAllTokensRevokesTickets() throws Exception {
     TestServers.Person alice = servers.person("alice");
-    try (RawClient desk = servers.as(alice, 1);
+    try (RawClient desktop = servers.as(alice, 1);
         RawClient phone = servers.client(2)) {
-      String ticket = ticket(desk);
-      desk.ok("LOGOUT", "{'all':true}");
+      String ticket = ticket(desktop);
+      desktop.ok("LOGOUT", "{'all':true}");
       phone.error("BAD_CREDENTIALS", "LOGIN", ticket);
     }
   }
@@ -157,9 +157,9 @@ final class TicketTest {
   @Test
   void wrongTicketsCountAsWrongPasswords() throws Exception {
     TestServers.Person alice = servers.person("alice");
-    try (RawClient desk = servers.as(alice, 1);
+    try (RawClient desktop = servers.as(alice, 1);
         RawClient thief = servers.client(2)) {
-      String ticket = ticket(desk);
+      String ticket = ticket(desktop);
       String forged = ticket.substring(0, ticket.length() - 6) + "AAAA'}";
       for (int attempt = 0; attempt < 5; attempt++) {
         thief.error("BAD_CREDENTIALS", "LOGIN", forged);

@@ -38,7 +38,7 @@ final class UnreadableEntryTest {
   private static final String CORRUPT = "{\"v\":1,\"type\":\"NOOP\"";
   private static final String NEWER = "{\"v\":9,\"type\":\"NOOP\"}";
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   /// Appends one entry to the log of every server, and restarts them. Each server gets its own
   /// element of `commands` as the entry's command. Returns the index of the entry.
@@ -95,16 +95,16 @@ final class UnreadableEntryTest {
     return alice;
   }
 
-  private static JsonNode write(TestServers servers, int number, Person person) throws IOException {
+  private static JsonNode write(TestServers servers, int number, Person user) throws IOException {
     try (RawClient client = servers.client(number)) {
-      client.ok("LOGIN", "{'token':'%s'}".formatted(person.token()));
-      return client.ask("SEND", "{'to':'@%s','text':'x'}".formatted(person.name()));
+      client.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
+      return client.ask("SEND", "{'to':'@%s','text':'x'}".formatted(user.name()));
     }
   }
 
   @Test
   void onlyServerThatCannotApplyAnEntryHandsOverAndRedirectsItsClients() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3, "primary.preference=1")) {
+    try (TestServers servers = TestServers.start(tempDir, 3, "primary.preference=1")) {
       Person alice = user(servers);
       long index = restartWith(servers, CORRUPT, READABLE, READABLE);
 
@@ -127,7 +127,7 @@ final class UnreadableEntryTest {
 
   @Test
   void serversThatShareTheFaultAreUnhealthyButKeepTheirClients() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(tempDir, 3)) {
       Person alice = user(servers);
       restartWith(servers, NEWER, NEWER, NEWER);
 

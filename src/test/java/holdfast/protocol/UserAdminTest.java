@@ -21,12 +21,12 @@ import tools.jackson.databind.JsonNode;
 /// Tests user administration by operators: password resets, disabled accounts, announcements and
 /// exports.
 final class UserAdminTest {
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
 
   @BeforeAll
   static void start() throws Exception {
-    servers = TestServers.start(folder, 3);
+    servers = TestServers.start(tempDir, 3);
   }
 
   @AfterAll
@@ -34,8 +34,8 @@ final class UserAdminTest {
     servers.close();
   }
 
-  private static String login(Person person, String password) {
-    return "{'username':'%s','password':'%s'}".formatted(person.name(), password);
+  private static String login(Person user, String password) {
+    return "{'username':'%s','password':'%s'}".formatted(user.name(), password);
   }
 
   private static JsonNode pushedError(RawClient client) throws Exception {
@@ -70,17 +70,17 @@ final class UserAdminTest {
   void unauthenticatedRetryOfAPasswordChangeRequiresTheNewPassword() throws Exception {
     Person alice = servers.person("alice");
     try (RawClient client = servers.as(alice, 1);
-        RawClient stranger = servers.client(2)) {
+        RawClient attacker = servers.client(2)) {
       String change = "{'old':'%s','new':'my own choice'}".formatted(TestServers.PASSWORD);
       assertTrue(client.ok("SET_PASSWORD", change, "'request_id':'1'").has("token"));
       String guess = "{'username':'%s','old':'no idea','new':'whatever'}".formatted(alice.name());
-      String repeat = guess.replace("whatever", "my own choice");
-      assertFalse(stranger.ok("SET_PASSWORD", repeat, "'request_id':'1'").has("token"));
+      String retry = guess.replace("whatever", "my own choice");
+      assertFalse(attacker.ok("SET_PASSWORD", retry, "'request_id':'1'").has("token"));
       for (String requestId : List.of("1", "2")) {
-        stranger.error(
+        attacker.error(
             "BAD_CREDENTIALS", "SET_PASSWORD", guess, "'request_id':'" + requestId + "'");
       }
-      stranger.error("NOT_LOGGED_IN", "USERS", "{}");
+      attacker.error("NOT_LOGGED_IN", "USERS", "{}");
     }
   }
 
@@ -108,7 +108,7 @@ final class UserAdminTest {
   void announcementExpires() throws Exception {
     String brief = "the lift is out of order for a second";
     String lasting = "the lift is out of order for an hour";
-    try (TestServers own = TestServers.start(Files.createDirectory(folder.resolve("own")), 1)) {
+    try (TestServers own = TestServers.start(Files.createDirectory(tempDir.resolve("own")), 1)) {
       Person away = own.person("away");
       try (RawClient operator = own.operator(1);
           RawClient later = own.client(1)) {
@@ -120,11 +120,11 @@ final class UserAdminTest {
               own.person("clock");
               return later.ok("LOGIN", login(away, TestServers.PASSWORD)).toString();
             };
-        String told =
+        String received =
             await()
                 .pollInterval(Duration.ofMillis(200))
                 .until(logIn, reply -> !reply.contains(brief));
-        assertTrue(told.contains(lasting), told);
+        assertTrue(received.contains(lasting), received);
       }
     }
   }

@@ -22,15 +22,15 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests a new server that starts before it has been added to the cluster, as happens under a
 /// service manager.
 final class WaitingServerTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
   void waitingServerExplainsHowToAddItAndJoinsWithoutARestart() throws Exception {
-    try (TestServers one = TestServers.start(folder, 1)) {
+    try (TestServers one = TestServers.start(tempDir, 1)) {
       List<Integer> ports = FreePorts.take(2);
-      Path file = folder.resolve("both.properties");
+      Path file = tempDir.resolve("both.properties");
       String line = "server.2=127.0.0.1:%d:%d\n".formatted(ports.get(0), ports.get(1));
-      Files.writeString(file, Files.readString(folder.resolve("servers.properties")) + line);
+      Files.writeString(file, Files.readString(tempDir.resolve("servers.properties")) + line);
       ServerConfig config =
           ServerConfig.load(file, Map.of(), List.of("http.address=off", "web.address=off"));
       Member second = config.server(new ServerId(2));
@@ -40,7 +40,7 @@ final class WaitingServerTest {
             await()
                 .until(
                     () -> client.ok("STATUS", "{}").path("why").asString(""),
-                    told -> told.contains("add"));
+                    received -> received.contains("add"));
         assertTrue(why.endsWith("`add 2 " + MemberReader.text(second) + "`"), why);
         assertEquals(
             new ChangeResult.Done(),

@@ -13,15 +13,15 @@ import tools.jackson.databind.JsonNode;
 /// Tests servers that have no data yet, as clients and operators see them.
 @Tag("slow")
 final class WaitingServersTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @Test
   void emptyMajorityRejectsWritesUntilAnOperatorBootstrapsACluster() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3, "election.timeout=600ms-1200ms")) {
+    try (TestServers servers = TestServers.start(tempDir, 3, "election.timeout=600ms-1200ms")) {
       servers.endAll();
       for (int number = 1; number <= 3; number++) {
         Files.move(
-            servers.config().directory(new ServerId(number)), folder.resolve("gone-" + number));
+            servers.config().directory(new ServerId(number)), tempDir.resolve("gone-" + number));
       }
       servers.restart(1);
       servers.restart(2);

@@ -25,16 +25,16 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Tests how the web port serves the web client and the health checks, using raw HTTP.
 final class WebPageTest {
-  private static final String ELSEWHERE = "https://chat.example.org";
+  private static final String WEB_URL = "https://chat.example.org";
   private static final Pattern LENGTH = Pattern.compile("Content-Length: (\\d+)\r\n");
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
   private static String web;
 
   @BeforeAll
   static void start() throws Exception {
-    servers = TestServers.start(folder, 2, "web.address=127.0.0.1");
+    servers = TestServers.start(tempDir, 2, "web.address=127.0.0.1");
     web = servers.server(1).web().orElseThrow();
   }
 
@@ -54,7 +54,7 @@ final class WebPageTest {
   }
 
   /// Returns the headers and body of the next response.
-  private static String answer(Socket socket) throws IOException {
+  private static String readResponse(Socket socket) throws IOException {
     StringBuilder text = new StringBuilder();
     while (text.indexOf("\r\n\r\n") < 0) {
       int next = socket.getInputStream().read();
@@ -72,7 +72,7 @@ final class WebPageTest {
     try (Socket socket = connect()) {
       String more = headers.length == 0 ? "" : String.join("\n", headers) + "\n";
       send(socket, "GET %s HTTP/1.1\nHost: %s\n%s\n".formatted(path, host(), more));
-      return answer(socket);
+      return readResponse(socket);
     }
   }
 
@@ -80,9 +80,9 @@ final class WebPageTest {
     return URI.create(web).getAuthority();
   }
 
-  private static String header(String answer, String name) {
-    Matcher found = Pattern.compile("\r\n" + name + ": ([^\r]*)\r\n").matcher(answer);
-    assertTrue(found.find(), () -> "no " + name + " in " + answer);
+  private static String header(String response, String name) {
+    Matcher found = Pattern.compile("\r\n" + name + ": ([^\r]*)\r\n").matcher(response);
+    assertTrue(found.find(), () -> "no " + name + " in " + response);
     return found.group(1);
   }
 
@@ -90,8 +90,8 @@ final class WebPageTest {
     return "/assets/" + header(get("/"), "Holdfast-Web-Version") + source;
   }
 
-  private static void assertStatus(int status, String answer) {
-    assertTrue(answer.startsWith("HTTP/1.1 " + status + " "), answer);
+  private static void assertStatus(int status, String response) {
+    assertTrue(response.startsWith("HTTP/1.1 " + status + " "), response);
   }
 
   @Test
@@ -129,8 +129,8 @@ final class WebPageTest {
 
   @Test
   void everyListedFileIsServed() throws IOException {
-    String answer = get("/files.json");
-    JsonNode list = JsonMapper.shared().readTree(answer.substring(answer.indexOf("\r\n\r\n")));
+    String response = get("/files.json");
+    JsonNode list = JsonMapper.shared().readTree(response.substring(response.indexOf("\r\n\r\n")));
     assertEquals(16, list.path("version").asString().length());
     assertTrue(list.path("files").size() > 1);
     for (JsonNode file : list.path("files")) {
@@ -195,7 +195,7 @@ final class WebPageTest {
   void invalidRequestGetsTheMatchingStatus(String line, int status) throws IOException {
     try (Socket socket = connect()) {
       send(socket, "%s\nHost: %s\n\n".formatted(line, host()));
-      assertStatus(status, answer(socket));
+      assertStatus(status, readResponse(socket));
     }
   }
 
@@ -218,7 +218,7 @@ final class WebPageTest {
   void oversizedHeaderIsRejected() throws IOException {
     try (Socket socket = connect()) {
       send(socket, "GET / HTTP/1.1\nHost: " + "x".repeat(16 << 10));
-      assertStatus(431, answer(socket));
+      assertStatus(431, readResponse(socket));
       assertEquals(-1, socket.getInputStream().read());
     }
   }
@@ -226,9 +226,9 @@ final class WebPageTest {
   @Test
   void healthCheckAllowsOnlyTheOriginsOfTheCluster() throws IOException {
     String other = servers.server(2).web().orElseThrow();
-    String answer = get("/readyz", "Origin: " + other);
-    assertStatus(200, answer);
-    assertEquals(other, header(answer, "Access-Control-Allow-Origin"));
+    String response = get("/readyz", "Origin: " + other);
+    assertStatus(200, response);
+    assertEquals(other, header(response, "Access-Control-Allow-Origin"));
     assertFalse(get("/readyz", "Origin: http://evil.example").contains("Access-Control"));
   }
 
@@ -239,9 +239,9 @@ final class WebPageTest {
     for (String host : List.of(piece.repeat(2_000), "[" + piece.repeat(2_000) + "]")) {
       try (Socket socket = connect()) {
         send(socket, "GET / HTTP/1.1\nHost: %s\n\n".formatted(host));
-        String answer = answer(socket);
-        assertStatus(400, answer);
-        assertFalse(answer.contains(piece.repeat(5)), answer);
+        String response = readResponse(socket);
+        assertStatus(400, response);
+        assertFalse(response.contains(piece.repeat(5)), response);
       }
     }
   }
@@ -249,9 +249,9 @@ final class WebPageTest {
   @Test
   void invalidOriginIsRejectedAndNotEchoed() throws IOException {
     for (String origin : List.of("http://" + "evil".repeat(2_000), "http://evil\u009b2J")) {
-      String answer = get("/ws", "Origin: " + origin);
-      assertStatus(403, answer);
-      assertFalse(answer.contains("evil"), answer);
+      String response = get("/ws", "Origin: " + origin);
+      assertStatus(403, response);
+      assertFalse(response.contains("evil"), response);
     }
   }
 
@@ -261,7 +261,7 @@ final class WebPageTest {
   void requestForAnUnknownHostIsRejected() throws IOException {
     try (Socket socket = connect()) {
       send(socket, "GET / HTTP/1.1\nHost: evil.example\n\n");
-      assertStatus(421, answer(socket));
+      assertStatus(421, readResponse(socket));
     }
   }
 
@@ -270,22 +270,22 @@ final class WebPageTest {
   void foreignOriginCannotOpenAWebSocket(String origin) throws IOException {
     try (Socket socket = connect()) {
       send(socket, RawWebSocket.upgrade(host(), origin).replace("\r\n", "\n"));
-      assertStatus(403, answer(socket));
+      assertStatus(403, readResponse(socket));
     }
   }
 
   /// An open web client must be able to fail over to a server that started after its own server
   /// crashed.
   @Test
-  void originOfACrashedServerCanConnectToARestartedServer(@TempDir Path own) throws Exception {
-    try (TestServers two = TestServers.start(own, 2, "web.address=127.0.0.1")) {
-      String dead = two.server(2).web().orElseThrow();
+  void originOfACrashedServerCanConnectToARestartedServer(@TempDir Path ownDir) throws Exception {
+    try (TestServers two = TestServers.start(ownDir, 2, "web.address=127.0.0.1")) {
+      String crashed = two.server(2).web().orElseThrow();
       two.server(2).close();
       two.server(1).close();
       two.restart(1);
-      URI living = URI.create(two.server(1).web().orElseThrow());
-      Socket socket = new Socket(InetAddress.getLoopbackAddress(), living.getPort());
-      RawWebSocket.open(socket, living, dead).close();
+      URI survivor = URI.create(two.server(1).web().orElseThrow());
+      Socket socket = new Socket(InetAddress.getLoopbackAddress(), survivor.getPort());
+      RawWebSocket.open(socket, survivor, crashed).close();
     }
   }
 
@@ -298,19 +298,19 @@ final class WebPageTest {
   }
 
   @Test
-  void originOfTheConfiguredWebUrlCanOpenAWebSocket(@TempDir Path own) throws Exception {
+  void originOfTheConfiguredWebUrlCanOpenAWebSocket(@TempDir Path ownDir) throws Exception {
     int port = FreePorts.take(1).getFirst();
     try (TestServers _ =
-        TestServers.start(own, 1, "web.address=127.0.0.1:" + port, "web.url=" + ELSEWHERE)) {
+        TestServers.start(ownDir, 1, "web.address=127.0.0.1:" + port, "web.url=" + WEB_URL)) {
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
         send(socket, "GET / HTTP/1.1\nHost: 127.0.0.1\n\n");
-        String policy = header(answer(socket), "Content-Security-Policy");
+        String policy = header(readResponse(socket), "Content-Security-Policy");
         assertTrue(policy.contains(" wss://chat.example.org"), policy);
       }
       RawWebSocket.open(
               new Socket(InetAddress.getLoopbackAddress(), port),
               URI.create("http://127.0.0.1:" + port),
-              ELSEWHERE)
+              WEB_URL)
           .close();
     }
   }

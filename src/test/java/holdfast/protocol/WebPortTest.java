@@ -28,12 +28,12 @@ final class WebPortTest {
 
   @Test
   @SuppressWarnings("try") // the port is freed early
-  void portInUseFailsTheHealthCheckUntilItIsFree(@TempDir Path folder) throws Exception {
+  void portInUseFailsTheHealthCheckUntilItIsFree(@TempDir Path tempDir) throws Exception {
     int port = FreePorts.take(1).getFirst();
     try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
         TestServers servers =
             TestServers.start(
-                folder, 1, "web.address=127.0.0.1:" + port, "http.address=127.0.0.1:0");
+                tempDir, 1, "web.address=127.0.0.1:" + port, "http.address=127.0.0.1:0");
         RawClient client = servers.client(1);
         HttpClient http = HttpClient.newHttpClient()) {
       URI metrics = servers.server(1).metrics().orElseThrow();

@@ -22,12 +22,12 @@ final class WebSocketTest {
   private static final int CONTINUATION = 0;
   private static final int FRAME_BYTES_MAX = 262_144;
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
 
   @BeforeAll
   static void start() throws Exception {
-    servers = TestServers.start(folder, 1, "web.address=127.0.0.1:0");
+    servers = TestServers.start(tempDir, 1, "web.address=127.0.0.1:0");
   }
 
   @AfterAll
@@ -52,9 +52,9 @@ final class WebSocketTest {
   void eachTextMessageIsOneProtocolFrameWithoutANewline() throws IOException {
     try (RawWebSocket socket = open()) {
       socket.send(RawWebSocket.TEXT, request("PING"));
-      String answer = text(socket.read().orElseThrow());
-      assertTrue(answer.startsWith("{\"type\":\"OK\",\"id\":1"), answer);
-      assertTrue(answer.endsWith("}"), answer);
+      String response = text(socket.read().orElseThrow());
+      assertTrue(response.startsWith("{\"type\":\"OK\",\"id\":1"), response);
+      assertTrue(response.endsWith("}"), response);
     }
   }
 

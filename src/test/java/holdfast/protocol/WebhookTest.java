@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
 final class WebhookTest {
   private static final String LINEARIZABLE = "'read':'linearizable'";
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static TestServers servers;
 
   private final String room = "#" + TestServers.freshName("ops");
@@ -42,7 +42,7 @@ final class WebhookTest {
 
   @BeforeAll
   static void start() throws Exception {
-    servers = TestServers.start(folder, 3, "web.address=127.0.0.1:0");
+    servers = TestServers.start(tempDir, 3, "web.address=127.0.0.1:0");
   }
 
   @AfterAll
@@ -75,17 +75,17 @@ final class WebhookTest {
 
   /// Posts, and retries on status 503 as Alertmanager does.
   private String post(int server, String body, String... headers) throws Exception {
-    String[] answer = new String[1];
+    String[] response = new String[1];
     await()
         .until(() -> {
-          answer[0] = postOnce(server, body, headers);
-          return !answer[0].contains("HTTP/1.1 503 ");
+          response[0] = postOnce(server, body, headers);
+          return !response[0].contains("HTTP/1.1 503 ");
         });
-    return answer[0];
+    return response[0];
   }
 
-  private static void assertOk(String answer) {
-    assertTrue(answer.contains("HTTP/1.1 200 ") && answer.endsWith("\r\n\r\nok"), answer);
+  private static void assertOk(String response) {
+    assertTrue(response.contains("HTTP/1.1 200 ") && response.endsWith("\r\n\r\nok"), response);
   }
 
   private JsonNode messages(int server) throws IOException {
@@ -96,14 +96,14 @@ final class WebhookTest {
     }
   }
 
-  private static boolean isOnline(RawClient asker, Person person) throws IOException {
-    JsonNode users = asker.ok("USERS", "{'pattern':'%s'}".formatted(person.name())).path("users");
+  private static boolean isOnline(RawClient client, Person user) throws IOException {
+    JsonNode users = client.ok("USERS", "{'pattern':'%s'}".formatted(user.name())).path("users");
     return users.path(0).path("online").asBoolean(false);
   }
 
   /// Sends request headers that announce a body, but not the body. Returns the start of the status
   /// line, up to the code.
-  private static String answerToHead(String secret) throws IOException {
+  private static String statusForHeaders(String secret) throws IOException {
     int port = URI.create(servers.server(1).web().orElseThrow()).getPort();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(RawClient.PATIENCE_MS);
@@ -117,16 +117,16 @@ final class WebhookTest {
 
   @Test
   void wrongSecretIsRejectedBeforeTheBodyIsRead() throws Exception {
-    assertEquals("HTTP/1.1 400", answerToHead("x"));
-    await().until(() -> answerToHead("w".repeat(32)).equals("HTTP/1.1 404"));
+    assertEquals("HTTP/1.1 400", statusForHeaders("x"));
+    await().until(() -> statusForHeaders("w".repeat(32)).equals("HTTP/1.1 404"));
   }
 
   @Test
   void rateLimitIsCheckedBeforeTheBodyIsRead() throws Exception {
-    await().until(() -> answerToHead(secret).equals("HTTP/1.1 100"));
+    await().until(() -> statusForHeaders(secret).equals("HTTP/1.1 100"));
     await()
         .pollInterval(Duration.ofMillis(1))
-        .until(() -> answerToHead(secret).equals("HTTP/1.1 503"));
+        .until(() -> statusForHeaders(secret).equals("HTTP/1.1 503"));
     assertEquals(0, messages(1).size());
   }
 
@@ -167,15 +167,15 @@ final class WebhookTest {
 
   @Test
   void burstOfEventsIsAcceptedWithoutRetries() throws Exception {
-    await().until(() -> answerToHead("w".repeat(32)).equals("HTTP/1.1 404"));
+    await().until(() -> statusForHeaders("w".repeat(32)).equals("HTTP/1.1 404"));
     List<Callable<String>> burst = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       String body = "{\"ref\":\"v%d\",\"ref_type\":\"tag\",\"sender\":{}}".formatted(i);
       burst.add(() -> postOnce(1, body, "X-GitHub-Event: create\r\n"));
     }
     try (ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (Future<String> answer : senders.invokeAll(burst)) {
-        assertOk(answer.get());
+      for (Future<String> response : senders.invokeAll(burst)) {
+        assertOk(response.get());
       }
     }
     JsonNode newest = messages(1).valueStream().toList().getLast();
@@ -202,28 +202,28 @@ final class WebhookTest {
 
   @Test
   void identicalTextIsDeduplicatedOnceAndOnlyIfItsServerIsDown() throws Exception {
-    int dying = servers.backup();
-    int living = dying % 3 + 1;
-    Person witness = servers.person("witness");
-    try (RawClient asker = servers.as(owner, living);
-        RawClient _ = servers.as(witness, dying)) {
+    int crashed = servers.backup();
+    int survivor = crashed % 3 + 1;
+    Person observer = servers.person("witness");
+    try (RawClient client = servers.as(owner, survivor);
+        RawClient _ = servers.as(observer, crashed)) {
       // Presence shows whether the two servers are linked.
-      await().until(() -> isOnline(asker, witness));
-      assertOk(post(dying, "backup done"));
-      assertOk(post(dying, "backup done"));
-      assertOk(post(living, "backup done"));
-      assertEquals(3, messages(living).size());
+      await().until(() -> isOnline(client, observer));
+      assertOk(post(crashed, "backup done"));
+      assertOk(post(crashed, "backup done"));
+      assertOk(post(survivor, "backup done"));
+      assertEquals(3, messages(survivor).size());
 
-      assertOk(post(dying, "disk full"));
-      servers.server(dying).close();
+      assertOk(post(crashed, "disk full"));
+      servers.server(crashed).close();
       try {
-        await().until(() -> !isOnline(asker, witness));
-        assertOk(post(living, "disk full"));
-        assertEquals(4, messages(living).size());
-        assertOk(post(living, "disk full"));
-        assertEquals(5, messages(living).size());
+        await().until(() -> !isOnline(client, observer));
+        assertOk(post(survivor, "disk full"));
+        assertEquals(4, messages(survivor).size());
+        assertOk(post(survivor, "disk full"));
+        assertEquals(5, messages(survivor).size());
       } finally {
-        servers.restart(dying);
+        servers.restart(crashed);
         servers.awaitPrimary();
       }
     }
@@ -232,11 +232,11 @@ final class WebhookTest {
   @Test
   void webhookStopsPermanentlyWhenItsCreatorIsDemotedAndAnOwnerCanDeleteIt() throws Exception {
     Person next = servers.person("next");
-    try (RawClient maker = servers.as(owner, 1);
+    try (RawClient creator = servers.as(owner, 1);
         RawClient other = servers.as(next, 2)) {
       String role = "{'room':'%s','username':'%s','role':'%s'}";
       other.ok("JOIN_ROOM", inRoom);
-      maker.ok("SET_ROLE", role.formatted(room, next.name(), "owner"));
+      creator.ok("SET_ROLE", role.formatted(room, next.name(), "owner"));
       other.ok("SET_ROLE", role.formatted(room, owner.name(), "member"));
       assertTrue(post(3, "x").startsWith("HTTP/1.1 404 "));
       JsonNode listed = other.ok("WEBHOOKS", inRoom).path("webhooks").path(0);

@@ -54,8 +54,8 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
     return (text + "\n").getBytes(UTF_8);
   }
 
-  static byte[] answer(Response answer) {
-    return switch (answer) {
+  static byte[] encodeResponse(Response response) {
+    return switch (response) {
       case Response.Ok(OkPayload.Members members) ->
           line(
               "ok "
@@ -63,43 +63,43 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
                       .map(OkPayload.MemberInfo::username)
                       .collect(Collectors.joining(" ")));
       case Response.Ok _ -> line("ok");
-      case Response.Rejected refused -> line("no " + refused.code() + " " + refused.message());
+      case Response.Rejected rejected -> line("no " + rejected.code() + " " + rejected.message());
     };
   }
 
   @Override
   public void onLine(byte[] line) {
     String[] words = (new String(line, UTF_8) + "   ").split(" ", 3);
-    String about = words[1];
-    String more = words[2].strip();
+    String target = words[1];
+    String argument = words[2].strip();
     RequestHeader plain = RequestHeader.PLAIN;
     switch (words[0]) {
       case "register" ->
-          submit(line, new ClientRequest.Register(plain, about, more, Optional.empty()));
+          submit(line, new ClientRequest.Register(plain, target, argument, Optional.empty()));
       case "login" ->
           submit(
               line,
               new ClientRequest.Login(
                   plain,
-                  Optional.of(about),
-                  Optional.of(more),
+                  Optional.of(target),
+                  Optional.of(argument),
                   Optional.empty(),
                   Optional.empty()));
-      case "create" -> submit(line, new ClientRequest.CreateRoom(plain, about, more, false));
-      case "say" -> submit(line, new ClientRequest.Send(plain, about, more, Optional.empty()));
-      case "join" -> join(line, about);
+      case "create" -> submit(line, new ClientRequest.CreateRoom(plain, target, argument, false));
+      case "say" -> submit(line, new ClientRequest.Send(plain, target, argument, Optional.empty()));
+      case "join" -> join(line, target);
       default ->
           session.reject(
               new Response.Rejected(
                   ErrorCode.UNKNOWN_TYPE, "say register, login, create, join or say"),
               false,
               line.length,
-              WordsProtocol::answer);
+              WordsProtocol::encodeResponse);
     }
   }
 
   private void submit(byte[] line, ClientRequest request) {
-    ask(line, request, WordsProtocol::answer);
+    ask(line, request, WordsProtocol::encodeResponse);
   }
 
   /// Joins a room, and responds with its members, which takes a second request.
@@ -108,7 +108,7 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
         ask(
             line,
             new ClientRequest.JoinRoom(RequestHeader.PLAIN, room),
-            answer -> answer instanceof Response.Rejected ? answer(answer) : new byte[0]);
+            response -> response instanceof Response.Rejected ? encodeResponse(response) : new byte[0]);
     if (joined instanceof Response.Ok) {
       submit(
           line,
@@ -123,9 +123,9 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
     session.submit(
         request,
         line.length,
-        answer -> {
-          channel.send(encoder.apply(answer));
-          result.complete(answer);
+        response -> {
+          channel.send(encoder.apply(response));
+          result.complete(response);
           return new byte[0];
         });
     return result.join();
@@ -134,7 +134,7 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
   @Override
   public void onTooLarge() {
     session.endWithError(
-        new Response.Rejected(ErrorCode.FRAME_TOO_LARGE, "too long"), WordsProtocol::answer);
+        new Response.Rejected(ErrorCode.FRAME_TOO_LARGE, "too long"), WordsProtocol::encodeResponse);
   }
 
   @Override
@@ -159,6 +159,6 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
 
   @Override
   public byte[] notice(Response.Rejected notice) {
-    return answer(notice);
+    return encodeResponse(notice);
   }
 }

@@ -24,29 +24,29 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests servers whose wall clock is wrong or jumps.
 final class WrongClockTest {
-  private static final InstantSource RIGHT = InstantSource.system();
+  private static final InstantSource CORRECT = InstantSource.system();
 
   /// The tolerance for a message's timestamp. It is generous because the machine may be busy.
-  private static final long OFF_MS_MAX = 5_000;
+  private static final long TOLERANCE_MS = 5_000;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @ParameterizedTest
   @ValueSource(strings = {"PT48H", "PT-8760H"})
   void wrongClockOnThePrimaryNeitherDuplicatesWritesNorShiftsTheClusterTime(Duration ahead) throws Exception {
-    InstantSource wrong = () -> RIGHT.instant().plus(ahead);
-    try (TestServers servers = TestServers.startWithClocks(folder, List.of(RIGHT, RIGHT, wrong))) {
+    InstantSource wrong = () -> CORRECT.instant().plus(ahead);
+    try (TestServers servers = TestServers.startWithClocks(tempDir, List.of(CORRECT, CORRECT, wrong))) {
       Person alice = servers.person("alice");
       JsonNode first = send(servers, alice, 1, "first");
       MemberChange transfer = new MemberChange.Transfer(new ServerId(3));
       assertInstanceOf(ChangeResult.Done.class, servers.server(1).change(transfer).get());
-      assertRight(send(servers, alice, 3, "second"));
+      assertCorrectTime(send(servers, alice, 3, "second"));
       assertEquals(first, send(servers, alice, 3, "first"), "a retry");
 
       // Only two clocks remain, and they disagree. The server with the wrong clock stays primary.
       servers.server(1).close();
-      long before = assertRight(send(servers, alice, 3, "third"));
-      assertTrue(assertRight(send(servers, alice, 3, "fourth")) > before, "time stands still");
+      long before = assertCorrectTime(send(servers, alice, 3, "third"));
+      assertTrue(assertCorrectTime(send(servers, alice, 3, "fourth")) > before, "time stands still");
       assertEquals(first, send(servers, alice, 3, "first"), "a retry");
       assertEquals(3, servers.primary());
     }
@@ -55,8 +55,8 @@ final class WrongClockTest {
   @Test
   void requestsAreRememberedWhenTheTimeJumpsAfterAPause() throws Exception {
     AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
-    InstantSource clock = () -> RIGHT.instant().plus(ahead.get());
-    try (TestServers servers = TestServers.startWithClocks(folder, List.of(clock))) {
+    InstantSource clock = () -> CORRECT.instant().plus(ahead.get());
+    try (TestServers servers = TestServers.startWithClocks(tempDir, List.of(clock))) {
       Person alice = servers.person("alice");
       JsonNode first = send(servers, alice, 1, "first");
       for (int weekend = 1; weekend <= 2; weekend++) {
@@ -77,9 +77,9 @@ final class WrongClockTest {
   @ValueSource(strings = {"PT1M", "PT-1M"})
   void ircComparesMessageTimesWithTheClusterTime(Duration ahead) throws Exception {
     int port = FreePorts.take(1).getFirst();
-    InstantSource clock = InstantSource.offset(RIGHT, ahead);
+    InstantSource clock = InstantSource.offset(CORRECT, ahead);
     try (TestServers servers =
-            TestServers.startWithClocks(folder, List.of(clock), "irc.port=" + port);
+            TestServers.startWithClocks(tempDir, List.of(clock), "irc.port=" + port);
         RawClient bob = servers.as(servers.register("bob"), 1);
         IrcSocket alice =
             IrcSocket.signIn(
@@ -122,9 +122,9 @@ final class WrongClockTest {
   }
 
   /// Asserts that the message's timestamp is close to the real time, and returns it.
-  private static long assertRight(JsonNode sent) {
+  private static long assertCorrectTime(JsonNode sent) {
     long time = sent.path("time").asLong();
-    assertTrue(Math.abs(RIGHT.millis() - time) < OFF_MS_MAX, () -> "the time is " + time);
+    assertTrue(Math.abs(CORRECT.millis() - time) < TOLERANCE_MS, () -> "the time is " + time);
     return time;
   }
 }
