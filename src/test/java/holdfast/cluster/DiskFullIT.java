@@ -217,7 +217,7 @@ final class DiskFullIT {
   private static String write(RawClient client, int number) throws IOException {
     String payload = "{'to':'@alice','text':'%d %s'}".formatted(number, "x".repeat(4_000));
     JsonNode reply = client.ask("SEND", payload, "'request_id':'%d'".formatted(number));
-    client.forgetEvents();
+    client.discardEvents();
     return reply.path("type").asString().equals("OK")
         ? "OK"
         : reply.path("payload").path("code").asString();

@@ -93,7 +93,7 @@ final class FloodIT {
         long begun = System.nanoTime();
         ann.ok("SEND", "{'to':'@ann','text':'still here'}");
         nanos[i] = System.nanoTime() - begun;
-        ann.forgetEvents();
+        ann.discardEvents();
         Thread.sleep(PAUSE_MS);
       }
       Arrays.sort(nanos);

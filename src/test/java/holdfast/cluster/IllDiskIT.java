@@ -98,7 +98,7 @@ final class IllDiskIT {
         JsonNode hello = servers.hello(hanging).orElseThrow();
         assertNotEquals("PRIMARY", hello.path("role").asString());
         assertTrue(hello.path("primary").isNull(), hello::toString);
-        reader.forgetEvents();
+        reader.discardEvents();
         assertEquals("SHUTTING_DOWN", outcome(reader.ask("HISTORY", HISTORY)));
         int next = servers.awaitPrimary(servers.allBut(hanging));
         try (RawClient elsewhere = signedIn(servers, next)) {

@@ -168,7 +168,7 @@ final class OperatorsIT {
         try (RawClient client = RawClient.connect(servers.clientPort(primary))) {
           String credentials =
               json("{'username':'writer1','password':'%s'}".formatted(Writer.PASSWORD));
-          client.patience(30_000);
+          client.setTimeoutMs(30_000);
           client.ok("LOGIN", credentials);
           client.ok("SEND", json("{'to':'%s','text':'on we go'}".formatted(ROOM)));
         }

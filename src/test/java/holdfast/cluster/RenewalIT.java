@@ -122,7 +122,7 @@ final class RenewalIT {
         asked.add(client.send("SEND", "{'to':'#filled','text':'%s'}".formatted(text)));
         if (asked.size() >= WINDOW) {
           taken(client.reply(asked.removeFirst()));
-          client.forgetEvents();
+          client.discardEvents();
         }
       }
       while (!asked.isEmpty()) {

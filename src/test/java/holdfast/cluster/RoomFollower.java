@@ -51,7 +51,7 @@ public final class RoomFollower implements AutoCloseable {
   /// Joins the room, which must exist, and follows it from then on.
   public static RoomFollower start(String room, List<Integer> ports) throws IOException {
     try (RawClient client = RawClient.connect(ports.getFirst())) {
-      client.patience(HASHING_MS);
+      client.setTimeoutMs(HASHING_MS);
       String credentials = "{'username':'%s','password':'%s'}".formatted(NAME, Writer.PASSWORD);
       client.ok("REGISTER", credentials);
       JsonNode login = client.ok("LOGIN", credentials);
@@ -100,7 +100,7 @@ public final class RoomFollower implements AutoCloseable {
   }
 
   private void follow(RawClient client) throws IOException {
-    client.patience(PATIENCE_MS);
+    client.setTimeoutMs(PATIENCE_MS);
     JsonNode login =
         client.ok("LOGIN", json("{'token':'%s','cursor':'%s'}".formatted(token, cursor)));
     if (login.path("reset").asBoolean()) {

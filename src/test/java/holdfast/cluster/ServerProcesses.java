@@ -401,7 +401,7 @@ public final class ServerProcesses implements AutoCloseable {
   /// The payload of HELLO; empty if the server does not answer.
   public Optional<JsonNode> hello(int number) {
     try (RawClient client = RawClient.connect(clientPort(number))) {
-      client.patience(ANSWER_MS);
+      client.setTimeoutMs(ANSWER_MS);
       return Optional.of(client.ok("HELLO", "{}"));
     } catch (IOException | AssertionError e) {
       return Optional.empty();
@@ -410,7 +410,7 @@ public final class ServerProcesses implements AutoCloseable {
 
   public JsonNode status(int number) throws IOException {
     try (RawClient client = RawClient.connect(clientPort(number))) {
-      client.patience(ANSWER_MS);
+      client.setTimeoutMs(ANSWER_MS);
       return client.ok("STATUS", "{}");
     }
   }

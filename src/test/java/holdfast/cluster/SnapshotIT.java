@@ -52,7 +52,7 @@ final class SnapshotIT {
   private static void flood(ServerProcesses servers, int number, int count, int length)
       throws IOException, InterruptedException {
     try (RawClient client = RawClient.connect(servers.clientPort(number))) {
-      client.patience(30_000);
+      client.setTimeoutMs(30_000);
       String credentials = json("{'username':'flood','password':'correct horse'}");
       client.ask("REGISTER", credentials);
       client.ok("LOGIN", credentials);

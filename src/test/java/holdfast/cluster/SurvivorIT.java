@@ -28,7 +28,7 @@ final class SurvivorIT {
 
   private static void register(RawClient client, String name) throws IOException {
     String who = json("{'username':'%s','password':'%s'}".formatted(name, Writer.PASSWORD));
-    client.patience(30_000);
+    client.setTimeoutMs(30_000);
     client.ok("REGISTER", who);
     client.ok("LOGIN", who);
   }

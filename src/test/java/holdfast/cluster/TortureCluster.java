@@ -217,7 +217,7 @@ public final class TortureCluster implements AutoCloseable {
         () -> {
           int port = servers.clientPort(draw(up()));
           try (RawClient client = RawClient.connect(port)) {
-            client.patience(20_000);
+            client.setTimeoutMs(20_000);
             String credentials = json("{'username':'flood','password':'correct horse'}");
             client.ask("REGISTER", credentials);
             client.ok("LOGIN", credentials);
@@ -231,7 +231,7 @@ public final class TortureCluster implements AutoCloseable {
                 RawClient.okPayload(client.reply(id));
                 sent[0]++;
               }
-              client.forgetEvents();
+              client.discardEvents();
             }
             return true;
           } catch (AssertionError e) {

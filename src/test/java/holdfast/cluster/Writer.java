@@ -135,7 +135,7 @@ public final class Writer implements AutoCloseable {
       try {
         RawClient connection = connection(loggedIn);
         JsonNode reply = connection.ask(type, payload, "'request_id':'" + requestId + "'");
-        connection.forgetEvents();
+        connection.discardEvents();
         JsonNode body = reply.path("payload");
         if (reply.path("type").asString().equals("OK")
             || body.path("code").asString().equals("ROOM_EXISTS")) {
@@ -160,12 +160,12 @@ public final class Writer implements AutoCloseable {
     if (client.isEmpty()) {
       RawClient opened = RawClient.connect(ports.get(at));
       client = Optional.of(opened);
-      opened.patience(token.isPresent() ? patienceMs : HASHING_MS);
+      opened.setTimeoutMs(token.isPresent() ? patienceMs : HASHING_MS);
     }
     if (loggedIn && !isLoggedIn) {
       String proof = token.map(t -> json("{'token':'" + t + "'}")).orElse(credentials());
       token = Optional.of(client.get().ok("LOGIN", proof).path("token").asString());
-      client.get().patience(patienceMs);
+      client.get().setTimeoutMs(patienceMs);
       isLoggedIn = true;
     }
     return client.get();

@@ -64,11 +64,11 @@ final class RestoreCommandTest {
   void backupIncludesFilesAndRestoreReportsMissingOnes() throws Exception {
     Path machine = Files.createDirectories(folder.resolve("old"));
     String backup = folder.resolve("monday.backup").toString();
-    byte[] photo = FileClient.picture(200_000);
+    byte[] photo = FileClient.image(200_000);
     String id;
     try (TestServers servers = TestServers.start(machine, 1);
         RawClient client = servers.client(1)) {
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       client.ok("LOGIN", TestServers.credentials(alice.name()));
       id = FileClient.send(client, "@" + alice.name(), photo);
       assertEquals(0, run(machine, "backup", backup), printed::toString);
@@ -89,9 +89,9 @@ final class RestoreCommandTest {
     String id;
     try (TestServers servers = TestServers.start(folder, 1);
         RawClient client = servers.client(1)) {
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       client.ok("LOGIN", TestServers.credentials(alice.name()));
-      id = FileClient.send(client, "@" + alice.name(), FileClient.picture(1_000));
+      id = FileClient.send(client, "@" + alice.name(), FileClient.image(1_000));
       assertEquals(0, run(folder, "backup", backup), printed::toString);
     }
     Path elsewhere = Files.createDirectory(folder.resolve("elsewhere"));
@@ -110,7 +110,7 @@ final class RestoreCommandTest {
     int messages = 40;
     try (TestServers servers = TestServers.start(machine, 1);
         RawClient client = servers.client(1)) {
-      client.ok("LOGIN", TestServers.credentials(servers.person("alice").name()));
+      client.ok("LOGIN", TestServers.credentials(servers.newUser("alice").name()));
       client.ok("CREATE_ROOM", "{'room':'#town'}");
       for (int seq = 1; seq <= messages; seq++) {
         client.ok("SEND", "{'to':'#town','text':'<%d>%s'}".formatted(seq, "x".repeat(900)));
@@ -152,7 +152,7 @@ final class RestoreCommandTest {
     Path database = folder.resolve("data/server-1/holdfast.db");
     try (TestServers servers = TestServers.start(folder, 1);
         RawClient client = servers.client(1)) {
-      client.ok("LOGIN", TestServers.credentials(servers.person("alice").name()));
+      client.ok("LOGIN", TestServers.credentials(servers.newUser("alice").name()));
       client.ok("CREATE_ROOM", "{'room':'#town'}");
       client.ok("SET_ROOM", "{'room':'#town','title':'Town'}");
     }
@@ -186,7 +186,7 @@ final class RestoreCommandTest {
     Path machine = Files.createDirectories(folder.resolve("old"));
     String backup = folder.resolve("monday.backup").toString();
     try (TestServers servers = TestServers.start(machine, 1)) {
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       assertEquals(0, run(machine, "backup", backup), printed::toString);
       try (RawClient client = servers.client(1)) {
         client.ok("LOGIN", TestServers.credentials(alice.name()));

@@ -61,8 +61,8 @@ final class ScriptAtServerTest {
 
   @Test
   void aThreadIsShownAloneAndItsRepliesAreMentionsUntilItIsMuted() throws Exception {
-    String ann = servers.person("ann").name();
-    String ben = servers.person("ben").name();
+    String ann = servers.newUser("ann").name();
+    String ben = servers.newUser("ben").name();
     run(Console.SUCCESS, ann, "/create #trip", "where to?", "unrelated");
     run(Console.SUCCESS, ben, "/join #trip", "/reply 1 the sea");
     String shown = run(Console.SUCCESS, ann, "/room #trip", "/thread", "/thread 1 mute");
@@ -78,9 +78,9 @@ final class ScriptAtServerTest {
 
   @Test
   void aRealNameNeverReachesTheAccountOfItsFirstWord() throws Exception {
-    String anna = servers.person("anna").name();
-    String namesake = servers.person("namesake").name();
-    String boss = servers.person("boss").name();
+    String anna = servers.newUser("anna").name();
+    String namesake = servers.newUser("namesake").name();
+    String boss = servers.newUser("boss").name();
     run(Console.SUCCESS, namesake, "/realname " + anna + " Maria Schmidt");
     String shown =
         run(
@@ -96,10 +96,10 @@ final class ScriptAtServerTest {
 
   @Test
   void aRoomIsFoundByItsTitleUnlessThatIsAmbiguous() throws Exception {
-    String eve = servers.person("eve").name();
+    String eve = servers.newUser("eve").name();
     Map<String, String> titles = Map.of("#r1", "Отдел 2", "#r2", "Plans", "#r3", "plans");
     try (RawClient owner = servers.client(1)) {
-      owner.ok("LOGIN", "{'token':'%s'}".formatted(servers.person("owner").token()));
+      owner.ok("LOGIN", "{'token':'%s'}".formatted(servers.newUser("owner").token()));
       for (String room : titles.keySet()) {
         owner.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
         owner.ok("SET_ROOM", "{'room':'%s','title':'%s'}".formatted(room, titles.get(room)));
@@ -111,8 +111,8 @@ final class ScriptAtServerTest {
 
   @Test
   void aSentFileArrivesUnchanged() throws Exception {
-    String cat = servers.person("cat").name();
-    String dan = servers.person("dan").name();
+    String cat = servers.newUser("cat").name();
+    String dan = servers.newUser("dan").name();
     byte[] content = new byte[100_001];
     new Random(1).nextBytes(content);
     Path file = Files.write(folder.resolve("the plan.bin"), content);

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,20 +47,20 @@ final class AccountsTest {
     return "{'old':'%s','new':'%s'}".formatted(old, next);
   }
 
-  private static String say(Person to, String text) {
+  private static String say(TestUser to, String text) {
     return "{'to':'@%s','text':'%s'}".formatted(to.name(), text);
   }
 
-  private static String with(Person other) {
+  private static String with(TestUser other) {
     return "{'conversation':'@" + other.name() + "'}";
   }
 
   // ---- EXISTS
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void existsNeedsNoLogin(Door role) throws IOException {
-    Person alice = servers.person("exists");
+  @EnumSource(ServerRole.class)
+  void existsNeedsNoLogin(ServerRole role) throws IOException {
+    TestUser alice = servers.newUser("exists");
     try (RawClient client = servers.client(role)) {
       assertTrue(client.ok("EXISTS", username(alice.name())).path("exists").asBoolean());
       JsonNode none = client.ok("EXISTS", username("nobody-at-all"), "'read':'linearizable'");
@@ -71,9 +71,9 @@ final class AccountsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void existsRateLimitIsSharedByAllConnectionsToAServer(Door role) throws IOException {
-    String payload = username(servers.person("sought").name());
+  @EnumSource(ServerRole.class)
+  void existsRateLimitIsSharedByAllConnectionsToAServer(ServerRole role) throws IOException {
+    String payload = username(servers.newUser("sought").name());
     int number = servers.number(role);
     List<RawClient> clients = new ArrayList<>();
     try {
@@ -100,7 +100,7 @@ final class AccountsTest {
 
   @Test
   void noDatabaseContainsAPassword() throws Exception {
-    Person alice = servers.person("stored");
+    TestUser alice = servers.newUser("stored");
     Set<String> stored = new HashSet<>();
     for (int number = 1; number <= servers.size(); number++) {
       try (RawClient client = servers.as(alice, number)) {
@@ -127,9 +127,9 @@ final class AccountsTest {
   // ---- SET_PASSWORD
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void passwordChangeSignsOutAllOtherConnections(Door role) throws IOException {
-    Person alice = servers.person("pw");
+  @EnumSource(ServerRole.class)
+  void passwordChangeSignsOutAllOtherConnections(ServerRole role) throws IOException {
+    TestUser alice = servers.newUser("pw");
     try (RawClient a = servers.as(alice, role);
         RawClient here = servers.as(alice, role);
         RawClient there = servers.as(alice, 3);
@@ -145,7 +145,8 @@ final class AccountsTest {
       a.ok("USERS", "{}");
       // LOGIN reads the local database, which may lag.
       String since = "'min_index':'%s'".formatted(set.path("index").asString());
-      unauthenticated.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(alice.token()), since);
+      unauthenticated.error(
+          "BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(alice.token()), since);
       unauthenticated.error("BAD_CREDENTIALS", "LOGIN", credentials(alice.name()), since);
       unauthenticated.ok("LOGIN", "{'token':'%s'}".formatted(set.path("token").asString()));
       String fresh = "{'username':'%s','password':'%s'}".formatted(alice.name(), OTHER_PASSWORD);
@@ -156,12 +157,14 @@ final class AccountsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void retriedPasswordChangeIsAppliedOnce(Door role) throws IOException {
-    Person alice = servers.person("again");
+  @EnumSource(ServerRole.class)
+  void retriedPasswordChangeIsAppliedOnce(ServerRole role) throws IOException {
+    TestUser alice = servers.newUser("again");
     try (RawClient a = servers.as(alice, role)) {
-      JsonNode first = a.ok("SET_PASSWORD", passwords(PASSWORD, OTHER_PASSWORD), "'request_id':'p1'");
-      JsonNode again = a.ok("SET_PASSWORD", passwords(PASSWORD, OTHER_PASSWORD), "'request_id':'p1'");
+      JsonNode first =
+          a.ok("SET_PASSWORD", passwords(PASSWORD, OTHER_PASSWORD), "'request_id':'p1'");
+      JsonNode again =
+          a.ok("SET_PASSWORD", passwords(PASSWORD, OTHER_PASSWORD), "'request_id':'p1'");
       assertEquals(first.path("index"), again.path("index"));
       try (RawClient elsewhere = servers.client(2)) {
         elsewhere.ok("LOGIN", "{'token':'%s'}".formatted(first.path("token").asString()));
@@ -173,7 +176,11 @@ final class AccountsTest {
       a.ok("PREFERENCES", "{}");
       // A password change also works with `ack: all`.
       JsonNode all =
-          a.ok("SET_PASSWORD", passwords(OTHER_PASSWORD, PASSWORD), "'request_id':'p2'", "'ack':'all'");
+          a.ok(
+              "SET_PASSWORD",
+              passwords(OTHER_PASSWORD, PASSWORD),
+              "'request_id':'p2'",
+              "'ack':'all'");
       assertTrue(all.path("acked").asInt() >= 2, all::toString);
       a.ok("PREFERENCES", "{}");
     }
@@ -181,11 +188,12 @@ final class AccountsTest {
 
   @Test
   void requestsAfterAPasswordChangeAreHandledAfterIt() throws IOException {
-    Person alice = servers.person("behind");
-    try (RawClient a = servers.as(alice, Door.BACKUP)) {
+    TestUser alice = servers.newUser("behind");
+    try (RawClient a = servers.as(alice, ServerRole.BACKUP)) {
       String set = a.send("SET_PASSWORD", passwords(PASSWORD, OTHER_PASSWORD));
       String login =
-          a.send("LOGIN", "{'username':'%s','password':'%s'}".formatted(alice.name(), OTHER_PASSWORD));
+          a.send(
+              "LOGIN", "{'username':'%s','password':'%s'}".formatted(alice.name(), OTHER_PASSWORD));
       RawClient.okPayload(a.reply(set));
       RawClient.okPayload(a.reply(login));
     }
@@ -194,10 +202,10 @@ final class AccountsTest {
   // ---- DELETE_ACCOUNT
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void messagesOfDeletedAccountAreKept(Door role) throws IOException {
-    Person alice = servers.person("gone");
-    Person bob = servers.person("stays");
+  @EnumSource(ServerRole.class)
+  void messagesOfDeletedAccountAreKept(ServerRole role) throws IOException {
+    TestUser alice = servers.newUser("gone");
+    TestUser bob = servers.newUser("stays");
     String room = "#" + TestServers.freshName("left");
     try (RawClient a = servers.as(alice, role);
         RawClient here = servers.as(alice, 2);
@@ -247,9 +255,9 @@ final class AccountsTest {
   // ---- preferences
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void preferencesAreStoredForTheAccount(Door role) throws IOException {
-    Person alice = servers.person("prefs");
+  @EnumSource(ServerRole.class)
+  void preferencesAreStoredForTheAccount(ServerRole role) throws IOException {
+    TestUser alice = servers.newUser("prefs");
     try (RawClient a = servers.as(alice, role)) {
       assertEquals(0, a.ok("PREFERENCES", "{}").path("preferences").size());
       a.ok("SET_PREFERENCE", "{'name':'mute.#den','value':'yes'}");
@@ -275,7 +283,7 @@ final class AccountsTest {
 
   @Test
   void allPreferencesFitIntoOneReply() throws IOException {
-    Person alice = servers.person("full");
+    TestUser alice = servers.newUser("full");
     String value = "\ud83d\ude00".repeat(256);
     try (RawClient a = servers.as(alice, 1)) {
       String lastId = "";
@@ -294,10 +302,10 @@ final class AccountsTest {
   // ---- blocks
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void messageFromBlockedAccountIsRejected(Door role) throws IOException {
-    Person alice = servers.person("loud");
-    Person bob = servers.person("calm");
+  @EnumSource(ServerRole.class)
+  void messageFromBlockedAccountIsRejected(ServerRole role) throws IOException {
+    TestUser alice = servers.newUser("loud");
+    TestUser bob = servers.newUser("calm");
     try (RawClient a = servers.as(alice, role);
         RawClient b = servers.as(bob, 1)) {
       a.ok("SEND", say(bob, "one"));
@@ -326,8 +334,8 @@ final class AccountsTest {
   void contactsGetPresenceEvents() throws IOException {
     // Use an account that has never been online, so that its login causes an event.
     String alice = TestServers.freshName("comes");
-    Person bob = servers.person("waits");
-    Person carol = servers.person("does-not-know-alice");
+    TestUser bob = servers.newUser("waits");
+    TestUser carol = servers.newUser("does-not-know-alice");
     try (RawClient b = servers.as(bob, 1);
         RawClient c = servers.as(carol, 1)) {
       b.ok("REGISTER", credentials(alice));

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.ClientRequest;
 import holdfast.api.RequestTypes;
 import holdfast.api.SampleRequests;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.util.RecordShape;
 import holdfast.wire.SampleLines;
 import java.nio.file.Path;
@@ -99,12 +99,12 @@ final class AdministratorsTest {
     servers.close();
   }
 
-  private static String named(Person user, String more) {
+  private static String named(TestUser user, String more) {
     return "{'username':'%s'%s}".formatted(user.name(), more);
   }
 
-  private static Person administrator(TestServers cluster) throws Exception {
-    Person user = cluster.person("admin");
+  private static TestUser administrator(TestServers cluster) throws Exception {
+    TestUser user = cluster.newUser("admin");
     try (RawClient operator = cluster.operator(1)) {
       operator.ok("SET_ADMINISTRATOR", named(user, ""));
     }
@@ -113,11 +113,11 @@ final class AdministratorsTest {
 
   @Test
   void everyOperatorRequestRequiresTheListedPermission() throws Exception {
-    Person target = servers.person("target");
-    Person former = administrator(servers);
+    TestUser target = servers.newUser("target");
+    TestUser former = administrator(servers);
     try (RawClient operator = servers.operator(1);
         RawClient guest = servers.client(2);
-        RawClient member = servers.as(servers.person("member"), 2);
+        RawClient member = servers.as(servers.newUser("member"), 2);
         RawClient demoted = servers.as(former, 2);
         RawClient admin = servers.as(administrator(servers), 3);
         RawClient device = servers.as(target, 1)) {
@@ -164,8 +164,8 @@ final class AdministratorsTest {
 
   @Test
   void administratorCannotManageOtherAdministratorsOrPrivateRooms() throws Exception {
-    Person anna = administrator(servers);
-    Person other = administrator(servers);
+    TestUser anna = administrator(servers);
+    TestUser other = administrator(servers);
     String room = ",'room':'#%s'".formatted(other.name());
     try (RawClient admin = servers.as(anna, 2);
         RawClient owner = servers.as(other, 1);
@@ -190,8 +190,8 @@ final class AdministratorsTest {
 
   @Test
   void passwordResetSignsOutAndIsAnnouncedAtEveryPasswordLogin() throws Exception {
-    Person anna = administrator(servers);
-    Person bob = servers.person("bob");
+    TestUser anna = administrator(servers);
+    TestUser bob = servers.newUser("bob");
     try (RawClient admin = servers.as(anna, 2);
         RawClient device = servers.as(bob, 3);
         RawClient client = servers.client(2)) {
@@ -246,7 +246,7 @@ final class AdministratorsTest {
     AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
     InstantSource clock = () -> Instant.now().plus(ahead.get());
     try (TestServers one = TestServers.startWithClocks(ownDir, List.of(clock))) {
-      Person anna = administrator(one);
+      TestUser anna = administrator(one);
       String token = "{'token':'%s'}".formatted(anna.token());
       try (RawClient admin = one.as(anna, 1)) {
         ahead.set(Duration.ofMinutes(11));

@@ -24,7 +24,7 @@ interface AnyProtocolClient extends AutoCloseable {
   void send(String words) throws IOException;
 
   /// Returns the next response: `ok`, or an error code.
-  String answer() throws IOException;
+  String response() throws IOException;
 
   /// Returns the next message, formatted as `#town alice: hello`.
   String message() throws IOException;
@@ -41,7 +41,7 @@ interface AnyProtocolClient extends AutoCloseable {
 
   default String ask(String words) throws IOException {
     send(words);
-    return answer();
+    return response();
   }
 
   /// A client of the JSON protocol.
@@ -71,13 +71,14 @@ interface AnyProtocolClient extends AutoCloseable {
                     "{'username':'%s','password':'%s'}".formatted(target, argument));
             case "create" -> client.send("CREATE_ROOM", "{'room':'%s'}".formatted(target));
             case "join" -> client.send("JOIN_ROOM", "{'room':'%s'}".formatted(target));
-            case "say" -> client.send("SEND", "{'to':'%s','text':'%s'}".formatted(target, argument));
+            case "say" ->
+                client.send("SEND", "{'to':'%s','text':'%s'}".formatted(target, argument));
             default -> client.send(parts[0], "{}");
           });
     }
 
     @Override
-    public String answer() throws IOException {
+    public String response() throws IOException {
       JsonNode reply = client.reply(ids.remove());
       return reply.path("type").asString().equals("OK") ? "ok" : code(reply);
     }
@@ -130,7 +131,7 @@ interface AnyProtocolClient extends AutoCloseable {
     OfWords(int port) throws IOException {
       socket.setReceiveBufferSize(RECEIVE_BYTES);
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      socket.setSoTimeout(RawClient.PATIENCE_MS);
+      socket.setSoTimeout(RawClient.TIMEOUT_MS);
       in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
     }
 
@@ -157,7 +158,7 @@ interface AnyProtocolClient extends AutoCloseable {
     }
 
     @Override
-    public String answer() throws IOException {
+    public String response() throws IOException {
       String[] words = line().split(" ", 3);
       return words[0].equals("ok") ? "ok" : words[1];
     }

@@ -3,7 +3,7 @@ package holdfast.protocol;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 /// A request with its own connection, so that many requests can be in flight at once. A retry sends
 /// an identical request. Not thread-safe.
 final class AsyncRequest implements AutoCloseable {
-  private final Ask spec;
+  private final RequestSpec spec;
   private final RawClient client;
   private String id = "";
 
@@ -23,44 +23,47 @@ final class AsyncRequest implements AutoCloseable {
   ///
   /// @param name the unique key of the request in maps of replies
   /// @param extras additional top-level fields of the frame, as one string; may be empty
-  record Ask(String name, Optional<Person> sender, String type, String payload, String extras) {
-    static Ask of(Person sender, String type, String payload, String extras) {
-      return new Ask(type + " " + payload + extras, Optional.of(sender), type, payload, extras);
+  record RequestSpec(
+      String name, Optional<TestUser> sender, String type, String payload, String extras) {
+    static RequestSpec of(TestUser sender, String type, String payload, String extras) {
+      return new RequestSpec(
+          type + " " + payload + extras, Optional.of(sender), type, payload, extras);
     }
 
-    static Ask of(Person sender, String type, String payload) {
+    static RequestSpec of(TestUser sender, String type, String payload) {
       return of(sender, type, payload, "");
     }
 
-    static Ask ofNobody(String type, String payload, String extras) {
-      return new Ask(type + " " + payload + extras, Optional.empty(), type, payload, extras);
+    static RequestSpec unauthenticated(String type, String payload, String extras) {
+      return new RequestSpec(
+          type + " " + payload + extras, Optional.empty(), type, payload, extras);
     }
 
-    Ask by(Person user) {
-      return new Ask(name, Optional.of(user), type, payload, extras);
+    RequestSpec by(TestUser user) {
+      return new RequestSpec(name, Optional.of(user), type, payload, extras);
     }
 
-    Ask with(String moreExtras) {
-      return new Ask(name + moreExtras, sender, type, payload, moreExtras);
+    RequestSpec with(String moreExtras) {
+      return new RequestSpec(name + moreExtras, sender, type, payload, moreExtras);
     }
 
     /// Returns this request with a `request_id`, so that the server recognizes duplicates.
-    Ask repeatable(String requestId) {
-      return new Ask(name, sender, type, payload, "'request_id':'" + requestId + "'");
+    RequestSpec withRequestId(String requestId) {
+      return new RequestSpec(name, sender, type, payload, "'request_id':'" + requestId + "'");
     }
   }
 
-  private AsyncRequest(Ask spec, RawClient client) {
+  private AsyncRequest(RequestSpec spec, RawClient client) {
     this.spec = spec;
     this.client = client;
   }
 
   /// Opens one connection per request, and logs in as the request's sender.
-  static List<AsyncRequest> prepare(TestServers servers, int number, List<Ask> specs)
+  static List<AsyncRequest> prepare(TestServers servers, int number, List<RequestSpec> specs)
       throws IOException {
     List<AsyncRequest> prepared = new ArrayList<>();
     try {
-      for (Ask spec : specs) {
+      for (RequestSpec spec : specs) {
         prepared.add(new AsyncRequest(spec, servers.client(number)));
         if (spec.sender().isPresent()) {
           String token = spec.sender().get().token();
@@ -82,12 +85,12 @@ final class AsyncRequest implements AutoCloseable {
 
   /// Sends all requests at once, then closes their connections. Returns the first reply to each
   /// request, by name.
-  static Map<String, JsonNode> firstReplies(TestServers servers, int number, List<Ask> specs)
-      throws IOException {
+  static Map<String, JsonNode> firstReplies(
+      TestServers servers, int number, List<RequestSpec> specs) throws IOException {
     List<AsyncRequest> prepared = prepare(servers, number, specs);
     try {
       Map<String, JsonNode> replies = new LinkedHashMap<>();
-      askAll(prepared);
+      sendAll(prepared);
       for (AsyncRequest each : prepared) {
         replies.put(each.spec.name(), each.client.reply(each.id));
       }
@@ -98,18 +101,18 @@ final class AsyncRequest implements AutoCloseable {
   }
 
   /// Works like `firstReplies`, but retries each request while its error is retryable.
-  static Map<String, JsonNode> lastReplies(TestServers servers, int number, List<Ask> specs)
+  static Map<String, JsonNode> lastReplies(TestServers servers, int number, List<RequestSpec> specs)
       throws IOException {
     List<AsyncRequest> prepared = prepare(servers, number, specs);
     try {
-      askAll(prepared);
+      sendAll(prepared);
       return lastReplies(prepared);
     } finally {
       closeAll(prepared);
     }
   }
 
-  static void askAll(List<AsyncRequest> prepared) throws IOException {
+  static void sendAll(List<AsyncRequest> prepared) throws IOException {
     for (AsyncRequest each : prepared) {
       each.send();
     }

@@ -1,5 +1,10 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import holdfast.operate.NewCluster;
 import holdfast.storage.snapshot.Salvage;
 import holdfast.storage.snapshot.StateFile;
@@ -26,10 +31,6 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /// Flips one bit in a file of a stopped server, then starts the server. The seed selects the kind
 /// of file, the server and the bit. `-Dflips.from=100 -Dflips.count=400` runs other seeds.
@@ -65,18 +66,18 @@ final class BitFlipTest {
   private static final Duration REPAIR_POLL_INTERVAL = Duration.ofMillis(500);
 
   private interface Trial {
-    void run(FlippedCluster cluster, Flip flip) throws Exception;
+    void run(BitFlipCluster cluster, Flip flip) throws Exception;
   }
 
   /// One bit in the directory of server `victim`.
   private record Flip(int victim, String kind, Path file, int offset, int bit, String around) {
-    static Flip draw(FlippedCluster cluster, int seed) throws IOException {
+    static Flip draw(BitFlipCluster cluster, int seed) throws IOException {
       RandomGenerator random = new SplittableRandom(seed);
       int victim = 1 + random.nextInt(cluster.size());
       String kind = KINDS.get(seed % KINDS.size());
       Path directory = cluster.directory(victim);
       List<Path> files = new ArrayList<>();
-      for (Path file : FlippedCluster.filesIn(directory)) {
+      for (Path file : BitFlipCluster.filesIn(directory)) {
         // SQLite discards its shared memory when it opens the file.
         if (!file.toString().endsWith("-shm")
             && directory.relativize(file).toString().startsWith(kind)
@@ -126,15 +127,15 @@ final class BitFlipTest {
   @TestFactory
   Stream<DynamicTest> oneOfThreeServersIsRepairedOrAdvisesTheOperator(@TempDir Path tempDir)
       throws Exception {
-    return trials(FlippedCluster.prepare(tempDir, 3), BitFlipTest::oneOfThree);
+    return trials(BitFlipCluster.prepare(tempDir, 3), BitFlipTest::oneOfThree);
   }
 
   @TestFactory
   Stream<DynamicTest> singleServerDestroysNoReadableData(@TempDir Path tempDir) throws Exception {
-    return trials(FlippedCluster.prepare(tempDir, 1), BitFlipTest::singleServer);
+    return trials(BitFlipCluster.prepare(tempDir, 1), BitFlipTest::singleServer);
   }
 
-  private static Stream<DynamicTest> trials(FlippedCluster cluster, Trial trial) {
+  private static Stream<DynamicTest> trials(BitFlipCluster cluster, Trial trial) {
     return IntStream.range(FROM, FROM + COUNT)
         .mapToObj(seed ->
             DynamicTest.dynamicTest(config ->
@@ -144,7 +145,7 @@ final class BitFlipTest {
                     .executable(() -> run(cluster, trial, seed))));
   }
 
-  private static void run(FlippedCluster cluster, Trial trial, int seed) throws Exception {
+  private static void run(BitFlipCluster cluster, Trial trial, int seed) throws Exception {
     cluster.reset();
     Flip flip = Flip.draw(cluster, seed);
     // Print the seed first, because the failure of a critical server thread exits this process.
@@ -160,47 +161,48 @@ final class BitFlipTest {
     }
   }
 
-  private static void oneOfThree(FlippedCluster cluster, Flip flip) throws Exception {
+  private static void oneOfThree(BitFlipCluster cluster, Flip flip) throws Exception {
     int other = flip.victim() % 3 + 1;
     cluster.textsAt(flip.victim());
     await("a write").atMost(REPAIR_TIMEOUT).until(() -> cluster.writeEverywhere(other));
     await("the repair")
         .atMost(REPAIR_TIMEOUT)
         .pollInterval(REPAIR_POLL_INTERVAL)
-        .until(() -> cluster.refusal(flip.victim()).isPresent() || isRepaired(cluster, flip, other));
+        .until(
+            () -> cluster.failure(flip.victim()).isPresent() || isRepaired(cluster, flip, other));
     for (int number = 1; number <= 3; number++) {
       if (number != flip.victim()) {
         int intact = number;
         await("all messages").until(() -> cluster.textsAt(intact).containsAll(cluster.texts()));
-        assertEquals(Optional.empty(), cluster.refusal(intact));
+        assertEquals(Optional.empty(), cluster.failure(intact));
       }
     }
     cluster
-        .refusal(flip.victim())
+        .failure(flip.victim())
         .ifPresent(message ->
             assertTrue(message.matches(".*(replace|move it away|start the version).*"), message));
   }
 
   /// Returns true if the corrupted server is fully repaired. A corrupt old log file does not count
   /// as a fault, because no server needs it.
-  private static boolean isRepaired(FlippedCluster cluster, Flip flip, int other) throws Exception {
+  private static boolean isRepaired(BitFlipCluster cluster, Flip flip, int other) throws Exception {
     return cluster.textsAt(flip.victim()).containsAll(cluster.texts())
         && cluster.deliversFiles(flip.victim())
         && cluster.isCheckedEqual(flip.victim(), other, flip.kind().equals("log/"))
         && cluster.findsAll(flip.victim());
   }
 
-  private static void singleServer(FlippedCluster cluster, Flip flip) throws Exception {
+  private static void singleServer(BitFlipCluster cluster, Flip flip) throws Exception {
     List<byte[]> files = new ArrayList<>();
-    for (Path file : FlippedCluster.filesIn(cluster.directory(1).resolve("files"))) {
+    for (Path file : BitFlipCluster.filesIn(cluster.directory(1).resolve("files"))) {
       files.add(Files.readAllBytes(file));
     }
-    assertEquals(FlippedCluster.FILES, files.size());
-    await("the start").until(() -> cluster.refusal(1).isPresent() || cluster.isServing(1));
+    assertEquals(BitFlipCluster.FILES, files.size());
+    await("the start").until(() -> cluster.failure(1).isPresent() || cluster.isServing(1));
     cluster.textsAt(1);
     cluster.writeEverywhere(1);
     List<String> losses = List.of();
-    if (cluster.warning(1).contains("restore") || cluster.refusal(1).isPresent()) {
+    if (cluster.warning(1).contains("restore") || cluster.failure(1).isPresent()) {
       losses = restore(cluster);
     }
     Set<String> missing = new TreeSet<>(cluster.texts());
@@ -217,10 +219,10 @@ final class BitFlipTest {
 
   /// Restores the database, as the server advises. Returns the losses that are reported to the
   /// operator.
-  private static List<String> restore(FlippedCluster cluster) throws Exception {
+  private static List<String> restore(BitFlipCluster cluster) throws Exception {
     cluster.stopAll();
     Path database =
-        FlippedCluster.filesIn(cluster.directory(1)).stream()
+        BitFlipCluster.filesIn(cluster.directory(1)).stream()
             .filter(file -> file.getFileName().toString().matches("damaged-.*db"))
             .findFirst()
             .orElse(cluster.directory(1).resolve("holdfast.db"));

@@ -3,7 +3,7 @@ package holdfast.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,8 +18,8 @@ final class ChangesAndFailoverTest {
   @Test
   void changeRetriedAfterFailoverIsAppliedOnce() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      Person alice = servers.person("alice");
-      Person bob = servers.person("bob");
+      TestUser alice = servers.newUser("alice");
+      TestUser bob = servers.newUser("bob");
       String conversation = "'conversation':'@" + bob.name() + "'";
       List<String[]> changes =
           List.of(

@@ -52,7 +52,7 @@ final class ClusterKeyTest {
           new Member(new ServerId(3), "127.0.0.1", servers.port(3), 1, true, Optional.empty());
       assertEquals(key, key(servers.config(), joined));
 
-      servers.endAll();
+      servers.closeAll();
       ServerConfig config = servers.config();
       Path surviving = Files.move(config.directory(new ServerId(1)), tempDir.resolve("left"));
       Files.move(config.directory(new ServerId(2)), tempDir.resolve("old-2"));

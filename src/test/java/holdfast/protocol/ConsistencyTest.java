@@ -3,7 +3,7 @@ package holdfast.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +18,13 @@ final class ConsistencyTest {
   private static final int ROUNDS = 40;
 
   private static TestServers servers;
-  private static Person alice;
+  private static TestUser alice;
   private static String room;
 
   @BeforeAll
   static void start() throws Exception {
     servers = TestServers.shared();
-    alice = servers.person("alice");
+    alice = servers.newUser("alice");
     room = "#" + TestServers.freshName("agree");
     try (RawClient client = servers.as(alice, 1)) {
       client.ok("CREATE_ROOM", "{'room':'" + room + "'}");

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.PushService.Device;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.service.push.PushSender;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,12 +62,12 @@ final class CredentialsTest {
   private RawClient operator;
 
   /// The user who holds or has issued most credentials: an administrator and an owner of `room`.
-  private Person holder;
+  private TestUser holder;
 
   private RawClient session;
 
   /// The other owner of `room`.
-  private Person colleague;
+  private TestUser colleague;
 
   /// A single sign-on account that is a member of `room`. `ircSession` is logged in with its IRC
   /// password.
@@ -106,8 +106,8 @@ final class CredentialsTest {
   void issueCredentials() throws Exception {
     operator = servers.operator(1);
     clients.add(operator);
-    colleague = servers.person("colleague");
-    holder = servers.person("holder");
+    colleague = servers.newUser("colleague");
+    holder = servers.newUser("holder");
     session = signIn(holder);
     signIn(colleague).ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(room));
     promote(holder.name());
@@ -160,7 +160,7 @@ final class CredentialsTest {
     String code = secret();
     session.ok("SET_INVITE_CODE", "{'invite_code':'%s','room':'%s'}".formatted(code, room));
     probes.put("invite code for a room", () -> signsUp(code));
-    Person invitee = servers.person("invitee");
+    TestUser invitee = servers.newUser("invitee");
     session.ok("INVITE", inRoom(invitee.name(), ""));
     probes.put(
         "invitation to a room",
@@ -244,7 +244,7 @@ final class CredentialsTest {
 
   @Test
   void fileLinkExpiresWithItsTokenAndPasswordChangeRenewsTheSession() throws Exception {
-    Person other = servers.person("other");
+    TestUser other = servers.newUser("other");
     RawClient renewed = signIn(other);
     advance(Duration.ofDays(1));
     renewed.ok("SET_PASSWORD", "{'old':'%s','new':'%<s'}".formatted(TestServers.PASSWORD));
@@ -318,14 +318,14 @@ final class CredentialsTest {
   private boolean isNotified(Device device) throws Exception {
     RawClient receiver = signIn(canSignIn ? holder.name() : colleague.name());
     Device controlDevice = subscribe(receiver);
-    RawClient sender = signIn(servers.person("sender"));
+    RawClient sender = signIn(servers.newUser("sender"));
     for (int i = 0; i < 2; i++) {
       sender.ask("SEND", "{'to':'@%s','text':'hi'}".formatted(holder.name()));
       if (!canSignIn) {
         sender.ok("SEND", "{'to':'@%s','text':'hi'}".formatted(colleague.name()));
       }
       await().until(controlDevice::hasRequests);
-      controlDevice.forgetRequests();
+      controlDevice.discardRequests();
     }
     return device.hasRequests();
   }
@@ -378,7 +378,7 @@ final class CredentialsTest {
     return clients.getLast();
   }
 
-  private RawClient signIn(Person user) throws IOException {
+  private RawClient signIn(TestUser user) throws IOException {
     RawClient client = connect();
     client.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
     return client;

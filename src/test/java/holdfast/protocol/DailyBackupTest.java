@@ -169,9 +169,9 @@ final class DailyBackupTest {
   /// image.
   private String sendImage() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 1)) {
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       try (RawClient client = servers.as(alice, 1)) {
-        return FileClient.send(client, "@" + alice.name(), FileClient.picture(1_000));
+        return FileClient.send(client, "@" + alice.name(), FileClient.image(1_000));
       }
     }
   }

@@ -45,7 +45,7 @@ final class DeletedTextTest {
     AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
     InstantSource clock = () -> Instant.now().plus(ahead.get());
     try (TestServers servers = TestServers.startWithClocks(tempDir, List.of(clock))) {
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       String own = "'conversation':'@" + alice.name() + "'";
       try (RawClient client = servers.as(alice, 1)) {
         for (String text : List.of(LONG, SHORT)) {
@@ -62,9 +62,9 @@ final class DeletedTextTest {
               return Files.notExists(tempDir.resolve("data/server-1/log/0000000001"));
             });
       }
-      servers.endAll();
+      servers.closeAll();
       servers.restart(1);
-      servers.endAll();
+      servers.closeAll();
       assertEquals(Set.of(), filesWith("launch code is"));
       assertEquals(Set.of(), filesWith("0171 5550199"));
     }

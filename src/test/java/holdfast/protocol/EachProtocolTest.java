@@ -1,5 +1,8 @@
 package holdfast.protocol;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import holdfast.server.ExtraPort;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,8 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /// Tests behaviour that all protocols share. One server accepts JSON over TCP, JSON over WebSocket,
 /// and `WordsProtocol`.
@@ -58,7 +59,8 @@ final class EachProtocolTest {
   @BeforeAll
   static void start() throws Exception {
     servers = TestServers.start(tempDir, 1, "web.address=127.0.0.1:0", "http.address=127.0.0.1:0");
-    wordsPort = ExtraPort.open(servers.server(1), WordsProtocol::new, WordsProtocol::encodeResponse);
+    wordsPort =
+        ExtraPort.open(servers.server(1), WordsProtocol::new, WordsProtocol::encodeResponse);
   }
 
   @AfterAll
@@ -82,7 +84,7 @@ final class EachProtocolTest {
       ann.send("dance");
       List<String> responses = new ArrayList<>();
       for (int i = 0; i < 8; i++) {
-        responses.add(ann.answer());
+        responses.add(ann.response());
       }
       assertEquals(
           List.of(
@@ -125,7 +127,7 @@ final class EachProtocolTest {
       }
       ann.closeSendingSide();
       for (int i = 0; i < PIPELINED; i++) {
-        assertEquals("ok", ann.answer());
+        assertEquals("ok", ann.response());
       }
       assertEquals("", ann.lastError());
     }
@@ -145,7 +147,7 @@ final class EachProtocolTest {
           writer.send(words);
         }
         for (int j = 0; j < BATCH; j++) {
-          assertEquals("ok", writer.answer());
+          assertEquals("ok", writer.response());
           writer.message();
         }
       }
@@ -156,7 +158,8 @@ final class EachProtocolTest {
   @Test
   void stoppingServerNotifiesClientsOfEveryProtocol(@TempDir Path ownDir) throws Exception {
     try (TestServers stopping = TestServers.start(ownDir, 1, "web.address=127.0.0.1:0")) {
-      int port = ExtraPort.open(stopping.server(1), WordsProtocol::new, WordsProtocol::encodeResponse);
+      int port =
+          ExtraPort.open(stopping.server(1), WordsProtocol::new, WordsProtocol::encodeResponse);
       try (AnyProtocolClient json = new AnyProtocolClient.OfJson(stopping.port(1));
           AnyProtocolClient web =
               new AnyProtocolClient.OfJson(stopping.server(1).web().orElseThrow());
@@ -186,7 +189,7 @@ final class EachProtocolTest {
       second.send("join #nowhere");
       assertEquals("ok " + ann + " " + bob, second.line());
       assertEquals("ok", second.line());
-      assertEquals("NO_SUCH_ROOM", second.answer());
+      assertEquals("NO_SUCH_ROOM", second.response());
     }
   }
 

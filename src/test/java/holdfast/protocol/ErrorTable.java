@@ -1,7 +1,7 @@
 package holdfast.protocol;
 
 import holdfast.api.RequestTypes;
-import holdfast.protocol.TestServers.Door;
+import holdfast.protocol.TestServers.ServerRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,7 @@ public final class ErrorTable {
       String payload,
       String code,
       List<String> extras,
-      Optional<Door> only) {
+      Optional<ServerRole> only) {
     public Row {
       extras = List.copyOf(extras);
     }
@@ -623,6 +623,6 @@ public final class ErrorTable {
         cells.get(2),
         cells.get(3),
         last.isEmpty() || isRole ? List.of() : List.of(last),
-        isRole ? Optional.of(Door.valueOf(last)) : Optional.empty());
+        isRole ? Optional.of(ServerRole.valueOf(last)) : Optional.empty());
   }
 }

@@ -1,8 +1,11 @@
 package holdfast.protocol;
 
-import holdfast.protocol.AsyncRequest.Ask;
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.protocol.AsyncRequest.RequestSpec;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -21,8 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import tools.jackson.databind.JsonNode;
 
 /// Crashes two of four servers, and tests the responses of the other two: the former primary and a
@@ -37,19 +38,20 @@ final class ErrorsWithoutPrimaryTest {
 
   @TempDir private static Path tempDir;
   private static TestServers servers;
-  private static Person alice;
+  private static TestUser alice;
   private static RequestFixture fixture;
   private static String cursor;
   private static String index;
 
   /// The remaining servers, by their former role.
-  private static final Map<Door, Integer> survivors = new EnumMap<>(Door.class);
+  private static final Map<ServerRole, Integer> survivors = new EnumMap<>(ServerRole.class);
 
   /// The number of servers that acknowledged alice's `ack: all` write after the first crash.
-  private static final Map<Door, Integer> ackedAfterFirstCrash = new EnumMap<>(Door.class);
+  private static final Map<ServerRole, Integer> ackedAfterFirstCrash =
+      new EnumMap<>(ServerRole.class);
 
   /// The responses that alice received after the second crash.
-  private static final Map<Door, QuorumLoss> quorumLoss = new EnumMap<>(Door.class);
+  private static final Map<ServerRole, QuorumLoss> quorumLoss = new EnumMap<>(ServerRole.class);
 
   /// The responses on one connection when the quorum is lost.
   ///
@@ -61,20 +63,20 @@ final class ErrorsWithoutPrimaryTest {
 
   /// Sends messages until the responses show that a server has crashed.
   private interface Workload<T> {
-    T until(RawClient client, Door role, Runnable started) throws IOException;
+    T until(RawClient client, ServerRole role, Runnable started) throws IOException;
   }
 
   @BeforeAll
   static void loseTheMajority() throws Exception {
     servers = TestServers.start(tempDir, 4, "election.timeout=2s-5s");
-    alice = servers.person("alice");
+    alice = servers.newUser("alice");
     fixture = RequestFixture.make(servers);
     int primary = servers.primary();
-    survivors.put(Door.PRIMARY, primary);
-    survivors.put(Door.BACKUP, primary % 4 + 1);
-    Map<Door, RawClient> clients = new EnumMap<>(Door.class);
+    survivors.put(ServerRole.PRIMARY, primary);
+    survivors.put(ServerRole.BACKUP, primary % 4 + 1);
+    Map<ServerRole, RawClient> clients = new EnumMap<>(ServerRole.class);
     try (RawClient watcher = servers.as(fixture.member(), primary)) {
-      for (Door role : Door.values()) {
+      for (ServerRole role : ServerRole.values()) {
         clients.put(role, servers.as(alice, survivors.get(role)));
       }
       try (RawClient client = servers.client(primary)) {
@@ -98,29 +100,30 @@ final class ErrorsWithoutPrimaryTest {
 
   /// Crashes server `number` while all connections are sending, so that some writes are in flight
   /// at that moment.
-  private static <T> Map<Door, T> duringCrashOf(int number, Map<Door, RawClient> clients, Workload<T> workload)
-      throws Exception {
-    Map<Door, T> results = new EnumMap<>(Door.class);
+  private static <T> Map<ServerRole, T> duringCrashOf(
+      int number, Map<ServerRole, RawClient> clients, Workload<T> workload) throws Exception {
+    Map<ServerRole, T> results = new EnumMap<>(ServerRole.class);
     CountDownLatch started = new CountDownLatch(clients.size());
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      Map<Door, Future<T>> futures = new EnumMap<>(Door.class);
+      Map<ServerRole, Future<T>> futures = new EnumMap<>(ServerRole.class);
       clients.forEach((role, client) ->
-          futures.put(role, threads.submit(() -> workload.until(client, role, started::countDown))));
+          futures.put(
+              role, threads.submit(() -> workload.until(client, role, started::countDown))));
       started.await();
       servers.server(number).close();
-      for (Door role : futures.keySet()) {
+      for (ServerRole role : futures.keySet()) {
         results.put(role, futures.get(role).get());
       }
     }
     return results;
   }
 
-  private static int untilAServerIsMissing(RawClient client, Door role, Runnable started)
+  private static int untilAServerIsMissing(RawClient client, ServerRole role, Runnable started)
       throws IOException {
     for (int i = 0; ; i++) {
       String name = "all %s %d".formatted(role, i);
       int acked = client.ok("SEND", say(name), rid(name), "'ack':'all'").path("acked").asInt();
-      client.forgetEvents();
+      client.discardEvents();
       started.run();
       if (acked < 4) {
         return acked;
@@ -129,8 +132,8 @@ final class ErrorsWithoutPrimaryTest {
   }
 
   /// Keeps two writes in flight, so that one is always pipelined behind the other.
-  private static QuorumLoss untilAMajorityIsMissing(RawClient client, Door role, Runnable started)
-      throws IOException {
+  private static QuorumLoss untilAMajorityIsMissing(
+      RawClient client, ServerRole role, Runnable started) throws IOException {
     String name = "lost " + role;
     String first = client.send("SEND", say("x"), rid(name));
     for (int i = 0; ; i++) {
@@ -143,7 +146,7 @@ final class ErrorsWithoutPrimaryTest {
       }
       name = next;
       first = behind;
-      client.forgetEvents();
+      client.discardEvents();
       started.run();
     }
   }
@@ -184,14 +187,14 @@ final class ErrorsWithoutPrimaryTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void writeWithAckAllDoesNotWaitForCrashedServer(Door role) {
+  @EnumSource(ServerRole.class)
+  void writeWithAckAllDoesNotWaitForCrashedServer(ServerRole role) {
     assertEquals(3, ackedAfterFirstCrash.get(role));
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void writeWithoutQuorumTimesOutAndLaterWritesAreRejected(Door role) {
+  @EnumSource(ServerRole.class)
+  void writeWithoutQuorumTimesOutAndLaterWritesAreRejected(ServerRole role) {
     QuorumLoss results = quorumLoss.get(role);
     RawClient.errorPayload("TIMEOUT", results.first());
     RawClient.errorPayload("TIMEOUT", results.behind());
@@ -199,8 +202,8 @@ final class ErrorsWithoutPrimaryTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void retryOfTimedOutWriteIsRejectedButMayStillBeApplied(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void retryOfTimedOutWriteIsRejectedButMayStillBeApplied(ServerRole role) throws IOException {
     try (RawClient client = servers.client(survivors.get(role))) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
       String again = rid(quorumLoss.get(role).requestId());
@@ -212,8 +215,9 @@ final class ErrorsWithoutPrimaryTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void writesAfterFailedWriteGetBusyUntilItIsRetriedOrClientLogsInAgain(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void writesAfterFailedWriteGetBusyUntilItIsRetriedOrClientLogsInAgain(ServerRole role)
+      throws IOException {
     try (RawClient client = servers.client(survivors.get(role))) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
       client.error("NO_PRIMARY", "SEND", say("x"), rid("1" + role));
@@ -231,18 +235,19 @@ final class ErrorsWithoutPrimaryTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void everyKindOfWriteIsRejectedWithNoPrimary(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void everyKindOfWriteIsRejectedWithNoPrimary(ServerRole role) throws IOException {
     Map<String, String> expected = new LinkedHashMap<>();
     fixture.writes().forEach(spec -> expected.put(spec.name(), "NO_PRIMARY"));
     assertEquals(
         expected,
-        AsyncRequest.codes(AsyncRequest.firstReplies(servers, survivors.get(role), fixture.writes())));
+        AsyncRequest.codes(
+            AsyncRequest.firstReplies(servers, survivors.get(role), fixture.writes())));
   }
 
   @Test
   void writesThatNeedTheLoginSessionInTheLogAreRejectedWithNoPrimary() throws IOException {
-    try (RawClient client = servers.client(survivors.get(Door.BACKUP))) {
+    try (RawClient client = servers.client(survivors.get(ServerRole.BACKUP))) {
       client.ok("LOGIN", TestServers.credentials(alice.name()));
       client.error("NO_PRIMARY", "SET_PUSH", "{}");
       client.error("NO_PRIMARY", "LOGOUT", "{'end':true}");
@@ -251,63 +256,73 @@ final class ErrorsWithoutPrimaryTest {
 
   /// Returns the expected code for each kind of read, and for requests that are rejected
   /// permanently or temporarily.
-  private static Map<Ask, String> expectedCodes() {
-    Map<Ask, String> codes = new LinkedHashMap<>();
+  private static Map<RequestSpec, String> expectedCodes() {
+    Map<RequestSpec, String> codes = new LinkedHashMap<>();
     String talk = "{'conversation':'" + fixture.chatRoom() + "'}";
     String room = "{'room':'" + fixture.chatRoom() + "'}";
-    for (Ask read :
+    for (RequestSpec read :
         List.of(
-            Ask.of(fixture.owner(), "USERS", "{}"),
-            Ask.of(fixture.owner(), "PREFERENCES", "{}"),
-            Ask.of(fixture.owner(), "SESSIONS", "{}"),
-            Ask.of(fixture.owner(), "CONVERSATIONS", "{}"),
-            Ask.of(fixture.owner(), "HISTORY", talk),
-            Ask.of(fixture.owner(), "SEARCH", "{'query':'word'}"),
-            Ask.of(fixture.owner(), "ROOMS", "{}"),
-            Ask.of(fixture.owner(), "MEMBERS", room),
-            Ask.of(fixture.owner(), "SYNC", "{'cursor':'%s'}".formatted(cursor)))) {
+            RequestSpec.of(fixture.owner(), "USERS", "{}"),
+            RequestSpec.of(fixture.owner(), "PREFERENCES", "{}"),
+            RequestSpec.of(fixture.owner(), "SESSIONS", "{}"),
+            RequestSpec.of(fixture.owner(), "CONVERSATIONS", "{}"),
+            RequestSpec.of(fixture.owner(), "HISTORY", talk),
+            RequestSpec.of(fixture.owner(), "SEARCH", "{'query':'word'}"),
+            RequestSpec.of(fixture.owner(), "ROOMS", "{}"),
+            RequestSpec.of(fixture.owner(), "MEMBERS", room),
+            RequestSpec.of(fixture.owner(), "SYNC", "{'cursor':'%s'}".formatted(cursor)))) {
       codes.put(read, "OK");
       codes.put(read.with(LINEARIZABLE), "NO_PRIMARY");
       codes.put(read.with("'min_index':'" + index + "'"), "OK");
       codes.put(read.with("'min_index':'" + ahead(index) + "'"), "BEHIND");
     }
-    codes.put(Ask.of(fixture.owner(), "TYPING", talk), "OK");
+    codes.put(RequestSpec.of(fixture.owner(), "TYPING", talk), "OK");
     for (String type : List.of("HELLO", "PING", "HELP", "STATUS", "ELECTIONS")) {
-      codes.put(Ask.ofNobody(type, "{}", ""), "OK");
+      codes.put(RequestSpec.unauthenticated(type, "{}", ""), "OK");
     }
     String token = "'token':'" + alice.token() + "'";
-    codes.put(Ask.ofNobody("LOGIN", TestServers.credentials(alice.name()), ""), "OK");
-    codes.put(Ask.ofNobody("LOGIN", "{" + token + ",'cursor':'" + cursor + "'}", ""), "OK");
     codes.put(
-        Ask.ofNobody("LOGIN", "{" + token + ",'cursor':'" + cursorAhead(cursor) + "'}", ""),
+        RequestSpec.unauthenticated("LOGIN", TestServers.credentials(alice.name()), ""), "OK");
+    codes.put(
+        RequestSpec.unauthenticated("LOGIN", "{" + token + ",'cursor':'" + cursor + "'}", ""),
+        "OK");
+    codes.put(
+        RequestSpec.unauthenticated(
+            "LOGIN", "{" + token + ",'cursor':'" + cursorAhead(cursor) + "'}", ""),
         "BEHIND");
     codes.put(
-        Ask.ofNobody("LOGIN", "{" + token + "}", "'min_index':'" + ahead(index) + "'"), "BEHIND");
-    codes.put(Ask.ofNobody("EXISTS", "{'username':'%s'}".formatted(alice.name()), ""), "OK");
+        RequestSpec.unauthenticated(
+            "LOGIN", "{" + token + "}", "'min_index':'" + ahead(index) + "'"),
+        "BEHIND");
+    codes.put(
+        RequestSpec.unauthenticated("EXISTS", "{'username':'%s'}".formatted(alice.name()), ""),
+        "OK");
     codes.putAll(undecidableLocally());
     codes.putAll(decidableLocally());
     return codes;
   }
 
   /// Returns requests that this server cannot decide, because another server may have newer state.
-  private static Map<Ask, String> undecidableLocally() {
-    Map<Ask, String> behind = new LinkedHashMap<>();
-    for (Ask spec :
+  private static Map<RequestSpec, String> undecidableLocally() {
+    Map<RequestSpec, String> behind = new LinkedHashMap<>();
+    for (RequestSpec spec :
         List.of(
-            Ask.ofNobody("EXISTS", "{'username':'nobody-at-all'}", ""),
-            Ask.ofNobody("LOGIN", TestServers.credentials("nobody-at-all"), ""),
-            Ask.ofNobody("LOGIN", "{'username':'%s','password':'x'}".formatted(alice.name()), ""),
-            Ask.ofNobody("LOGIN", "{'token':'h1.what'}", ""),
-            Ask.of(alice, "HISTORY", "{'conversation':'#nowhere-at-all'}"),
-            Ask.of(alice, "HISTORY", "{'conversation':'%s'}".formatted(fixture.chatRoom())),
-            Ask.of(alice, "SEARCH", "{'query':'x','conversation':'%s'}".formatted(fixture.chatRoom())),
-            Ask.of(alice, "MEMBERS", "{'room':'#nowhere-at-all'}"),
-            Ask.of(alice, "TYPING", "{'conversation':'@nobody-at-all'}"),
-            Ask.of(alice, "SEND", "{'to':'@nobody-at-all','text':'x'}"),
-            Ask.of(alice, "JOIN_ROOM", "{'room':'#nowhere-at-all'}"),
-            Ask.of(alice, "BLOCK", "{'username':'nobody-at-all'}"),
-            Ask.of(alice, "SET_PASSWORD", "{'old':'wrong','new':'something else'}"),
-            Ask.of(alice, "DELETE_ACCOUNT", "{'password':'wrong'}"))) {
+            RequestSpec.unauthenticated("EXISTS", "{'username':'nobody-at-all'}", ""),
+            RequestSpec.unauthenticated("LOGIN", TestServers.credentials("nobody-at-all"), ""),
+            RequestSpec.unauthenticated(
+                "LOGIN", "{'username':'%s','password':'x'}".formatted(alice.name()), ""),
+            RequestSpec.unauthenticated("LOGIN", "{'token':'h1.what'}", ""),
+            RequestSpec.of(alice, "HISTORY", "{'conversation':'#nowhere-at-all'}"),
+            RequestSpec.of(alice, "HISTORY", "{'conversation':'%s'}".formatted(fixture.chatRoom())),
+            RequestSpec.of(
+                alice, "SEARCH", "{'query':'x','conversation':'%s'}".formatted(fixture.chatRoom())),
+            RequestSpec.of(alice, "MEMBERS", "{'room':'#nowhere-at-all'}"),
+            RequestSpec.of(alice, "TYPING", "{'conversation':'@nobody-at-all'}"),
+            RequestSpec.of(alice, "SEND", "{'to':'@nobody-at-all','text':'x'}"),
+            RequestSpec.of(alice, "JOIN_ROOM", "{'room':'#nowhere-at-all'}"),
+            RequestSpec.of(alice, "BLOCK", "{'username':'nobody-at-all'}"),
+            RequestSpec.of(alice, "SET_PASSWORD", "{'old':'wrong','new':'something else'}"),
+            RequestSpec.of(alice, "DELETE_ACCOUNT", "{'password':'wrong'}"))) {
       behind.put(spec, "BEHIND");
     }
     return behind;
@@ -315,25 +330,27 @@ final class ErrorsWithoutPrimaryTest {
 
   /// Returns requests that need no primary, because the response follows from the request itself or
   /// can never change.
-  private static Map<Ask, String> decidableLocally() {
-    Map<Ask, String> rejected = new LinkedHashMap<>();
-    rejected.put(Ask.of(alice, "SEND", "{'to':'@nobody-at-all'}"), "BAD_REQUEST");
-    rejected.put(Ask.of(alice, "NOTHING", "{}"), "UNKNOWN_TYPE");
-    rejected.put(Ask.ofNobody("SEND", say("x"), ""), "NOT_LOGGED_IN");
-    rejected.put(Ask.ofNobody("HISTORY", "{}", ""), "NOT_LOGGED_IN");
-    rejected.put(Ask.ofNobody("CHECK", "{}", ""), "FORBIDDEN");
+  private static Map<RequestSpec, String> decidableLocally() {
+    Map<RequestSpec, String> rejected = new LinkedHashMap<>();
+    rejected.put(RequestSpec.of(alice, "SEND", "{'to':'@nobody-at-all'}"), "BAD_REQUEST");
+    rejected.put(RequestSpec.of(alice, "NOTHING", "{}"), "UNKNOWN_TYPE");
+    rejected.put(RequestSpec.unauthenticated("SEND", say("x"), ""), "NOT_LOGGED_IN");
+    rejected.put(RequestSpec.unauthenticated("HISTORY", "{}", ""), "NOT_LOGGED_IN");
+    rejected.put(RequestSpec.unauthenticated("CHECK", "{}", ""), "FORBIDDEN");
     rejected.put(
-        Ask.ofNobody("REGISTER", TestServers.credentials(alice.name()), ""), "USERNAME_TAKEN");
+        RequestSpec.unauthenticated("REGISTER", TestServers.credentials(alice.name()), ""),
+        "USERNAME_TAKEN");
     // This server also has the outcome of the original request.
-    rejected.put(Ask.of(alice, "SEND", say("remembered"), rid("remembered")), "OK");
-    rejected.put(Ask.of(alice, "SEND", say("other"), rid("remembered")), "BAD_REQUEST");
+    rejected.put(RequestSpec.of(alice, "SEND", say("remembered"), rid("remembered")), "OK");
+    rejected.put(RequestSpec.of(alice, "SEND", say("other"), rid("remembered")), "BAD_REQUEST");
     return rejected;
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void requestsThatNeedNoPrimaryAreAnsweredAndOthersGetRetryableErrors(Door role) throws IOException {
-    Map<Ask, String> codes = expectedCodes();
+  @EnumSource(ServerRole.class)
+  void requestsThatNeedNoPrimaryAreAnsweredAndOthersGetRetryableErrors(ServerRole role)
+      throws IOException {
+    Map<RequestSpec, String> codes = expectedCodes();
     Map<String, String> expected = new LinkedHashMap<>();
     codes.forEach((spec, code) -> expected.put(spec.name(), code));
     assertEquals(

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,17 +30,17 @@ final class EventsTest {
   private static final List<String> NEW_TEXTS = List.of("new 1", "new 2", "new 3");
 
   private static TestServers servers;
-  private static Person alice;
-  private static Person bob;
+  private static TestUser alice;
+  private static TestUser bob;
 
   @BeforeAll
   static void start() throws Exception {
     servers = TestServers.shared();
-    alice = servers.person("alice");
-    bob = servers.person("bob");
+    alice = servers.newUser("alice");
+    bob = servers.newUser("bob");
   }
 
-  private static String to(Person user, String text) {
+  private static String to(TestUser user, String text) {
     return "{'to':'@%s','text':'%s'}".formatted(user.name(), text);
   }
 
@@ -48,7 +48,7 @@ final class EventsTest {
     return "{'to':'%s','text':'%s'}".formatted(room, text);
   }
 
-  private static String withCursor(Person user, String cursor) {
+  private static String withCursor(TestUser user, String cursor) {
     return "{'token':'%s','cursor':'%s'}".formatted(user.token(), cursor);
   }
 
@@ -72,7 +72,7 @@ final class EventsTest {
       for (int i = 0; i < 50; i++) {
         for (int at : List.of(0, 1, 3, 7)) {
           RawClient client = clients.get(at);
-          Person other = at % 3 == 0 ? bob : alice;
+          TestUser other = at % 3 == 0 ? bob : alice;
           pending
               .computeIfAbsent(client, c -> new ArrayList<>())
               .add(client.send("SEND", to(other, "c" + at + " n" + i)));
@@ -112,8 +112,8 @@ final class EventsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void theSenderGetsTheOkBeforeTheEvent(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void theSenderGetsTheOkBeforeTheEvent(ServerRole role) throws IOException {
     try (RawClient client = servers.as(alice, role)) {
       String room = freshRoom(client);
       for (int i = 0; i < BURST; i++) {
@@ -141,8 +141,8 @@ final class EventsTest {
 
   @Test
   void eventsStartAfterTheLoginResponse() throws Exception {
-    Person busy = servers.person("busy");
-    Person loader = servers.person("loader");
+    TestUser busy = servers.newUser("busy");
+    TestUser loader = servers.newUser("loader");
     try (RawClient writer = servers.as(loader, 1)) {
       Thread load =
           Thread.ofVirtual()
@@ -201,8 +201,8 @@ final class EventsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void resumingDeliversMissedAndNewEventsExactlyOnce(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void resumingDeliversMissedAndNewEventsExactlyOnce(ServerRole role) throws IOException {
     try (RawClient writer = servers.as(alice, 1)) {
       String cursor;
       try (RawClient before = servers.as(bob, 2)) {
@@ -238,8 +238,8 @@ final class EventsTest {
 
   @Test
   void resumingWorksFromCursorOlderThanTheEventsInMemory() throws IOException {
-    Person quiet = servers.person("quiet");
-    Person recipient = servers.person("spoken");
+    TestUser quiet = servers.newUser("quiet");
+    TestUser recipient = servers.newUser("spoken");
     try (RawClient writer = servers.as(alice, 1)) {
       String quietCursor = cursorNow(quiet);
       String recipientCursor = cursorNow(recipient);
@@ -272,12 +272,9 @@ final class EventsTest {
     }
   }
 
-  private static String cursorNow(Person user) throws IOException {
+  private static String cursorNow(TestUser user) throws IOException {
     try (RawClient client = servers.client(1)) {
-      return client
-          .ok("LOGIN", "{'token':'%s'}".formatted(user.token()))
-          .path("cursor")
-          .asString();
+      return client.ok("LOGIN", "{'token':'%s'}".formatted(user.token())).path("cursor").asString();
     }
   }
 
@@ -351,9 +348,9 @@ final class EventsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void syncReturnsMissedEventsInPages(Door role) throws IOException {
-    Person carol = servers.person("carol");
+  @EnumSource(ServerRole.class)
+  void syncReturnsMissedEventsInPages(ServerRole role) throws IOException {
+    TestUser carol = servers.newUser("carol");
     try (RawClient writer = servers.as(alice, 1);
         RawClient early = servers.client(2)) {
       String cursor =

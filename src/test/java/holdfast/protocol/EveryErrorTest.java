@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.chat.model.ChatLimits;
 import holdfast.protocol.ErrorTable.Row;
-import holdfast.protocol.TestServers.Door;
+import holdfast.protocol.TestServers.ServerRole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,12 +55,12 @@ final class EveryErrorTest {
 
   /// The connections of each sender. They stay open until the end, because closing one changes the
   /// last-seen time.
-  private static final Map<Door, Map<String, RawClient>> clients = new TreeMap<>();
+  private static final Map<ServerRole, Map<String, RawClient>> clients = new TreeMap<>();
 
   /// The operator connections that compute table digests. `digests` holds their latest results.
-  private static final Map<Door, RawClient> checkers = new TreeMap<>();
+  private static final Map<ServerRole, RawClient> checkers = new TreeMap<>();
 
-  private static final Map<Door, Map<String, String>> digests = new TreeMap<>();
+  private static final Map<ServerRole, Map<String, String>> digests = new TreeMap<>();
 
   @BeforeAll
   static void createFixture() throws Exception {
@@ -70,8 +70,8 @@ final class EveryErrorTest {
             defaults.requestAgeMs(), defaults.requestsKept(), defaults.roomMembersMax(), ROOMS_MAX);
     servers = TestServers.startWithLimits(tempDir, 4, limits, ELECTIONS);
     spare = servers.backup() % servers.size() + 1;
-    Map<Door, Integer> numbers = new TreeMap<>();
-    for (Door role : Door.values()) {
+    Map<ServerRole, Integer> numbers = new TreeMap<>();
+    for (ServerRole role : ServerRole.values()) {
       int number = servers.number(role);
       numbers.put(role, number);
       clients.put(role, new HashMap<>(Map.of("nobody", servers.client(number))));
@@ -87,7 +87,7 @@ final class EveryErrorTest {
     fill();
     as("grim").ok("BLOCK", "{'username':'alice'}");
     as("gone").ok("DELETE_ACCOUNT", "{'password':'%s'}".formatted(TestServers.PASSWORD));
-    for (Door role : Door.values()) {
+    for (ServerRole role : ServerRole.values()) {
       int number = numbers.get(role);
       for (String name : List.of("operator", "patient", "hurried")) {
         clients.get(role).put(name, servers.operator(number));
@@ -96,7 +96,7 @@ final class EveryErrorTest {
       checkers.put(role, checker);
       checker.ok("BACKUP_DATABASE", "{}");
     }
-    RawClient operator = checkers.get(Door.PRIMARY);
+    RawClient operator = checkers.get(ServerRole.PRIMARY);
     for (String name : List.of("idle", "lost")) {
       operator.ok("REGISTER", credentials(name));
     }
@@ -106,22 +106,22 @@ final class EveryErrorTest {
     operator.ok("RESET_PASSWORD", "{'username':'lost','password':'one-time password'}");
     // Sessions are logged up to a second after the login.
     await().until(() -> !as("curious").ok("SESSIONS", "{}").path("sessions").isEmpty());
-    JsonNode primary = checkers.get(Door.PRIMARY).ok("CHECK", "{}");
+    JsonNode primary = checkers.get(ServerRole.PRIMARY).ok("CHECK", "{}");
     String same = "{'log_index':%d}".formatted(primary.path("log_index").asLong());
-    checkers.get(Door.BACKUP).ok("CHECK", same);
-    for (Door role : Door.values()) {
+    checkers.get(ServerRole.BACKUP).ok("CHECK", same);
+    for (ServerRole role : ServerRole.values()) {
       digests.put(role, digestsAt(role));
     }
-    assertEquals(digests.get(Door.PRIMARY), digests.get(Door.BACKUP));
+    assertEquals(digests.get(ServerRole.PRIMARY), digests.get(ServerRole.BACKUP));
   }
 
-  private static void signUp(String name, Map<Door, Integer> numbers) throws IOException {
+  private static void signUp(String name, Map<ServerRole, Integer> numbers) throws IOException {
     clients
-        .get(Door.PRIMARY)
+        .get(ServerRole.PRIMARY)
         .get("nobody")
         .ok("REGISTER", credentials(name), "'request_id':'signed-up'");
     String login = credentials(name);
-    for (Door role : Door.values()) {
+    for (ServerRole role : ServerRole.values()) {
       RawClient client = servers.client(numbers.get(role));
       clients.get(role).put(name, client);
       String token = client.ok("LOGIN", login).path("token").asString();
@@ -130,7 +130,7 @@ final class EveryErrorTest {
   }
 
   private static RawClient as(String name) {
-    return clients.get(Door.PRIMARY).get(name);
+    return clients.get(ServerRole.PRIMARY).get(name);
   }
 
   private static void makeRooms() throws IOException {
@@ -180,7 +180,7 @@ final class EveryErrorTest {
 
   @AfterAll
   static void stop() throws IOException {
-    for (Door role : clients.keySet()) {
+    for (ServerRole role : clients.keySet()) {
       for (RawClient client : clients.get(role).values()) {
         client.close();
       }
@@ -197,8 +197,9 @@ final class EveryErrorTest {
             .collect(groupingBy(Row::type, LinkedHashMap::new, Collectors.toList()));
     List<Arguments> all = new ArrayList<>();
     byType.forEach((type, rows) -> {
-      for (Door role : Door.values()) {
-        List<Row> applicable = rows.stream().filter(row -> row.only().orElse(role) == role).toList();
+      for (ServerRole role : ServerRole.values()) {
+        List<Row> applicable =
+            rows.stream().filter(row -> row.only().orElse(role) == role).toList();
         all.add(Arguments.of(type, role, applicable));
       }
     });
@@ -208,7 +209,8 @@ final class EveryErrorTest {
   /// Compares the tables once per request type, not once per row, because comparing is slow.
   @ParameterizedTest(name = "{1} {0}")
   @MethodSource("requestsByRole")
-  void requestIsRejectedAndChangesNothing(String type, Door role, List<Row> rows) throws Exception {
+  void requestIsRejectedAndChangesNothing(String type, ServerRole role, List<Row> rows)
+      throws Exception {
     assertAll(type, rows.stream().map(row -> () -> assertRejected(row, role)));
     Map<String, String> before = digests.get(role);
     Map<String, String> after = digestsAt(role);
@@ -217,7 +219,7 @@ final class EveryErrorTest {
     assertEquals(before, after, type);
   }
 
-  private static void assertRejected(Row row, Door role) throws IOException {
+  private static void assertRejected(Row row, ServerRole role) throws IOException {
     RawClient client = clients.get(role).get(row.sender());
     switch (row.sender()) {
       case "guessed" -> guess(clients.get(role).get("nobody"));
@@ -241,7 +243,7 @@ final class EveryErrorTest {
             !client.ok("STATUS", "{}").path("servers").path(spare - 1).path("up").asBoolean());
   }
 
-  private static JsonNode reply(Row row, Door role) throws IOException {
+  private static JsonNode reply(Row row, ServerRole role) throws IOException {
     RawClient client = clients.get(role).get(row.sender());
     if (row.sender().equals("hurried")) {
       return sendConcurrently(client, clients.get(role).get("operator"), row);
@@ -263,7 +265,8 @@ final class EveryErrorTest {
   }
 
   /// Sends the same request on two connections until they overlap, and returns the rejection.
-  private static JsonNode sendConcurrently(RawClient client, RawClient other, Row row) throws IOException {
+  private static JsonNode sendConcurrently(RawClient client, RawClient other, Row row)
+      throws IOException {
     for (int i = 0; i < OVERLAP_ATTEMPTS_MAX; i++) {
       String id = send(client, row);
       JsonNode theirs = ask(other, row);
@@ -277,18 +280,20 @@ final class EveryErrorTest {
     throw new AssertionError("the two requests never overlapped");
   }
 
-  /// Sends wrong passwords until the rate limit applies. `GuessingTest` checks how many attempts
-  /// that takes.
+  /// Sends wrong passwords until the rate limit applies. `PasswordGuessingTest` checks how many
+  /// attempts that takes.
   private static void guess(RawClient client) throws IOException {
     String guess = "{'username':'guessed','password':'a guess'}";
     String code =
         await()
-            .until(() -> code(client.ask("LOGIN", guess)), received -> !received.equals("BAD_CREDENTIALS"));
+            .until(
+                () -> code(client.ask("LOGIN", guess)),
+                received -> !received.equals("BAD_CREDENTIALS"));
     assertEquals("RATE_LIMITED", code);
   }
 
   /// Returns the row count and digest of each table, by table name.
-  private static Map<String, String> digestsAt(Door role) throws IOException {
+  private static Map<String, String> digestsAt(ServerRole role) throws IOException {
     JsonNode checked = checkers.get(role).ok("CHECK", "{}");
     assertEquals(0, checked.path("faults").size(), checked::toString);
     Map<String, String> found = new LinkedHashMap<>();

@@ -3,8 +3,8 @@ package holdfast.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,12 +21,12 @@ final class ExactlyOnceTest {
   private static final int PIPELINED = 3_000;
 
   private static TestServers servers;
-  private static Person alice;
+  private static TestUser alice;
 
   @BeforeAll
   static void start() throws Exception {
     servers = TestServers.shared();
-    alice = servers.person("alice");
+    alice = servers.newUser("alice");
   }
 
   private static String freshRoom(RawClient client) throws IOException {
@@ -59,8 +59,9 @@ final class ExactlyOnceTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void retryOnAnyServerReturnsTheFirstOutcomeAndIsNotAppliedAgain(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void retryOnAnyServerReturnsTheFirstOutcomeAndIsNotAppliedAgain(ServerRole role)
+      throws IOException {
     try (RawClient client = servers.as(alice, role)) {
       String room = freshRoom(client);
       client.event("ROOM");
@@ -127,8 +128,8 @@ final class ExactlyOnceTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void thousandsOfPipelinedRequestsAreEachAnsweredOnceAndInOrder(Door role) throws Exception {
+  @EnumSource(ServerRole.class)
+  void thousandsOfPipelinedRequestsAreEachAnsweredOnceAndInOrder(ServerRole role) throws Exception {
     try (RawClient client = servers.as(alice, role)) {
       String room = freshRoom(client);
       Thread writer =
@@ -197,8 +198,8 @@ final class ExactlyOnceTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void readOnTheSameConnectionSeesThePrecedingWrite(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void readOnTheSameConnectionSeesThePrecedingWrite(ServerRole role) throws IOException {
     try (RawClient client = servers.as(alice, role)) {
       String room = freshRoom(client);
       for (int i = 1; i <= 50; i++) {

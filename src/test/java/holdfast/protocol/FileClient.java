@@ -30,12 +30,12 @@ public final class FileClient {
   private FileClient() {}
 
   /// Returns random bytes that start with a PNG header.
-  public static byte[] picture(int size) {
-    return picture(size, 640, 480);
+  public static byte[] image(int size) {
+    return image(size, 640, 480);
   }
 
   /// Returns random bytes that start with the PNG header for these dimensions.
-  public static byte[] picture(int size, int width, int height) {
+  public static byte[] image(int size, int width, int height) {
     byte[] bytes = new byte[size];
     new SplittableRandom(size).nextBytes(bytes);
     ByteBuffer.wrap(bytes).put(PNG).putInt(width).putInt(height);
@@ -47,7 +47,7 @@ public final class FileClient {
   }
 
   /// Returns the UPLOAD payload for the chunk of `content` that starts at offset `at`.
-  static String piece(String id, byte[] content, int at) {
+  static String chunk(String id, byte[] content, int at) {
     byte[] chunk = Arrays.copyOfRange(content, at, Math.min(content.length, at + CHUNK_BYTES));
     return "{'file':'%s','size':%d,'at':%d,'data':'%s'}"
         .formatted(id, content.length, at, Base64.getEncoder().encodeToString(chunk));
@@ -57,11 +57,11 @@ public final class FileClient {
   public static String upload(RawClient client, byte[] content) throws IOException {
     String id = newId();
     for (int held = 0; held < content.length; ) {
-      held = client.ok("UPLOAD", piece(id, content, held)).path("held").asInt();
+      held = client.ok("UPLOAD", chunk(id, content, held)).path("held").asInt();
     }
     await()
         .until(() -> {
-          JsonNode progress = client.ok("UPLOAD", piece(id, content, content.length));
+          JsonNode progress = client.ok("UPLOAD", chunk(id, content, content.length));
           return progress.path("copies").asInt() >= progress.path("needed").asInt();
         });
     return id;

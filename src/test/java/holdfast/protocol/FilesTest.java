@@ -1,12 +1,12 @@
 package holdfast.protocol;
 
+import static holdfast.protocol.FileClient.chunk;
 import static holdfast.protocol.FileClient.download;
 import static holdfast.protocol.FileClient.get;
+import static holdfast.protocol.FileClient.image;
 import static holdfast.protocol.FileClient.link;
 import static holdfast.protocol.FileClient.message;
 import static holdfast.protocol.FileClient.newId;
-import static holdfast.protocol.FileClient.picture;
-import static holdfast.protocol.FileClient.piece;
 import static holdfast.protocol.FileClient.send;
 import static holdfast.protocol.FileClient.upload;
 import static org.awaitility.Awaitility.await;
@@ -20,7 +20,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.StoredFile;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.RestartOrder;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.io.IOException;
@@ -73,10 +73,10 @@ final class FilesTest {
 
   @Test
   void membersCanDownloadFileFromEveryServerUntilItsMessageIsDeleted() throws Exception {
-    Person alice = servers.person("alice");
-    Person bob = servers.person("bob");
+    TestUser alice = servers.newUser("alice");
+    TestUser bob = servers.newUser("bob");
     String room = "#" + TestServers.freshName("photos");
-    byte[] photo = picture(300_000);
+    byte[] photo = image(300_000);
     try (RawClient owner = servers.as(alice, 1);
         RawClient member = servers.as(bob, 2)) {
       owner.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
@@ -135,7 +135,7 @@ final class FilesTest {
 
   @Test
   void onlyImagesAreServedInlineAndSigningOutRevokesLinks() throws Exception {
-    Person alice = servers.person("alice");
+    TestUser alice = servers.newUser("alice");
     try (RawClient client = servers.as(alice, 1)) {
       String path = "";
       for (String text :
@@ -164,13 +164,13 @@ final class FilesTest {
 
   @Test
   void linkAndCachedCopyExpireWithTheirSession() throws Exception {
-    Person alice = servers.person("alice");
+    TestUser alice = servers.newUser("alice");
     try (RawClient phone = servers.as(alice, 1);
         RawClient laptop = servers.client(1)) {
       laptop.ok(
           "LOGIN",
           "{'username':'%s','password':'%s'}".formatted(alice.name(), TestServers.PASSWORD));
-      String id = send(phone, "@" + alice.name(), picture(1_000));
+      String id = send(phone, "@" + alice.name(), image(1_000));
       String ofLaptop = link(laptop, id);
       HttpHeaders headers = get(servers, 1, ofLaptop).headers();
       assertEquals(List.of("private, no-cache"), headers.allValues("cache-control"));
@@ -186,11 +186,11 @@ final class FilesTest {
   @Tag("slow")
   @Test
   void oversizedImagesAreServedAsPlainFilesAndNamePaddingIsRemoved() throws Exception {
-    Person alice = servers.person("alice");
+    TestUser alice = servers.newUser("alice");
     try (RawClient client = servers.as(alice, 1)) {
       List<String> ids = new ArrayList<>();
       for (int side : List.of(16_000, 4_000, 4_000, 100)) {
-        ids.add(upload(client, picture(1_000, side, side)));
+        ids.add(upload(client, image(1_000, side, side)));
       }
       String name = "invoice.pdf" + "\u2003".repeat(100) + ".exe";
       List<String> files =
@@ -209,10 +209,10 @@ final class FilesTest {
 
   @Test
   void searchFindsFilesByNameAndByConversation() throws Exception {
-    Person alice = servers.person("alice");
+    TestUser alice = servers.newUser("alice");
     String self = "@" + alice.name();
     try (RawClient client = servers.as(alice, 1)) {
-      client.ok("SEND", message(self, upload(client, picture(100)), "Invoice_2027.pdf"));
+      client.ok("SEND", message(self, upload(client, image(100)), "Invoice_2027.pdf"));
       client.ok("SEND", "{'to':'%s','text':'this has no file'}".formatted(self));
       for (String query : List.of("invoice", "look 2027", "has:file", "has:file in:" + self)) {
         JsonNode found = client.search("{'query':'%s'}".formatted(query));
@@ -224,8 +224,8 @@ final class FilesTest {
   @Test
   @Tag("nightly")
   void aFileOfExactlyTheLimitReachesAnotherServer() throws Exception {
-    Person alice = servers.person("alice");
-    byte[] video = picture((int) StoredFile.BYTES_MAX);
+    TestUser alice = servers.newUser("alice");
+    byte[] video = image((int) StoredFile.BYTES_MAX);
     try (RawClient client = servers.as(alice, 1)) {
       client.error("BAD_REQUEST", "UPLOAD", begin(StoredFile.BYTES_MAX + 1));
       String id = send(client, "@" + alice.name(), video);
@@ -236,15 +236,15 @@ final class FilesTest {
 
   @Test
   void administratorCanRemoveUnreadableFilesAndTheirMessagesRemain() throws Exception {
-    Person spammer = servers.person("spammer");
-    Person admin = servers.person("admin");
+    TestUser spammer = servers.newUser("spammer");
+    TestUser admin = servers.newUser("admin");
     String own = "{'username':'%s'}".formatted(spammer.name());
     try (RawClient operator = servers.operator(1);
         RawClient sender = servers.as(spammer, 1);
         RawClient client = servers.as(admin, 2)) {
       operator.ok("SET_ADMINISTRATOR", "{'username':'%s'}".formatted(admin.name()));
-      String secret = send(sender, "@" + spammer.name(), picture(1_000));
-      String spam = send(sender, "@" + admin.name(), picture(2_000));
+      String secret = send(sender, "@" + spammer.name(), image(1_000));
+      String spam = send(sender, "@" + admin.name(), image(2_000));
       String path = link(sender, spam);
       JsonNode shown = client.ok("STORED_FILES", own);
       assertEquals(
@@ -253,7 +253,7 @@ final class FilesTest {
       assertEquals(List.of("photo.png"), shown.findValuesAsString("name"));
       assertEquals(List.of("@" + spammer.name()), shown.findValuesAsString("conversation"));
       assertEquals(2, operator.ok("STORED_FILES", own).findValues("name").size());
-      String later = send(sender, "@" + admin.name(), picture(3_000));
+      String later = send(sender, "@" + admin.name(), image(3_000));
 
       for (int sent = 0; sent < 3; sent++) {
         sender.event("MESSAGE");
@@ -286,14 +286,14 @@ final class FilesTest {
 
   @Test
   void onlyTheUploaderCanSendAFileAndOnlyOnce() throws Exception {
-    Person alice = servers.person("alice");
-    Person bob = servers.person("bob");
-    byte[] photo = picture(150_000);
+    TestUser alice = servers.newUser("alice");
+    TestUser bob = servers.newUser("bob");
+    byte[] photo = image(150_000);
     try (RawClient uploader = servers.as(alice, 1);
         RawClient other = servers.as(bob, 1)) {
       String half = newId();
       for (int attempt = 0; attempt < 2; attempt++) {
-        assertEquals(100_000, uploader.ok("UPLOAD", piece(half, photo, 0)).path("held").asInt());
+        assertEquals(100_000, uploader.ok("UPLOAD", chunk(half, photo, 0)).path("held").asInt());
       }
       uploader.error("FILE_MISSING", "SEND", message("@" + bob.name(), half, "a"));
 
@@ -311,9 +311,9 @@ final class FilesTest {
   void eachIrcSessionGetsItsOwnLink(@TempDir Path ownDir) throws Exception {
     int irc = FreePorts.take(1).getFirst();
     try (TestServers one = TestServers.start(ownDir, 1, WEB, "irc.port=" + irc)) {
-      Person alice = one.person("alice");
-      Person bob = one.person("bob");
-      byte[] photo = picture(4_000);
+      TestUser alice = one.newUser("alice");
+      TestUser bob = one.newUser("bob");
+      byte[] photo = image(4_000);
       try (RawClient sender = one.as(alice, 1);
           IrcSocket ofAlice = IrcSocket.signIn(irc, alice.name(), "");
           IrcSocket ofBob = IrcSocket.signIn(irc, bob.name(), "");
@@ -340,8 +340,8 @@ final class FilesTest {
 
   @Test
   void corruptCopyIsReplacedAndNeverServed() throws Exception {
-    Person alice = servers.person("alice");
-    byte[] photo = picture(20_000);
+    TestUser alice = servers.newUser("alice");
+    byte[] photo = image(20_000);
     try (RawClient client = servers.as(alice, 1)) {
       String id = send(client, "@" + alice.name(), photo);
       Path copy = copyAt(servers, 1, id).orElseThrow();
@@ -356,8 +356,8 @@ final class FilesTest {
   void sendWaitsForMajorityAndFileSurvivesLossOfTheUploadServer(@TempDir Path ownDir)
       throws Exception {
     try (TestServers cluster = TestServers.start(ownDir, 3, WEB)) {
-      Person alice = cluster.person("alice");
-      byte[] photo = picture(90_000);
+      TestUser alice = cluster.newUser("alice");
+      byte[] photo = image(90_000);
       String id = newId();
       String note = message("@" + alice.name(), id, "photo.png");
       String path;
@@ -365,12 +365,13 @@ final class FilesTest {
         cluster.server(2).close();
         cluster.server(3).close();
         for (int attempt = 0; attempt < 2; attempt++) {
-          JsonNode alone = client.ok("UPLOAD", piece(id, photo, 0));
+          JsonNode alone = client.ok("UPLOAD", chunk(id, photo, 0));
           assertEquals(
               List.of(1, 2), List.of(alone.path("copies").asInt(), alone.path("needed").asInt()));
         }
         JsonNode rejection = client.error("BUSY", "SEND", note, "'request_id':'photo'");
-        assertTrue(rejection.path("message").asString().contains("1 of the 2"), rejection::toString);
+        assertTrue(
+            rejection.path("message").asString().contains("1 of the 2"), rejection::toString);
 
         cluster.restart(2);
         await()
@@ -392,10 +393,10 @@ final class FilesTest {
   @Test
   void failuresToleratedAccountsForMissingFileCopies(@TempDir Path ownDir) throws Exception {
     try (TestServers cluster = TestServers.start(ownDir, 3)) {
-      Person alice = cluster.person("alice");
+      TestUser alice = cluster.newUser("alice");
       String id;
       try (RawClient client = cluster.as(alice, 1)) {
-        id = send(client, "@" + alice.name(), picture(1_000));
+        id = send(client, "@" + alice.name(), image(1_000));
       }
       List<Path> copies = new ArrayList<>();
       for (int number : List.of(1, 2, 3)) {
@@ -403,7 +404,7 @@ final class FilesTest {
         cluster.as(alice, number).close();
         copies.add(copyAt(cluster, number, id).orElseThrow());
       }
-      cluster.endAll();
+      cluster.closeAll();
       for (Path copy : copies.subList(1, 3)) {
         // Replace the parent directory with a regular file, so that the server cannot fetch a new
         // copy.
@@ -425,7 +426,7 @@ final class FilesTest {
       awaitStatus(cluster, 1, "", 1, 0);
       assertTrue(Files.exists(copies.get(1)));
 
-      cluster.endAll();
+      cluster.closeAll();
       Files.delete(copies.get(0));
       Files.delete(copies.get(1));
       Files.delete(copies.get(2).getParent());
@@ -436,12 +437,13 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
-  void grownClusterToleratesAFailureOnceANewServerHasTheFiles(@TempDir Path ownDir) throws Exception {
+  void grownClusterToleratesAFailureOnceANewServerHasTheFiles(@TempDir Path ownDir)
+      throws Exception {
     try (TestServers cluster = TestServers.start(ownDir, 1)) {
-      Person alice = cluster.person("alice");
+      TestUser alice = cluster.newUser("alice");
       String id;
       try (RawClient client = cluster.as(alice, 1)) {
-        id = send(client, "@" + alice.name(), picture(1_000));
+        id = send(client, "@" + alice.name(), image(1_000));
       }
       cluster.join(1);
       cluster.join(1);
@@ -474,15 +476,15 @@ final class FilesTest {
   @Test
   void removingServerWithTheLastCopyRequiresConfirmation(@TempDir Path ownDir) throws Exception {
     try (TestServers cluster = TestServers.start(ownDir, 3)) {
-      Person alice = cluster.person("alice");
+      TestUser alice = cluster.newUser("alice");
       String id;
       try (RawClient client = cluster.as(alice, 1)) {
-        id = send(client, "@" + alice.name(), picture(1_000));
+        id = send(client, "@" + alice.name(), image(1_000));
       }
       for (int number : List.of(1, 2, 3)) {
         await().until(() -> copyAt(cluster, number, id).isPresent());
       }
-      cluster.endAll();
+      cluster.closeAll();
       for (int number : List.of(1, 2)) {
         Files.delete(copyAt(cluster, number, id).orElseThrow());
         cluster.restart(number);
@@ -512,7 +514,8 @@ final class FilesTest {
   @Test
   void quotasAreEnforcedAndUnsentFilesAreDeleted(@TempDir Path ownDir) throws Exception {
     ChatLimits dayOf48Seconds = new ChatLimits(48_000, 1_000, 10, 10);
-    try (TestServers one = TestServers.startWithLimits(ownDir, 1, dayOf48Seconds, "files.limit=1MiB");
+    try (TestServers one =
+            TestServers.startWithLimits(ownDir, 1, dayOf48Seconds, "files.limit=1MiB");
         RawClient operator = one.operator(1);
         RawClient guest = one.client(1)) {
       operator.ok("SET_REGISTRATION", "{'registration':'guests'}");
@@ -520,10 +523,10 @@ final class FilesTest {
       guest.ok("LOGIN", "{'username':'visitor','guest':true}");
       guest.error("FORBIDDEN", "UPLOAD", begin(1));
 
-      Person alice = one.person("alice");
+      TestUser alice = one.newUser("alice");
       try (RawClient client = one.as(alice, 1)) {
-        String sent = send(client, "@" + alice.name(), picture(40_000));
-        String unsent = upload(client, picture(40_001));
+        String sent = send(client, "@" + alice.name(), image(40_000));
+        String unsent = upload(client, image(40_001));
         // The quota of one account is a tenth of `files.limit`.
         client.error("LIMIT", "UPLOAD", begin(70_000));
         for (String id : List.of(sent, unsent)) {
@@ -535,23 +538,23 @@ final class FilesTest {
       }
       // An upload that has only been announced takes no space from other users.
       for (int i = 0; i < 7; i++) {
-        try (RawClient uninvited = one.as(one.person("stranger"), 1)) {
+        try (RawClient uninvited = one.as(one.newUser("stranger"), 1)) {
           uninvited.ok("UPLOAD", begin(95_000));
         }
       }
       // A fifth of the space is reserved for invited users.
       for (int i = 0; i < 7; i++) {
-        Person uninvited = one.person("stranger");
+        TestUser uninvited = one.newUser("stranger");
         try (RawClient client = one.as(uninvited, 1)) {
-          upload(client, picture(100_000));
+          upload(client, image(100_000));
         }
       }
-      Person last = one.person("last");
+      TestUser last = one.newUser("last");
       try (RawClient client = one.as(last, 1)) {
         // 98,000 bytes remain for uninvited users, and no account may hold more than the remaining
         // free space.
         client.error("LIMIT", "UPLOAD", begin(100_000));
-        upload(client, picture(40_000));
+        upload(client, image(40_000));
         client.error("LIMIT", "UPLOAD", begin(20_000));
         operator.ok("ENABLE_ACCOUNT", "{'username':'%s'}".formatted(last.name()));
         client.ok("UPLOAD", begin(60_000));

@@ -27,8 +27,8 @@ final class FirstBotTest {
   void botRepliesExactlyOnceAcrossACrash() throws Exception {
     Programs.require("python3");
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      TestServers.Person bot = servers.person("bot");
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser bot = servers.newUser("bot");
+      TestServers.TestUser alice = servers.newUser("alice");
       Path cursorFile = tempDir.resolve(bot.name() + ".cursor");
       try (RawClient first = servers.client(1);
           RawClient client = servers.as(alice, 2)) {
@@ -56,7 +56,8 @@ final class FirstBotTest {
   }
 
   /// Returns the seq of the message that the bot's next message replies to.
-  private static long pingAndAwaitPong(RawClient client, TestServers.Person bot) throws IOException {
+  private static long pingAndAwaitPong(RawClient client, TestServers.TestUser bot)
+      throws IOException {
     client.ok("SEND", "{'to':'@%s','text':'ping'}".formatted(bot.name()));
     JsonNode event = client.event("MESSAGE");
     while (!event.path("sender").asString().equals(bot.name())) {
@@ -65,7 +66,7 @@ final class FirstBotTest {
     return event.path("reply_to").asLong();
   }
 
-  private Process start(TestServers servers, TestServers.Person bot) throws IOException {
+  private Process start(TestServers servers, TestServers.TestUser bot) throws IOException {
     List<String> command =
         new ArrayList<>(List.of("python3", BOT.toString(), bot.name(), TestServers.PASSWORD));
     for (int number = 1; number <= servers.size(); number++) {

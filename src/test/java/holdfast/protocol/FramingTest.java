@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Door;
+import holdfast.protocol.TestServers.ServerRole;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -34,7 +34,7 @@ final class FramingTest {
   }
 
   private RawClient client() throws IOException {
-    return servers.client(Door.BACKUP);
+    return servers.client(ServerRole.BACKUP);
   }
 
   /// Returns a client that has already sent a valid frame.
@@ -119,7 +119,7 @@ final class FramingTest {
     try (RawClient client = client()) {
       client.line(line);
       okPayload(client.next());
-      client.ended();
+      client.assertClosed();
     }
   }
 
@@ -142,7 +142,7 @@ final class FramingTest {
       }
       okPayload(client.reply("h"));
       okPayload(client.reply("q"));
-      client.ended();
+      client.assertClosed();
     }
   }
 
@@ -164,7 +164,7 @@ final class FramingTest {
       String end = "\"}";
       client.line(start + "x".repeat(FRAME_BYTES_MAX + 1 - start.length() - end.length()) + end);
       errorPayload("FRAME_TOO_LARGE", client.next());
-      client.ended();
+      client.assertClosed();
     }
   }
 
@@ -173,7 +173,7 @@ final class FramingTest {
     try (RawClient client = client()) {
       client.bytes("x".repeat(FRAME_BYTES_MAX + 2).getBytes(StandardCharsets.UTF_8));
       errorPayload("FRAME_TOO_LARGE", client.next());
-      client.ended();
+      client.assertClosed();
     }
   }
 
@@ -185,7 +185,7 @@ final class FramingTest {
       client.bytes("x".repeat(FRAME_BYTES_MAX + 2).getBytes(StandardCharsets.UTF_8));
       okPayload(client.reply("a"));
       errorPayload("FRAME_TOO_LARGE", client.push());
-      client.ended();
+      client.assertClosed();
     }
   }
 
@@ -237,13 +237,13 @@ final class FramingTest {
       client.bytes("{\"type\":\"PING\",\"id\":\"a\"}".getBytes(StandardCharsets.UTF_8));
       client.closeSendingSide();
       okPayload(client.reply("a"));
-      client.ended();
+      client.assertClosed();
     }
     try (RawClient client = client()) {
       client.bytes("{\"type\":\"PING\",\"id".getBytes(StandardCharsets.UTF_8));
       client.closeSendingSide();
       errorPayload("BAD_FRAME", client.push());
-      client.ended();
+      client.assertClosed();
     }
   }
 
@@ -260,7 +260,7 @@ final class FramingTest {
         RawClient client = client()) {
       browser.bytes(request.getBytes(StandardCharsets.UTF_8));
       errorPayload("BAD_FRAME", browser.next());
-      browser.ended();
+      browser.assertClosed();
       // The name is still free.
       client.ok("REGISTER", TestServers.credentials(name));
     }
@@ -282,7 +282,7 @@ final class FramingTest {
       }
       client.line("stauts");
       errorPayload("BAD_FRAME", client.next());
-      client.ended();
+      client.assertClosed();
     }
   }
 

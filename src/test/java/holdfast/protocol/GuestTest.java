@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +63,7 @@ final class GuestTest {
 
   @Test
   void guestCanChatAndIsDeletedAfterLeaving() throws Exception {
-    Person bob = servers.person("bob");
+    TestUser bob = servers.newUser("bob");
     String anna = TestServers.freshName("anna");
     String room = "#" + bob.name();
     try (RawClient teacher = servers.as(bob, 1);
@@ -105,7 +105,7 @@ final class GuestTest {
 
   @Test
   void nameOfDisconnectedGuestCanBeReused() throws Exception {
-    Person bob = servers.person("bob");
+    TestUser bob = servers.newUser("bob");
     String anna = TestServers.freshName("anna");
     try (RawClient teacher = servers.as(bob, 1)) {
       String token;
@@ -164,7 +164,7 @@ final class GuestTest {
 
   @Test
   void anIrcClientWithoutAPasswordIsAGuest() throws Exception {
-    Person bob = servers.person("bob");
+    TestUser bob = servers.newUser("bob");
     String anna = TestServers.freshName("anna");
     String room = "#" + anna;
     try (IrcSocket watcher = IrcSocket.signIn(irc, bob.name(), "extended-join account-tag");

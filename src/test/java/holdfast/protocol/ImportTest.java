@@ -13,7 +13,7 @@ import holdfast.command.HoldfastCommand;
 import holdfast.migration.Cluster;
 import holdfast.migration.Importer;
 import holdfast.operate.OperatorClient;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.tools.GeneratedExport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -388,7 +388,7 @@ final class ImportTest {
     try (TestServers servers =
         TestServers.startWithClocks(
             tempDir, List.of(() -> Instant.now().plusMillis(aheadMs.get())))) {
-      Person alice = servers.person("alice");
+      TestUser alice = servers.newUser("alice");
       String note = "{'to':'@%s','text':'once'}".formatted(alice.name());
       try (RawClient client = servers.as(alice, 1)) {
         client.ok("SEND", note, "'request_id':'before'");
@@ -401,7 +401,7 @@ final class ImportTest {
         GeneratedExport.write(export, 1_500, 4);
       }
       importPartly(servers, export);
-      servers.endAll();
+      servers.closeAll();
       servers.restart(1);
       servers.awaitPrimary();
       try (RawClient client = servers.as(alice, 1)) {

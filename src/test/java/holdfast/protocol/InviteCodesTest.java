@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,12 +22,12 @@ final class InviteCodesTest {
   private static final int GUESSES_MAX = 100;
 
   private static TestServers servers;
-  private static Person owner;
+  private static TestUser owner;
 
   @BeforeAll
   static void start(@TempDir Path tempDir) throws Exception {
     servers = TestServers.start(tempDir, 3);
-    owner = servers.person("owner");
+    owner = servers.newUser("owner");
   }
 
   @AfterAll
@@ -84,7 +84,7 @@ final class InviteCodesTest {
     String room = "#" + TestServers.freshName("den");
     String code = fresh();
     String name = TestServers.freshName("newcomer");
-    Person known = servers.person("known");
+    TestUser known = servers.newUser("known");
     try (RawClient client = servers.as(owner, 1)) {
       client.ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(room));
       client.ok(
@@ -154,7 +154,7 @@ final class InviteCodesTest {
 
   @Test
   void guessesAreRateLimited() throws IOException {
-    Person guesser = servers.person("guesser");
+    TestUser guesser = servers.newUser("guesser");
     try (RawClient client = servers.as(guesser, 1)) {
       for (int i = 0; i < GUESSES_MAX; i++) {
         client.error("INVITE_CODE_NEEDED", "USE_INVITE_CODE", guess());

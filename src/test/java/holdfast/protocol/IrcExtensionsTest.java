@@ -43,7 +43,7 @@ class IrcExtensionsTest {
 
   @Test
   void responsesCarryTheLabelOfTheirCommand() throws Exception {
-    String alice = servers.person("alice").name();
+    String alice = servers.newUser("alice").name();
     String room = "#" + alice;
     try (IrcSocket client = IrcSocket.signIn(irc, alice, "batch labeled-response echo-message")) {
       client.send("@label=a JOIN " + room, "@label=b PRIVMSG nobody-at-all :x");
@@ -71,7 +71,7 @@ class IrcExtensionsTest {
 
   @Test
   void setnameSetsTheRealNameThatWhoisShows() throws Exception {
-    String alice = servers.person("alice").name();
+    String alice = servers.newUser("alice").name();
     try (IrcSocket client = IrcSocket.signIn(irc, alice, "setname")) {
       client.send("SETNAME :Bob @bob", "SETNAME :Alice Liddell");
       client.until("FAIL SETNAME INVALID_REALNAME");
@@ -83,8 +83,8 @@ class IrcExtensionsTest {
 
   @Test
   void historyIsFoundByIdAndByTime() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    TestServers.Person bob = servers.person("bob");
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser bob = servers.newUser("bob");
     List<String> ids = new ArrayList<>();
     List<String> times = new ArrayList<>();
     try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), ALL + " server-time")) {
@@ -137,8 +137,8 @@ class IrcExtensionsTest {
 
   @Test
   void readMarkersOnlyAdvanceAndAreSentToOtherDevices() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    TestServers.Person bob = servers.person("bob");
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser bob = servers.newUser("bob");
     try (RawClient json = servers.as(bob, 1);
         IrcSocket client = IrcSocket.signIn(irc, alice.name(), ALL + " server-time");
         IrcSocket phone = IrcSocket.signIn(irc, alice.name(), ALL)) {
@@ -158,8 +158,8 @@ class IrcExtensionsTest {
 
   @Test
   void editsReactionsRepliesAndDeletionsAreShown() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    TestServers.Person bob = servers.person("bob");
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser bob = servers.newUser("bob");
     try (RawClient json = servers.as(bob, 1);
         IrcSocket client = IrcSocket.signIn(irc, alice.name(), ALL)) {
       String to = "@" + alice.name();
@@ -190,8 +190,8 @@ class IrcExtensionsTest {
 
   @Test
   void plainClientsSeeReplyTargetsAndDeletionsAsText() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    TestServers.Person bob = servers.person("bob");
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser bob = servers.newUser("bob");
     String room = "#" + alice.name();
     try (RawClient json = servers.as(bob, 1);
         IrcSocket client = IrcSocket.signIn(irc, alice.name(), "echo-message")) {
@@ -215,8 +215,8 @@ class IrcExtensionsTest {
 
   @Test
   void multilineBatchIsOneMessage() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    TestServers.Person bob = servers.person("bob");
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser bob = servers.newUser("bob");
     try (RawClient json = servers.as(bob, 1);
         IrcSocket client = IrcSocket.signIn(irc, alice.name(), ALL)) {
       String to = bob.name();
@@ -260,9 +260,9 @@ class IrcExtensionsTest {
   @Tag("slow")
   @Test
   void roomMembersAndWatchersSeePresenceChanges() throws Exception {
-    String alice = servers.person("alice").name();
-    String bob = servers.person("bob").name();
-    String carol = servers.person("carol").name();
+    String alice = servers.newUser("alice").name();
+    String bob = servers.newUser("bob").name();
+    String carol = servers.newUser("carol").name();
     try (IrcSocket client = IrcSocket.signIn(irc, alice, "away-notify");
         IrcSocket other = IrcSocket.signIn(irc, bob, "")) {
       client.send("JOIN #" + alice, "MONITOR + " + bob + "," + carol);
@@ -288,8 +288,8 @@ class IrcExtensionsTest {
 
   @Test
   void replyMentionsItsRecipientSoThatTheClientHighlightsIt() throws Exception {
-    String asker = servers.person("asker").name();
-    TestServers.Person helper = servers.person("helper");
+    String asker = servers.newUser("asker").name();
+    TestServers.TestUser helper = servers.newUser("helper");
     String room = "#" + TestServers.freshName("help");
     try (IrcSocket client = IrcSocket.signIn(irc, asker, ALL);
         RawClient json = servers.as(helper, 1)) {

@@ -15,15 +15,14 @@ class IrcFailoverTest {
   private static final int MESSAGES = 60;
 
   @Test
-  void everyLineArrivesOnceAndInOrderAcrossAFailover(@TempDir Path tempDir)
-      throws Exception {
+  void everyLineArrivesOnceAndInOrderAcrossAFailover(@TempDir Path tempDir) throws Exception {
     List<Integer> ports = FreePorts.take(3);
     try (TestServers servers = TestServers.start(tempDir, 3, "irc.port=" + ports.getFirst())) {
       int primary = servers.primary();
       int here = primary % 3 + 1;
       int there = here % 3 + 1;
-      String alice = servers.person("alice").name();
-      TestServers.Person bob = servers.person("bob");
+      String alice = servers.newUser("alice").name();
+      TestServers.TestUser bob = servers.newUser("bob");
       try (IrcSocket writer = IrcSocket.signIn(port(servers, here), alice, "");
           IrcSocket reader = IrcSocket.signIn(port(servers, there), bob.name(), "");
           RawClient json = servers.as(bob, here)) {
@@ -57,11 +56,11 @@ class IrcFailoverTest {
   void clientsOfAStoppingServerAreNotifiedAndDisconnected(@TempDir Path tempDir) throws Exception {
     int port = FreePorts.take(1).getFirst();
     try (TestServers servers = TestServers.start(tempDir, 1, "irc.port=" + port)) {
-      String alice = servers.person("alice").name();
+      String alice = servers.newUser("alice").name();
       try (IrcSocket client = IrcSocket.signIn(port, alice, "")) {
         Thread stopping = Thread.ofVirtual().start(servers.server(1)::stop);
         assertTrue(client.until("ERROR").getLast().startsWith("ERROR :Closing link: "));
-        client.ended();
+        client.assertClosed();
         stopping.join();
       }
     }

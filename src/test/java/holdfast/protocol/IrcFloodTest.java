@@ -48,7 +48,7 @@ class IrcFloodTest {
   /// A timer that outlives its connection retains all memory of that connection.
   @Test
   void closedConnectionsLeaveNoTimers() throws Exception {
-    String alice = servers.person("alice").name();
+    String alice = servers.newUser("alice").name();
     long before = ForkJoinPool.commonPool().getDelayedTaskCount();
     for (int i = 0; i < CONNECTIONS; i++) {
       try (IrcSocket client = IrcSocket.signIn(irc, alice, "")) {
@@ -68,8 +68,8 @@ class IrcFloodTest {
   @Tag("slow")
   @Test
   void pingsInABusyRoomLeaveIrssiTimeToSend() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    String bob = servers.person("bob").name();
+    TestServers.TestUser alice = servers.newUser("alice");
+    String bob = servers.newUser("bob").name();
     try (IrcSocket reader = IrcSocket.signIn(irc, bob, "");
         RawClient writer = servers.as(alice, 1)) {
       AtomicBoolean isOver = new AtomicBoolean();
@@ -97,14 +97,14 @@ class IrcFloodTest {
   @Tag("slow")
   @Test
   void aClientThatDoesNotReadIsDisconnected() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    String bob = servers.person("bob").name();
+    TestServers.TestUser alice = servers.newUser("alice");
+    String bob = servers.newUser("bob").name();
     String text = "\ud83d\ude00".repeat(LONG_TEXT);
     try (IrcSocket stalled = IrcSocket.signIn(irc, bob, "");
         RawClient writer = servers.as(alice, 1)) {
       for (int i = 0; i < LONG_TEXTS; i++) {
         writer.ok("SEND", "{'to':'@" + bob + "','text':'" + text + "'}");
-        writer.forgetEvents();
+        writer.discardEvents();
       }
       int lines = stalled.linesToTheEnd();
       assertTrue(

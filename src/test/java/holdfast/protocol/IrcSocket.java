@@ -124,7 +124,7 @@ public final class IrcSocket implements AutoCloseable {
   }
 
   /// Asserts that the server closes the connection.
-  void ended() throws IOException {
+  void assertClosed() throws IOException {
     assertEquals(null, in.readLine());
   }
 

@@ -47,7 +47,7 @@ class IrcTest {
 
   @Test
   void wholeHandshakeMayArriveInOnePacket() throws Exception {
-    String alice = servers.person("alice").name();
+    String alice = servers.newUser("alice").name();
     try (IrcSocket client = new IrcSocket(irc)) {
       client.send(
           "CAP LS 302",
@@ -79,7 +79,7 @@ class IrcTest {
 
   @Test
   void saslMayPrecedeNickAndUser() throws Exception {
-    String alice = servers.person("alice").name();
+    String alice = servers.newUser("alice").name();
     try (IrcSocket client = new IrcSocket(irc)) {
       client.send("CAP LS 302", "JOIN :");
       client.until("LS");
@@ -99,7 +99,7 @@ class IrcTest {
 
   @Test
   void passCommandAcceptsTheAccountPassword() throws Exception {
-    String alice = servers.person("alice").name();
+    String alice = servers.newUser("alice").name();
     try (IrcSocket client = new IrcSocket(irc)) {
       client.send("PASS " + alice + ":" + TestServers.PASSWORD.replace(" ", "?"));
       client.send("PASS :" + alice + ":" + TestServers.PASSWORD, "NICK al", "USER a 0 * :A");
@@ -113,7 +113,7 @@ class IrcTest {
       client.send("NICK " + alice, "USER a 0 * :A");
       assertTrue(client.next().startsWith(":holdfast 464 " + alice + " :Sign in with SASL"));
       client.expect("ERROR :Closing link: authentication is required");
-      client.ended();
+      client.assertClosed();
     }
   }
 
@@ -130,13 +130,13 @@ class IrcTest {
     try (IrcSocket client = new IrcSocket(irc)) {
       client.send("POST / HTTP/1.1");
       client.expect("ERROR :Closing link: this port speaks IRC");
-      client.ended();
+      client.assertClosed();
     }
   }
 
   @Test
   void invalidInputIsRejected() throws Exception {
-    String alice = servers.person("alice").name();
+    String alice = servers.newUser("alice").name();
     try (IrcSocket client = IrcSocket.signIn(irc, alice, "")) {
       client.send("JOIN #" + alice);
       client.until(" 366 ");
@@ -154,8 +154,8 @@ class IrcTest {
 
   @Test
   void roomsAreJoinedAutomaticallyAtSignIn() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    TestServers.Person bob = servers.person("bob");
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser bob = servers.newUser("bob");
     String room = "#" + alice.name();
     try (RawClient json = servers.as(bob, 1);
         RawClient other = servers.as(alice, 1)) {
@@ -175,8 +175,8 @@ class IrcTest {
 
   @Test
   void ircAndJsonUsersExchangeMessages() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    TestServers.Person bob = servers.person("bob");
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser bob = servers.newUser("bob");
     String room = "#" + alice.name();
     try (IrcSocket plain = IrcSocket.signIn(irc, alice.name(), "");
         IrcSocket echo = IrcSocket.signIn(irc, alice.name() + "@phone", "echo-message");
@@ -212,8 +212,8 @@ class IrcTest {
 
   @Test
   void errorsAreNumerics() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    TestServers.Person bob = servers.person("bob");
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser bob = servers.newUser("bob");
     String room = "#" + bob.name();
     try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), "");
         RawClient json = servers.as(bob, 1)) {
@@ -239,8 +239,8 @@ class IrcTest {
 
   @Test
   void ownersChangeTopicAndRoles() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    TestServers.Person bob = servers.person("bob");
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser bob = servers.newUser("bob");
     String room = "#" + alice.name();
     String alices = ":%1$s!%1$s@holdfast ".formatted(alice.name());
     try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), "");
@@ -270,8 +270,8 @@ class IrcTest {
 
   @Test
   void membersSeeModeChangesKickReasonsNoticesAndAwayStatus() throws Exception {
-    String alice = servers.person("alice").name();
-    String bob = servers.person("bob").name();
+    String alice = servers.newUser("alice").name();
+    String bob = servers.newUser("bob").name();
     String room = "#" + alice;
     String alices = ":%1$s!%1$s@holdfast ".formatted(alice);
     String bobs = ":%1$s!%1$s@holdfast ".formatted(bob);
@@ -304,8 +304,8 @@ class IrcTest {
 
   @Test
   void awayFloodIsCoalescedAndItsLastStateArrives() throws Exception {
-    String alice = servers.person("alice").name();
-    String bob = servers.person("bob").name();
+    String alice = servers.newUser("alice").name();
+    String bob = servers.newUser("bob").name();
     int changes = 1_000;
     try (IrcSocket client = IrcSocket.signIn(irc, alice, "away-notify");
         IrcSocket other = IrcSocket.signIn(irc, bob, "")) {
@@ -331,8 +331,8 @@ class IrcTest {
   /// room's window.
   @Test
   void banListIsEmptyWithoutPermission() throws Exception {
-    String alice = servers.person("alice").name();
-    String bob = servers.person("bob").name();
+    String alice = servers.newUser("alice").name();
+    String bob = servers.newUser("bob").name();
     try (IrcSocket owner = IrcSocket.signIn(irc, alice, "");
         IrcSocket member = IrcSocket.signIn(irc, bob, "")) {
       owner.send("JOIN #bans-" + alice);
@@ -346,8 +346,8 @@ class IrcTest {
 
   @Test
   void missedEventsArriveOnce() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    TestServers.Person bob = servers.person("bob");
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser bob = servers.newUser("bob");
     try (RawClient json = servers.as(bob, 1)) {
       send(json, alice.name(), "first");
       try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), "")) {
@@ -386,7 +386,7 @@ class IrcTest {
   }
 
   /// Waits until the cursor of the user's IRC device is stored.
-  private static void awaitCursor(TestServers.Person user) throws Exception {
+  private static void awaitCursor(TestServers.TestUser user) throws Exception {
     try (RawClient json = servers.as(user, 1)) {
       await()
           .until(() ->

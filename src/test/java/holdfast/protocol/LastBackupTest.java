@@ -1,15 +1,15 @@
 package holdfast.protocol;
 
 import static holdfast.protocol.FileClient.download;
+import static holdfast.protocol.FileClient.image;
 import static holdfast.protocol.FileClient.link;
-import static holdfast.protocol.FileClient.picture;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.command.HoldfastCommand;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
@@ -41,7 +41,7 @@ final class LastBackupTest {
   private static final String WEB = "web.address=127.0.0.1:0";
   private static final String LINEARIZABLE = "'read':'linearizable'";
   private static final int PNG_HEADER_BYTES = 24;
-  private static final byte[] IMAGE = picture(2_000);
+  private static final byte[] IMAGE = image(2_000);
 
   @TempDir private Path tempDir;
 
@@ -85,11 +85,11 @@ final class LastBackupTest {
   void lastBackupStopsWritesUntilRestoreOrResume() throws Exception {
     Path backup = tempDir.resolve("last.backup");
     Path config = tempDir.resolve("servers.properties");
-    Person alice;
+    TestUser alice;
     String file;
     String note;
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      alice = servers.person("alice");
+      alice = servers.newUser("alice");
       note = "{'to':'@%s','text':'later'}".formatted(alice.name());
       try (RawClient client = servers.as(alice, 1)) {
         file = FileClient.send(client, "@" + alice.name(), IMAGE);
@@ -97,7 +97,7 @@ final class LastBackupTest {
       run(config, "backup", "--last", backup.toString());
       assertReadOnly(servers, alice, note);
 
-      servers.endAll();
+      servers.closeAll();
       for (int number = 1; number <= servers.size(); number++) {
         servers.restart(number);
       }
@@ -121,7 +121,7 @@ final class LastBackupTest {
   @Tag("slow")
   void writeBehindUncommittedSetReadOnlyIsNotAccepted() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      Person alice = servers.person("alice");
+      TestUser alice = servers.newUser("alice");
       int primary = servers.primary();
       try (RawClient client = servers.as(alice, primary);
           RawClient operator = servers.operator(primary)) {
@@ -152,7 +152,7 @@ final class LastBackupTest {
     return false;
   }
 
-  private static void assertReadOnly(TestServers servers, Person user, String note)
+  private static void assertReadOnly(TestServers servers, TestUser user, String note)
       throws Exception {
     for (int number = 1; number <= servers.size(); number++) {
       try (RawClient client = servers.as(user, number)) {
@@ -199,7 +199,7 @@ final class LastBackupTest {
       await().until(() -> !bob.ok("SEARCH", "{'query':'tomatoes'}").path("messages").isEmpty());
 
       assertEquals(5, alice.ok("SEND", "{'to':'#garden','text':'we moved'}").path("seq").asInt());
-      FileClient.send(alice, "#garden", picture(3_000));
+      FileClient.send(alice, "#garden", image(3_000));
       alice.ok("KICK", "{'room':'#garden','username':'carol'}");
       assertEquals(List.of("we moved", "look"), texts(history(bob, "#garden")).subList(4, 6));
     }
@@ -220,7 +220,8 @@ final class LastBackupTest {
 
       JsonNode mentions = alice.ok("MENTIONS", "{}", LINEARIZABLE);
       assertEquals(List.of("thanks", "lunch, @alice?"), texts(mentions.path("messages")));
-      assertEquals(1, mentions.path("unread").asInt(), "a mention from 1.0.0 is not marked as unread");
+      assertEquals(
+          1, mentions.path("unread").asInt(), "a mention from 1.0.0 is not marked as unread");
       awaitMigrated();
     }
   }

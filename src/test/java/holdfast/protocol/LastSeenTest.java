@@ -3,7 +3,7 @@ package holdfast.protocol;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -16,9 +16,9 @@ final class LastSeenTest {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
       int crashed = servers.backup();
       int other = 6 - crashed - servers.primary();
-      Person dora = servers.person("dora");
+      TestUser dora = servers.newUser("dora");
       try (RawClient client = servers.client(other)) {
-        client.ok("LOGIN", "{'token':'%s'}".formatted(servers.person("bob").token()));
+        client.ok("LOGIN", "{'token':'%s'}".formatted(servers.newUser("bob").token()));
         try (RawClient doras = servers.as(dora, crashed)) {
           doras.ok("PING", "{}");
           awaitOnline(client, dora);
@@ -31,19 +31,19 @@ final class LastSeenTest {
     }
   }
 
-  private static void awaitOnline(RawClient client, Person user) {
+  private static void awaitOnline(RawClient client, TestUser user) {
     await().until(() -> user(client, user).contains("\"online\":true"));
   }
 
-  private static void awaitSeenAfter(long time, RawClient client, Person user) {
+  private static void awaitSeenAfter(long time, RawClient client, TestUser user) {
     await().until(() -> lastSeen(client, user) > time);
   }
 
-  private static String user(RawClient client, Person user) throws IOException {
+  private static String user(RawClient client, TestUser user) throws IOException {
     return client.ok("USERS", "{'pattern':'%s'}".formatted(user.name())).path("users").toString();
   }
 
-  private static long lastSeen(RawClient client, Person user) throws IOException {
+  private static long lastSeen(RawClient client, TestUser user) throws IOException {
     return client
         .ok("USERS", "{'pattern':'%s'}".formatted(user.name()))
         .path("users")

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class LimitsTest {
 
   @TempDir private static Path tempDir;
   private static TestServers servers;
-  private static Person alice;
+  private static TestUser alice;
 
   private static int number;
 
@@ -42,7 +42,7 @@ final class LimitsTest {
     servers =
         TestServers.start(
             tempDir, 3, "connections.max=" + CONNECTIONS_MAX, "http.address=127.0.0.1:0");
-    alice = servers.person("alice");
+    alice = servers.newUser("alice");
     number = servers.backup();
   }
 
@@ -90,7 +90,7 @@ final class LimitsTest {
         JsonNode reply = client.next();
         if (reply.path("type").asString().equals("ERROR")) {
           RawClient.errorPayload("BUSY", reply);
-          client.ended();
+          client.assertClosed();
           client.close();
           busy = Optional.of(reply);
         } else {
@@ -111,7 +111,7 @@ final class LimitsTest {
   @Test
   void slowReaderIsDisconnectedAndCanResumeAtItsOwnSpeed() throws IOException {
     // No other test writes to this account.
-    Person dora = servers.person("dora");
+    TestUser dora = servers.newUser("dora");
     try (RawClient writer = servers.as(alice, number);
         RawClient fast = servers.as(dora, number);
         RawClient slow = RawClient.connect(servers.port(number), 8_192)) {
@@ -134,7 +134,7 @@ final class LimitsTest {
       }
       RawClient.errorPayload("SLOW_CONSUMER", frame);
       assertFalse(frame.has("id"), frame::toString);
-      slow.ended();
+      slow.assertClosed();
       while (sent < SENT) {
         deliver(++sent, writer, dora, fast);
       }
@@ -151,7 +151,7 @@ final class LimitsTest {
   }
 
   /// Sends long message number `seq`, and checks that `reader` receives it.
-  private static void deliver(int seq, RawClient writer, Person to, RawClient reader)
+  private static void deliver(int seq, RawClient writer, TestUser to, RawClient reader)
       throws IOException {
     writer.ok("SEND", "{'to':'@%s','text':'%d %s'}".formatted(to.name(), seq, LONG_TEXT));
     writer.event("MESSAGE");

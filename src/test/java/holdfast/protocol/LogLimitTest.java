@@ -3,7 +3,7 @@ package holdfast.protocol;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.server.Server;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,8 +25,8 @@ final class LogLimitTest {
   void writesContinueAtTheLimitAndTheAbsentMemberReturns(@TempDir Path tempDir) throws Exception {
     try (TestServers servers =
         TestServers.start(tempDir, 3, "survivor.takeover=1h", "log.keep=1MiB")) {
-      Person alice = servers.person("alice");
-      int primary = servers.number(TestServers.Door.PRIMARY);
+      TestUser alice = servers.newUser("alice");
+      int primary = servers.number(TestServers.ServerRole.PRIMARY);
       int away = primary % 3 + 1;
       servers.server(away).close();
       String note = "{'to':'@%s','text':'%s'}".formatted(alice.name(), LONG_TEXT);
@@ -34,7 +34,7 @@ final class LogLimitTest {
         awaitVoter(client, away, false);
         for (int i = 0; i < LONG_MESSAGES; i++) {
           client.ok("SEND", note);
-          client.forgetEvents();
+          client.discardEvents();
         }
         servers.restart(away);
         // The log no longer has the entries that the member needs, so it receives a snapshot.

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import java.io.IOException;
@@ -29,14 +29,14 @@ final class LostDatabaseTest {
 
   @TempDir private Path tempDir;
   private TestServers servers;
-  private Person alice;
+  private TestUser alice;
   private int sent;
 
   /// Writes until no server has its first log file.
   @BeforeEach
   void start() throws Exception {
     servers = TestServers.start(tempDir, 3, "log.keep=1MiB");
-    alice = servers.person("alice");
+    alice = servers.newUser("alice");
     await()
         .until(() -> {
           send(LONG_TEXT, 1);
@@ -57,18 +57,20 @@ final class LostDatabaseTest {
   /// Sends a message to server `through`, and returns once every server in sync has it.
   private void send(String text, int through) throws IOException {
     String payload = "{'to':'@%s','text':'%s'}".formatted(alice.name(), text);
-    AsyncRequest.Ask spec =
-        AsyncRequest.Ask.of(
+    AsyncRequest.RequestSpec spec =
+        AsyncRequest.RequestSpec.of(
             alice, "SEND", payload, "'ack':'all','request_id':'%d'".formatted(++sent));
     assertEquals(
         List.of("OK"),
         List.copyOf(
-            AsyncRequest.codes(AsyncRequest.lastReplies(servers, through, List.of(spec))).values()));
+            AsyncRequest.codes(AsyncRequest.lastReplies(servers, through, List.of(spec)))
+                .values()));
   }
 
   private void assertHasAllMessages(int number) throws Exception {
     String payload = "{'conversation':'@%s','limit':1}".formatted(alice.name());
-    AsyncRequest.Ask spec = AsyncRequest.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
+    AsyncRequest.RequestSpec spec =
+        AsyncRequest.RequestSpec.of(alice, "HISTORY", payload, "'read':'linearizable'");
     assertEquals(
         sent,
         AsyncRequest.lastReplies(servers, number, List.of(spec))
@@ -94,7 +96,7 @@ final class LostDatabaseTest {
     send("on all", 3);
     servers.server(3).close();
     send("not on server 3", 1);
-    servers.endAll();
+    servers.closeAll();
     restartWithNoise(1);
     try (RawClient client = servers.client(1)) {
       client.error("SHUTTING_DOWN", "LOGIN", TestServers.credentials(alice.name()));
@@ -116,7 +118,7 @@ final class LostDatabaseTest {
     for (int i = 0; i < 20; i++) {
       send(LONG_TEXT, 1);
     }
-    servers.endAll();
+    servers.closeAll();
     List<Path> logFiles;
     try (Stream<Path> files = Files.list(directory(1).resolve("log"))) {
       logFiles = files.sorted().toList();
@@ -138,7 +140,7 @@ final class LostDatabaseTest {
 
   @Test
   void databaseWithInvalidHeaderIsQuarantined() throws Exception {
-    servers.endAll();
+    servers.closeAll();
     overwrite(directory(1).resolve("holdfast.db"), 18, 7);
     overwrite(directory(2).resolve("holdfast.db"), 47, 9);
     for (int number : List.of(1, 2)) {
@@ -156,7 +158,7 @@ final class LostDatabaseTest {
 
   @Test
   void serversStopIfNoneHasADatabase() throws Exception {
-    servers.endAll();
+    servers.closeAll();
     for (int number = 1; number <= 3; number++) {
       restartWithNoise(number);
     }

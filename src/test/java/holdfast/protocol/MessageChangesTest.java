@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,16 +19,16 @@ import tools.jackson.databind.JsonNode;
 /// backup.
 final class MessageChangesTest {
   private static TestServers servers;
-  private static Person alice;
-  private static Person bob;
-  private static Person carol;
+  private static TestUser alice;
+  private static TestUser bob;
+  private static TestUser carol;
 
   @BeforeAll
   static void start() throws Exception {
     servers = TestServers.shared();
-    alice = servers.person("alice");
-    bob = servers.person("bob");
-    carol = servers.person("carol");
+    alice = servers.newUser("alice");
+    bob = servers.newUser("bob");
+    carol = servers.newUser("carol");
   }
 
   /// Creates a room that alice owns and bob has joined.
@@ -60,8 +60,8 @@ final class MessageChangesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void anEditIsSentAsAnEventAndStored(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void anEditIsSentAsAnEventAndStored(ServerRole role) throws IOException {
     String room = room();
     try (RawClient writer = servers.as(alice, role);
         RawClient reader = servers.as(bob, role)) {
@@ -82,8 +82,8 @@ final class MessageChangesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void deletedMessageIsATombstoneForAllMembers(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void deletedMessageIsATombstoneForAllMembers(ServerRole role) throws IOException {
     String room = room();
     try (RawClient writer = servers.as(alice, role);
         RawClient reader = servers.as(bob, role)) {
@@ -111,8 +111,8 @@ final class MessageChangesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void aHiddenMessageIsHiddenFromOneAccountOnly(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void aHiddenMessageIsHiddenFromOneAccountOnly(ServerRole role) throws IOException {
     String room = room();
     try (RawClient writer = servers.as(alice, role);
         RawClient hider = servers.as(bob, role);
@@ -138,8 +138,8 @@ final class MessageChangesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void reactionsAreSentAsEventsAndListed(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void reactionsAreSentAsEventsAndListed(ServerRole role) throws IOException {
     String room = room();
     try (RawClient one = servers.as(alice, role);
         RawClient other = servers.as(bob, role)) {
@@ -163,8 +163,8 @@ final class MessageChangesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void mentionsCountUntilTheyAreRead(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void mentionsCountUntilTheyAreRead(ServerRole role) throws IOException {
     String room = room();
     try (RawClient writer = servers.as(alice, role);
         RawClient mentioned = servers.as(bob, role)) {

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,8 +25,8 @@ final class MessagesTest {
   private static final int SEEDED = 120;
 
   private static TestServers servers;
-  private static Person alice;
-  private static Person bob;
+  private static TestUser alice;
+  private static TestUser bob;
 
   /// A conversation with 120 messages, `message 1` to `message 120`.
   private static String seeded;
@@ -34,8 +34,8 @@ final class MessagesTest {
   @BeforeAll
   static void start() throws Exception {
     servers = TestServers.shared();
-    alice = servers.person("alice");
-    bob = servers.person("bob");
+    alice = servers.newUser("alice");
+    bob = servers.newUser("bob");
     seeded = "#" + TestServers.freshName("seeded");
     try (RawClient client = servers.as(alice, 1)) {
       client.ok("CREATE_ROOM", "{'room':'" + seeded + "'}");
@@ -57,16 +57,16 @@ final class MessagesTest {
     return new TreeSet<>(object.propertyNames());
   }
 
-  private static String to(Person user, String text) {
+  private static String to(TestUser user, String text) {
     return "{'to':'@%s','text':'%s'}".formatted(user.name(), text);
   }
 
   // ---- SEND
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void messageHasItsSeqAndNamesTheConversationPerRecipient(Door role) throws IOException {
-    Person carol = servers.person("carol");
+  @EnumSource(ServerRole.class)
+  void messageHasItsSeqAndNamesTheConversationPerRecipient(ServerRole role) throws IOException {
+    TestUser carol = servers.newUser("carol");
     try (RawClient sender = servers.as(alice, role);
         RawClient receiver = servers.as(carol, role)) {
       for (int seq = 1; seq <= 3; seq++) {
@@ -94,9 +94,9 @@ final class MessagesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void messageToSelfAppearsOnce(Door role) throws IOException {
-    Person self = servers.person("self");
+  @EnumSource(ServerRole.class)
+  void messageToSelfAppearsOnce(ServerRole role) throws IOException {
+    TestUser self = servers.newUser("self");
     try (RawClient client = servers.as(self, role)) {
       assertEquals(1, client.ok("SEND", to(self, "one")).path("seq").asInt());
       assertEquals(2, client.ok("SEND", to(self, "two")).path("seq").asInt());
@@ -110,8 +110,8 @@ final class MessagesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void aTextIsReturnedUnchanged(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void aTextIsReturnedUnchanged(ServerRole role) throws IOException {
     List<String> texts =
         List.of(
             "x",
@@ -158,8 +158,8 @@ final class MessagesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void historyPagesInBothDirectionsAndReportsMore(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void historyPagesInBothDirectionsAndReportsMore(ServerRole role) throws IOException {
     try (RawClient client = servers.as(alice, role)) {
       String of = "{'conversation':'" + seeded + "'";
       assertPage(client.ok("HISTORY", of + "}"), 71, 120, true);
@@ -187,8 +187,8 @@ final class MessagesTest {
 
   @Test
   void aMessageInHistoryHasEveryFieldAndTheRequestIdOnlyForItsSender() throws IOException {
-    try (RawClient client = servers.as(alice, Door.BACKUP);
-        RawClient reader = servers.as(bob, Door.BACKUP)) {
+    try (RawClient client = servers.as(alice, ServerRole.BACKUP);
+        RawClient reader = servers.as(bob, ServerRole.BACKUP)) {
       String of = "{'conversation':'" + seeded + "','limit':1}";
       JsonNode own = client.ok("HISTORY", of).path("messages").get(0);
       assertEquals("seed-120", own.path("request_id").asString());
@@ -206,8 +206,8 @@ final class MessagesTest {
 
   @Test
   void aConversationWithoutMessagesHasAnEmptyPage() throws IOException {
-    Person outsider = servers.person("stranger");
-    try (RawClient client = servers.as(outsider, Door.PRIMARY)) {
+    TestUser outsider = servers.newUser("stranger");
+    try (RawClient client = servers.as(outsider, ServerRole.PRIMARY)) {
       JsonNode page = client.ok("HISTORY", "{'conversation':'@" + bob.name() + "'}");
       assertEquals(0, page.path("messages").size());
       assertEquals("false", page.path("more").toString());
@@ -217,7 +217,7 @@ final class MessagesTest {
 
   @Test
   void longMessagesMakePagesShorterButNoneIsLost() throws IOException {
-    try (RawClient client = servers.as(alice, Door.BACKUP)) {
+    try (RawClient client = servers.as(alice, ServerRole.BACKUP)) {
       String room = "#" + TestServers.freshName("long");
       client.ok("CREATE_ROOM", "{'room':'" + room + "'}");
       // In JSON, each emoji takes four bytes, and each newline or quote takes two.
@@ -271,9 +271,9 @@ final class MessagesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void unreadCountsMessagesFromOthersUntilTheyAreMarkedRead(Door role) throws IOException {
-    Person dora = servers.person("dora");
+  @EnumSource(ServerRole.class)
+  void unreadCountsMessagesFromOthersUntilTheyAreMarkedRead(ServerRole role) throws IOException {
+    TestUser dora = servers.newUser("dora");
     String withAlice = "@" + alice.name();
     try (RawClient writer = servers.as(alice, role);
         RawClient reader = servers.as(dora, role)) {
@@ -332,7 +332,7 @@ final class MessagesTest {
 
   @Test
   void loginReportsUnreadMessages() throws IOException {
-    Person late = servers.person("late");
+    TestUser late = servers.newUser("late");
     try (RawClient one = servers.as(alice, 1);
         RawClient two = servers.as(bob, 2);
         RawClient three = servers.client(3)) {
@@ -349,9 +349,9 @@ final class MessagesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void conversationsAreListedNewestFirstInPages(Door role) throws IOException {
-    Person host = servers.person("host");
+  @EnumSource(ServerRole.class)
+  void conversationsAreListedNewestFirstInPages(ServerRole role) throws IOException {
+    TestUser host = servers.newUser("host");
     List<String> expected = new ArrayList<>();
     try (RawClient client = servers.as(host, role)) {
       for (int i = 0; i < 7; i++) {
@@ -381,8 +381,8 @@ final class MessagesTest {
   // ---- USERS
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void usersAreListedByNameAndPattern(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void usersAreListedByNameAndPattern(ServerRole role) throws IOException {
     String stem = TestServers.freshName("u");
     List<String> made = new ArrayList<>();
     try (RawClient client = servers.as(alice, role)) {

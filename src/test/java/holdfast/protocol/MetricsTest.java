@@ -85,7 +85,7 @@ final class MetricsTest {
   @Test
   void metricsCountClientActivity() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 1, ANY_PORT)) {
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       try (RawClient user = servers.as(alice, 1)) {
         String rejected = "holdfast_logins_total{result=\"BAD_CREDENTIALS\"}";
         double before = value(get(servers, 1, "/metrics").body(), rejected);
@@ -130,7 +130,7 @@ final class MetricsTest {
         TestServers servers =
             TestServers.start(tempDir, 1, "http.address=127.0.0.1:" + taken.getLocalPort())) {
       assertTrue(servers.server(1).metrics().isEmpty());
-      servers.person("alice");
+      servers.newUser("alice");
     }
   }
 }

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.util.Facts;
 import java.nio.file.Path;
@@ -35,8 +35,8 @@ final class OlderStateTest {
   @Test
   void accountNamedAllCanSignInAndDoesNotShadowTheMention() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 1)) {
-      servers.person("anna");
-      servers.endAll();
+      servers.newUser("anna");
+      servers.closeAll();
       update(servers, 1, "UPDATE account SET username = 'all'");
       servers.restart(1);
       servers.primary();
@@ -51,9 +51,10 @@ final class OlderStateTest {
   }
 
   @Test
-  void newRequestTypeIsRejectedWithoutBlockingWritesWhileAMemberIsDownInAnUpgrade() throws Exception {
+  void newRequestTypeIsRejectedWithoutBlockingWritesWhileAMemberIsDownInAnUpgrade()
+      throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      Person anna = servers.person("anna");
+      TestUser anna = servers.newUser("anna");
       try (RawClient client = servers.as(anna, 1)) {
         client.ok("CREATE_ROOM", "{'room':'#room'}");
         client.ok("SEND", "{'to':'#room','text':'hello'}");
@@ -61,7 +62,7 @@ final class OlderStateTest {
       for (int number = 1; number <= 3; number++) {
         servers.as(anna, number).close();
       }
-      servers.endAll();
+      servers.closeAll();
       for (int number = 1; number <= 3; number++) {
         update(servers, number, "UPDATE state SET command_version = 1");
       }

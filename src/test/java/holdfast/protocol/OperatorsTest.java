@@ -45,7 +45,7 @@ final class OperatorsTest {
 
   @Test
   void requestsWithoutOperatorProofAreRejected() throws Exception {
-    try (RawClient client = servers.as(servers.person("eve"), 1)) {
+    try (RawClient client = servers.as(servers.newUser("eve"), 1)) {
       client.error("FORBIDDEN", "TRANSFER_PRIMARY", "{'server_id':'2'}");
       client.error("FORBIDDEN", "BACKUP_DATABASE", "{}");
       client.error("FORBIDDEN", "CHECK", "{}");
@@ -90,7 +90,7 @@ final class OperatorsTest {
 
   @Test
   void aTransferMovesThePrimaryRoleWithoutAFailedWrite() throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     for (int round = 0; round < 3; round++) {
       int primary = servers.primary();
       int target = servers.backup();
@@ -114,7 +114,7 @@ final class OperatorsTest {
 
   @Test
   void aBackupIsTransferredCompletelyInParts(@TempDir Path tempDir) throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient writer = servers.as(alice, 1);
         RawClient operator = servers.operator(2)) {
       String text = "x".repeat(4_000);
@@ -150,7 +150,7 @@ final class OperatorsTest {
 
   @Test
   void aCheckFindsEqualDigestsOnAllServers() throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient one = servers.operator(1);
         RawClient two = servers.operator(2);
         RawClient writer = servers.as(alice, 2)) {

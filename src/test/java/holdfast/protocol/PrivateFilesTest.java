@@ -44,9 +44,9 @@ final class PrivateFilesTest {
   @Test
   void everyFileOfAServerIsOwnerOnly() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 1)) {
-      try (RawClient client = servers.as(servers.person("alice"), 1);
+      try (RawClient client = servers.as(servers.newUser("alice"), 1);
           RawClient operator = servers.operator(1)) {
-        client.ok("SEND", "{'to':'@%s','text':'x'}".formatted(servers.person("bob").name()));
+        client.ok("SEND", "{'to':'@%s','text':'x'}".formatted(servers.newUser("bob").name()));
         operator.ok("BACKUP_DATABASE", "{}");
         assertEquals(Set.of(), openToOthers(tempDir.resolve("data")));
       }

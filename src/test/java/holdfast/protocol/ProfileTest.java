@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.chat.model.Profile;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,18 +37,18 @@ final class ProfileTest {
   }
 
   /// Returns the profile of `user` as the client sees it, or a missing node if there is none.
-  private static JsonNode profile(RawClient client, Person user) throws IOException {
+  private static JsonNode profile(RawClient client, TestUser user) throws IOException {
     String asked = "{'usernames':['%s','no-such'],'faces':true}".formatted(user.name());
     return client.ok("PROFILES", asked, LINEARIZABLE).path("profiles").path(0);
   }
 
   @Test
   void contactsAndRoomMembersAreNotifiedOfANewName() throws IOException {
-    Person anna = servers.person("anna");
+    TestUser anna = servers.newUser("anna");
     String room = "{'room':'#%s'}".formatted(TestServers.freshName("team"));
     try (RawClient own = servers.as(anna, 1);
-        RawClient contact = servers.as(servers.person("contact"), 2);
-        RawClient member = servers.as(servers.person("member"), 3)) {
+        RawClient contact = servers.as(servers.newUser("contact"), 2);
+        RawClient member = servers.as(servers.newUser("member"), 3)) {
       contact.ok("SEND", "{'to':'@%s','text':'hi'}".formatted(anna.name()));
       own.ok("CREATE_ROOM", room);
       member.ok("JOIN_ROOM", room);
@@ -63,7 +63,7 @@ final class ProfileTest {
 
   @Test
   void twoUsersMayShareARealNameAndSearchFindsBoth() throws IOException {
-    List<Person> both = List.of(servers.person("a"), servers.person("b"));
+    List<TestUser> both = List.of(servers.newUser("a"), servers.newUser("b"));
     String family = TestServers.freshName("Müller") + "x";
     try (RawClient first = servers.as(both.getFirst(), 1);
         RawClient second = servers.as(both.getLast(), 2)) {
@@ -71,14 +71,15 @@ final class ProfileTest {
       second.ok("SET_PROFILE", "{'name':'Anna %s'}".formatted(family));
       String query = "{'name':'%s'}".formatted(family.replace("Mü", "mu"));
       JsonNode found = first.ok("USERS", query, LINEARIZABLE).path("users");
-      assertEquals(both.stream().map(Person::name).toList(), found.findValuesAsString("username"));
+      assertEquals(
+          both.stream().map(TestUser::name).toList(), found.findValuesAsString("username"));
       assertEquals("Anna " + family, found.path(1).path("name").asString());
     }
   }
 
   @Test
   void avatarMustBeASmallJpegAndItsChangesAreLimitedPerDay() throws IOException {
-    Person anna = servers.person("anna");
+    TestUser anna = servers.newUser("anna");
     try (RawClient own = servers.as(anna, 1)) {
       own.ok("SET_PROFILE", "{'name':'Anna'}");
       own.error("BAD_REQUEST", "SET_PROFILE", avatar(image("jpeg", 129)));
@@ -98,10 +99,10 @@ final class ProfileTest {
 
   @Test
   void aProfileIsHiddenByABlockAndDeletedWithItsAccount() throws IOException {
-    Person anna = servers.person("anna");
+    TestUser anna = servers.newUser("anna");
     String username = "{'username':'%s'}".formatted(anna.name());
     try (RawClient own = servers.as(anna, 1);
-        RawClient other = servers.as(servers.person("other"), 2)) {
+        RawClient other = servers.as(servers.newUser("other"), 2)) {
       own.ok("SET_PROFILE", "{'name':'Anna'}");
       other.ok("BLOCK", username);
       assertFalse(profile(other, anna).has("name"));

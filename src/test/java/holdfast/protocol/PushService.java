@@ -74,7 +74,7 @@ public final class PushService implements AutoCloseable {
     final String endpoint;
 
     /// The status codes of the next responses. When the queue is empty, the status is 201.
-    final Queue<Integer> answers = new ConcurrentLinkedQueue<>();
+    final Queue<Integer> statuses = new ConcurrentLinkedQueue<>();
 
     /// The `Location` header of every response.
     volatile String location = "/";
@@ -98,7 +98,7 @@ public final class PushService implements AutoCloseable {
           path,
           exchange -> {
             byte[] body = exchange.getRequestBody().readAllBytes();
-            int status = answers.isEmpty() ? CREATED : answers.remove();
+            int status = statuses.isEmpty() ? CREATED : statuses.remove();
             requests.add(new Request(exchange.getRequestHeaders(), body));
             if (status != HANG) {
               exchange.getResponseHeaders().add("Retry-After", "0");
@@ -120,13 +120,13 @@ public final class PushService implements AutoCloseable {
       return !requests.isEmpty();
     }
 
-    void forgetRequests() {
+    void discardRequests() {
       requests.clear();
     }
 
     /// Waits for the next request, and returns its message.
     JsonNode nextRequest() throws Exception {
-      Request request = requests.poll(RawClient.PATIENCE_MS, TimeUnit.MILLISECONDS);
+      Request request = requests.poll(RawClient.TIMEOUT_MS, TimeUnit.MILLISECONDS);
       assertNotNull(request, "no push message arrived");
       String authorization = request.headers().getFirst("Authorization");
       assertTrue(authorization.endsWith("k=" + serverKey), authorization);

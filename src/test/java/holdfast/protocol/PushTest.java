@@ -10,8 +10,8 @@ import holdfast.config.ServerConfig;
 import holdfast.operate.NewCluster;
 import holdfast.operate.Recovery;
 import holdfast.protocol.PushService.Device;
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.service.push.PushSender;
 import java.io.IOException;
@@ -52,8 +52,8 @@ final class PushTest {
     service.close();
   }
 
-  private Device subscribe(Person user) throws Exception {
-    try (RawClient client = servers.as(user, Door.BACKUP)) {
+  private Device subscribe(TestUser user) throws Exception {
+    try (RawClient client = servers.as(user, ServerRole.BACKUP)) {
       Device device = service.new Device(client.ok("PUSH", "{}").path("key").asString());
       client.ok("SET_PUSH", device.subscription());
       return device;
@@ -61,24 +61,24 @@ final class PushTest {
   }
 
   /// Starts another login session of the account.
-  private Person signIn(Person user) throws IOException {
-    try (RawClient client = servers.client(Door.PRIMARY)) {
-      return new Person(
+  private TestUser signIn(TestUser user) throws IOException {
+    try (RawClient client = servers.client(ServerRole.PRIMARY)) {
+      return new TestUser(
           user.name(), client.ok("LOGIN", credentials(user.name())).path("token").asString());
     }
   }
 
-  private JsonNode ask(Person user, String type, String payload) throws IOException {
-    try (RawClient client = servers.as(user, Door.PRIMARY)) {
+  private JsonNode ask(TestUser user, String type, String payload) throws IOException {
+    try (RawClient client = servers.as(user, ServerRole.PRIMARY)) {
       return client.ok(type, payload);
     }
   }
 
-  private JsonNode send(Person from, Person to, String text) throws IOException {
+  private JsonNode send(TestUser from, TestUser to, String text) throws IOException {
     return send(from, "@" + to.name(), text);
   }
 
-  private JsonNode send(Person from, String to, String text) throws IOException {
+  private JsonNode send(TestUser from, String to, String text) throws IOException {
     return ask(from, "SEND", "{'to':'%s','text':'%s'}".formatted(to, text));
   }
 
@@ -86,10 +86,10 @@ final class PushTest {
     assertEquals(text, device.next().path("text").asString());
   }
 
-  private String room(Person owner, Person... members) throws IOException {
+  private String room(TestUser owner, TestUser... members) throws IOException {
     String room = "#" + TestServers.freshName("room");
     ask(owner, "CREATE_ROOM", "{'room':'%s'}".formatted(room));
-    for (Person member : members) {
+    for (TestUser member : members) {
       ask(member, "JOIN_ROOM", "{'room':'%s'}".formatted(room));
     }
     return room;
@@ -97,8 +97,8 @@ final class PushTest {
 
   @Test
   void directMessageReachesEachDeviceAndRespectsTheTextPreference() throws Exception {
-    Person ann = servers.person("ann");
-    Person bob = servers.person("bob");
+    TestUser ann = servers.newUser("ann");
+    TestUser bob = servers.newUser("bob");
     List<Device> devices = List.of(subscribe(bob), subscribe(signIn(bob)));
     assertEquals(devices.getFirst().endpoint, ask(bob, "PUSH", "{}").path("endpoint").asString());
     ask(ann, "SET_PROFILE", "{'name':'Ann Lee'}");
@@ -119,9 +119,9 @@ final class PushTest {
 
   @Test
   void roomNotifiesOfMentionsOrOfAllMessagesUnlessMutedOrBlocked() throws Exception {
-    Person ann = servers.person("ann");
-    Person bob = servers.person("bob");
-    Person pest = servers.person("pest");
+    TestUser ann = servers.newUser("ann");
+    TestUser bob = servers.newUser("bob");
+    TestUser pest = servers.newUser("pest");
     Device phone = subscribe(bob);
     String talk = room(ann, bob, pest);
     String followed = room(ann, bob);
@@ -146,14 +146,14 @@ final class PushTest {
 
   @Test
   void connectedUserIsNotNotifiedIfMessageIsReadOrDeletedOrRoomIsLeft() throws Exception {
-    Person ann = servers.person("ann");
-    Person bob = servers.person("bob");
-    Person cat = servers.person("cat");
+    TestUser ann = servers.newUser("ann");
+    TestUser bob = servers.newUser("bob");
+    TestUser cat = servers.newUser("cat");
     Device phone = subscribe(bob);
     Device other = subscribe(cat);
     String left = room(ann, bob);
     String talk = room(ann, bob);
-    try (RawClient desktop = servers.as(bob, Door.PRIMARY)) {
+    try (RawClient desktop = servers.as(bob, ServerRole.PRIMARY)) {
       send(ann, bob, "read");
       send(ann, left, "@all left");
       send(ann, talk, "@all deleted");
@@ -169,14 +169,14 @@ final class PushTest {
 
   @Test
   void subscriptionEndsWithItsSessionOrOnRequest() throws Exception {
-    Person ann = servers.person("ann");
-    Person bob = servers.person("bob");
+    TestUser ann = servers.newUser("ann");
+    TestUser bob = servers.newUser("bob");
     Device beforeNewPassword = subscribe(bob);
     ask(bob, "SET_PASSWORD", "{'old':'%s','new':'%1$s'}".formatted(TestServers.PASSWORD));
-    Person signedOut = signIn(bob);
-    Person turnedOff = signIn(bob);
+    TestUser signedOut = signIn(bob);
+    TestUser turnedOff = signIn(bob);
     List<Device> silent = List.of(beforeNewPassword, subscribe(signedOut), subscribe(turnedOff));
-    Person first = signIn(bob);
+    TestUser first = signIn(bob);
     Device phone = subscribe(first);
     ask(signedOut, "LOGOUT", "{'end':true}");
     ask(turnedOff, "SET_PUSH", "{}");
@@ -191,32 +191,31 @@ final class PushTest {
 
   @Test
   void failureIsRetriedRedirectIsNotFollowedAndStatus410Unsubscribes() throws Exception {
-    Person ann = servers.person("ann");
-    Person bob = servers.person("bob");
+    TestUser ann = servers.newUser("ann");
+    TestUser bob = servers.newUser("bob");
     Device phone = subscribe(bob);
     Device elsewhere = service.new Device("");
     phone.location = elsewhere.endpoint;
-    phone.answers.addAll(List.of(503, 429, 307, 410));
+    phone.statuses.addAll(List.of(503, 429, 307, 410));
     send(ann, bob, "retried");
     for (int i = 0; i < 3; i++) {
       assertEquals("retried", phone.nextRequest().path("text").asString());
     }
     send(ann, bob, "gone");
     assertGets(phone, "gone");
-    try (RawClient client = servers.as(bob, Door.PRIMARY)) {
+    try (RawClient client = servers.as(bob, ServerRole.PRIMARY)) {
       await().until(() -> !client.ok("PUSH", "{}", "'read':'linearizable'").has("endpoint"));
     }
     assertFalse(elsewhere.hasRequests());
   }
 
   @Test
-  void newPrimarySendsPendingNotificationsButNoOlderOnes(@TempDir Path tempDir)
-      throws Exception {
+  void newPrimarySendsPendingNotificationsButNoOlderOnes(@TempDir Path tempDir) throws Exception {
     try (TestServers three = TestServers.startWithPush(tempDir, 3, SETTINGS)) {
       servers = three;
-      Person ann = servers.person("ann");
-      Person bob = servers.person("bob");
-      Person cat = servers.person("cat");
+      TestUser ann = servers.newUser("ann");
+      TestUser bob = servers.newUser("bob");
+      TestUser cat = servers.newUser("cat");
       Device bobs = subscribe(bob);
       Device cats = subscribe(cat);
       long term = ask(ann, "HELLO", "{}").path("term").asLong();
@@ -230,7 +229,7 @@ final class PushTest {
         String talk = room(ann, bob);
         send(ann, talk, "@" + bob.name());
         bobs.next();
-        bobs.answers.add(PushService.HANG);
+        bobs.statuses.add(PushService.HANG);
         send(ann, talk, "@all unanswered");
         assertGets(bobs, "@all unanswered");
         send(ann, ann, "after all that");
@@ -253,9 +252,9 @@ final class PushTest {
       throws Exception {
     try (TestServers three = TestServers.startWithPush(tempDir, 3, SETTINGS)) {
       servers = three;
-      Person ann = servers.person("ann");
-      Person bob = servers.person("bob");
-      Person cat = servers.person("cat");
+      TestUser ann = servers.newUser("ann");
+      TestUser bob = servers.newUser("bob");
+      TestUser cat = servers.newUser("cat");
       Device bobs = subscribe(bob);
       Device cats = subscribe(cat);
       String talk = room(ann, bob, cat);
@@ -280,8 +279,8 @@ final class PushTest {
 
   @Test
   void mutedThreadIsSilentEvenInAFollowedRoom() throws Exception {
-    Person ann = servers.person("ann");
-    Person bob = servers.person("bob");
+    TestUser ann = servers.newUser("ann");
+    TestUser bob = servers.newUser("bob");
     Device phone = subscribe(bob);
     String talk = room(ann, bob);
     send(bob, talk, "question");
@@ -294,9 +293,9 @@ final class PushTest {
 
   @Test
   void onlyMessagesThatTheWebClientShowsAsUnreadArePushed() throws Exception {
-    Person ann = servers.person("ann");
-    Person bob = servers.person("bob");
-    Person eve = servers.person("eve");
+    TestUser ann = servers.newUser("ann");
+    TestUser bob = servers.newUser("bob");
+    TestUser eve = servers.newUser("eve");
     Device phone = subscribe(bob);
     String talk = room(ann, bob, eve);
     send(ann, talk, "question");
@@ -336,25 +335,25 @@ final class PushTest {
   void restartKeepsSubscriptionsAndRestoreDropsThem(@TempDir Path tempDir) throws Exception {
     try (TestServers one = TestServers.startWithPush(tempDir, 1, SETTINGS)) {
       servers = one;
-      Person ann = servers.person("ann");
-      Person bob = servers.person("bob");
+      TestUser ann = servers.newUser("ann");
+      TestUser bob = servers.newUser("bob");
       Device old = subscribe(bob);
       JsonNode key = ask(bob, "PUSH", "{}").path("key");
       try (RawClient _ = servers.as(bob, 1)) {
         send(ann, bob, "before the restart");
-        servers.endAll();
+        servers.closeAll();
       }
       servers.restart(1);
       assertGets(old, "before the restart");
-      servers.endAll();
+      servers.closeAll();
       ServerConfig config = servers.config();
       Path left = Files.move(config.directory(new ServerId(1)), tempDir.resolve("left"));
       Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
       servers.restart(1);
-      Person again = signIn(bob);
+      TestUser again = signIn(bob);
       assertNotEquals(key, ask(again, "PUSH", "{}").path("key"));
       ask(again, "MARK_READ", "{'conversation':'@%s','seq':1}".formatted(ann.name()));
-      old.forgetRequests();
+      old.discardRequests();
       Device fresh = subscribe(again);
       for (String text : List.of("one", "two")) {
         send(signIn(ann), bob, text);

@@ -28,7 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// socket, and returns replies as parsed JSON. Not thread-safe.
 public final class RawClient implements AutoCloseable {
   /// The timeout for reading one frame. No test depends on it; it only stops tests that would hang.
-  public static final int PATIENCE_MS = 60_000;
+  public static final int TIMEOUT_MS = 60_000;
 
   private static final int BUSY_RETRIES_MAX = 20;
 
@@ -91,7 +91,7 @@ public final class RawClient implements AutoCloseable {
   private static RawClient connectByWeb(Socket socket, String web) throws IOException {
     URI address = URI.create(web);
     socket.connect(
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort()), PATIENCE_MS);
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort()), TIMEOUT_MS);
     RawWebSocket webSocket = RawWebSocket.open(socket, address, web);
     return new RawClient(socket, webSocket.lines(), webSocket.lineSink());
   }
@@ -103,7 +103,7 @@ public final class RawClient implements AutoCloseable {
   /// Connects to this port on the loopback interface.
   ///
   /// @param receiveBuffer SO_RCVBUF in bytes, to simulate a slow client, or 0 for the system
-  ///     default
+  ///   default
   public static RawClient connect(int port, int receiveBuffer) throws IOException {
     return connect(new Socket(), InetAddress.getLoopbackAddress(), port, receiveBuffer);
   }
@@ -127,8 +127,8 @@ public final class RawClient implements AutoCloseable {
       if (receiveBuffer > 0) {
         socket.setReceiveBufferSize(receiveBuffer);
       }
-      socket.connect(new InetSocketAddress(address, port), PATIENCE_MS);
-      socket.setSoTimeout(PATIENCE_MS);
+      socket.connect(new InetSocketAddress(address, port), TIMEOUT_MS);
+      socket.setSoTimeout(TIMEOUT_MS);
       return new RawClient(socket);
     } catch (IOException e) {
       socket.close();
@@ -137,7 +137,7 @@ public final class RawClient implements AutoCloseable {
   }
 
   /// Sets the timeout for reading one frame.
-  public void patience(int milliseconds) throws IOException {
+  public void setTimeoutMs(int milliseconds) throws IOException {
     socket.setSoTimeout(milliseconds);
   }
 
@@ -294,7 +294,7 @@ public final class RawClient implements AutoCloseable {
   }
 
   /// Asserts that the server sends nothing more and closes the connection.
-  public void ended() throws IOException {
+  public void assertClosed() throws IOException {
     Optional<JsonNode> frame = nextOrEnd();
     assertTrue(frame.isEmpty(), () -> "expected end of stream, but got " + frame);
   }
@@ -305,7 +305,7 @@ public final class RawClient implements AutoCloseable {
   }
 
   /// Discards queued events, so that a long-running client does not accumulate them.
-  public void forgetEvents() {
+  public void discardEvents() {
     pushed.clear();
     presences.clear();
   }
@@ -367,7 +367,8 @@ public final class RawClient implements AutoCloseable {
     assertTrue(payload.path("message").isString(), reply::toString);
     assertFalse(payload.path("message").asString().isBlank(), reply::toString);
     assertTrue(payload.path("retry").isBoolean(), reply::toString);
-    assertEquals(RETRYABLE_CODES.contains(code), payload.path("retry").asBoolean(), reply::toString);
+    assertEquals(
+        RETRYABLE_CODES.contains(code), payload.path("retry").asBoolean(), reply::toString);
     assertEquals(
         code.equals("RATE_LIMITED"),
         payload.path("retry_after_ms").isIntegralNumber(),

@@ -45,7 +45,7 @@ final class RawWebSocket implements AutoCloseable {
 
   private RawWebSocket(Socket socket) throws IOException {
     this.socket = socket;
-    socket.setSoTimeout(RawClient.PATIENCE_MS);
+    socket.setSoTimeout(RawClient.TIMEOUT_MS);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     out = new DataOutputStream(socket.getOutputStream());
   }
@@ -62,7 +62,8 @@ final class RawWebSocket implements AutoCloseable {
     String response = opened.head();
     assertTrue(response.startsWith("HTTP/1.1 101 "), response);
     // RFC 6455, section 1.3.
-    assertTrue(response.contains("Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n"), response);
+    assertTrue(
+        response.contains("Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n"), response);
     return opened;
   }
 

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.config.ServerConfig;
 import holdfast.operate.NewCluster;
 import holdfast.operate.Recovery;
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class ReloadTest {
   private record Position(String cursor, String index) {}
 
   /// Sends a message from alice to herself through server `number`, and returns its position.
-  private static Position say(TestServers servers, Person alice, int number) throws IOException {
+  private static Position say(TestServers servers, TestUser alice, int number) throws IOException {
     try (RawClient client = servers.as(alice, number)) {
       JsonNode sent = client.ok("SEND", "{'to':'@%s','text':'x'}".formatted(alice.name()));
       JsonNode event = client.event("MESSAGE");
@@ -52,7 +52,7 @@ final class ReloadTest {
 
   /// Asserts that server `number` treats `position` as part of a lost timeline, and tells the
   /// client to reset.
-  private static void assertLost(TestServers servers, Person alice, int number, Position position)
+  private static void assertLost(TestServers servers, TestUser alice, int number, Position position)
       throws IOException {
     // Flush events that are still in flight to this server: they all precede the event of this
     // message.
@@ -79,8 +79,8 @@ final class ReloadTest {
   }
 
   /// Asserts that a client can resume from `position` without a reset.
-  private static void assertResumes(TestServers servers, Person alice, int number, Position position)
-      throws IOException {
+  private static void assertResumes(
+      TestServers servers, TestUser alice, int number, Position position) throws IOException {
     Position now = say(servers, alice, number);
     try (RawClient client = servers.client(number)) {
       JsonNode login = client.ok("LOGIN", withCursor(alice, position.cursor()));
@@ -97,12 +97,12 @@ final class ReloadTest {
     }
   }
 
-  private static String withCursor(Person user, String cursor) {
+  private static String withCursor(TestUser user, String cursor) {
     return "{'token':'%s','cursor':'%s'}".formatted(user.token(), cursor);
   }
 
   /// Waits until server `number` has a primary. Each read waits up to three seconds for one.
-  private static void awaitAPrimary(TestServers servers, Person alice, int number)
+  private static void awaitAPrimary(TestServers servers, TestUser alice, int number)
       throws IOException {
     try (RawClient client = servers.client(number)) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
@@ -121,19 +121,19 @@ final class ReloadTest {
   @Test
   void cursorFromBeforeARecoveryCausesReset() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      Person alice = servers.person("alice");
+      TestUser alice = servers.newUser("alice");
       Position before = say(servers, alice, servers.primary());
       ServerConfig config = servers.config();
       Path surviving = config.directory(new ServerId(servers.primary()));
-      servers.endAll();
+      servers.closeAll();
       Recovery.look(List.of(surviving)).begin(config, NewCluster.here(config), Instant.now());
       for (int number = 1; number <= servers.size(); number++) {
         servers.restart(number);
       }
       servers.awaitPrimary();
-      Person again = new Person(alice.name(), signIn(servers, alice));
+      TestUser again = new TestUser(alice.name(), signIn(servers, alice));
       Position after = say(servers, again, servers.backup());
-      for (Door role : Door.values()) {
+      for (ServerRole role : ServerRole.values()) {
         assertLost(servers, again, servers.number(role), before);
         assertResumes(servers, again, servers.number(role), after);
       }
@@ -144,20 +144,20 @@ final class ReloadTest {
   @Test
   void cursorFromBetweenTwoRestoresCausesReset() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      Person alice = servers.person("alice");
+      TestUser alice = servers.newUser("alice");
       Path directory = servers.config().directory(new ServerId(servers.primary()));
-      servers.endAll();
+      servers.closeAll();
       Path backup = Files.move(directory, tempDir.resolve("backup"));
       restore(servers, backup);
-      Person first = new Person(alice.name(), signIn(servers, alice));
+      TestUser first = new TestUser(alice.name(), signIn(servers, alice));
       Position between = say(servers, first, servers.primary());
       for (int i = 0; i < 5; i++) {
         between = say(servers, first, servers.primary());
       }
-      servers.endAll();
+      servers.closeAll();
       restore(servers, backup);
-      Person second = new Person(alice.name(), signIn(servers, first));
-      for (Door role : Door.values()) {
+      TestUser second = new TestUser(alice.name(), signIn(servers, first));
+      for (ServerRole role : ServerRole.values()) {
         // Check both before and after this history grows as long as the previous one.
         for (int i = 0; i < 10; i++) {
           assertLost(servers, second, servers.number(role), between);
@@ -177,8 +177,8 @@ final class ReloadTest {
   }
 
   /// Signs in with the password, after asserting that the token of the previous cluster is invalid.
-  private static String signIn(TestServers servers, Person user) throws IOException {
-    try (RawClient client = servers.client(Door.BACKUP)) {
+  private static String signIn(TestServers servers, TestUser user) throws IOException {
+    try (RawClient client = servers.client(ServerRole.BACKUP)) {
       client.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(user.token()));
       JsonNode login = client.ok("LOGIN", TestServers.credentials(user.name()));
       return login.path("token").asString();
@@ -189,10 +189,11 @@ final class ReloadTest {
   /// created by the server with the higher id would win.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void cursorOfALostTimelineIsResetAndOtherCursorsResume(boolean higherIdSurvives) throws Exception {
+  void cursorOfALostTimelineIsResetAndOtherCursorsResume(boolean higherIdSurvives)
+      throws Exception {
     try (TestServers servers =
         TestServers.start(tempDir, 3, TAKEOVER, "election.timeout=1s-1500ms")) {
-      Person alice = servers.person("alice");
+      TestUser alice = servers.newUser("alice");
       int primary = servers.primary();
       int backup = servers.backup();
       int first = higherIdSurvives ? Math.min(primary, backup) : Math.max(primary, backup);
@@ -219,7 +220,7 @@ final class ReloadTest {
   }
 
   /// Waits until both remaining servers know that there are only two voters.
-  private static void awaitTwoVoters(TestServers servers, Person alice, int primary)
+  private static void awaitTwoVoters(TestServers servers, TestUser alice, int primary)
       throws IOException {
     try (RawClient client = servers.as(alice, primary)) {
       await()

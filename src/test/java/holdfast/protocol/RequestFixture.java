@@ -1,7 +1,7 @@
 package holdfast.protocol;
 
-import holdfast.protocol.AsyncRequest.Ask;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.AsyncRequest.RequestSpec;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,11 +17,11 @@ import java.util.Set;
 /// @param leaver the user who signs out everywhere
 /// @param gone the user who deletes their account
 record RequestFixture(
-    Person owner,
-    Person member,
-    Person changer,
-    Person leaver,
-    Person gone,
+    TestUser owner,
+    TestUser member,
+    TestUser changer,
+    TestUser leaver,
+    TestUser gone,
     String newcomer,
     String chatRoom,
     String toJoin,
@@ -32,7 +32,7 @@ record RequestFixture(
   static final String NEW_PASSWORD = "another horse";
 
   /// The number of events of each kind that the writes cause for the owner.
-  static final Map<String, Integer> HEARD_BY_OWNER =
+  static final Map<String, Integer> EVENTS_OF_OWNER =
       Map.ofEntries(
           Map.entry("ROOM created", 2),
           Map.entry("ROOM joined", 2),
@@ -53,11 +53,11 @@ record RequestFixture(
   static RequestFixture make(TestServers servers) throws IOException {
     RequestFixture fixture =
         new RequestFixture(
-            servers.person("owner"),
-            servers.person("member"),
-            servers.person("changer"),
-            servers.person("leaver"),
-            servers.person("gone"),
+            servers.newUser("owner"),
+            servers.newUser("member"),
+            servers.newUser("changer"),
+            servers.newUser("leaver"),
+            servers.newUser("gone"),
             TestServers.freshName("newcomer"),
             "#" + TestServers.freshName("talk"),
             "#" + TestServers.freshName("to-join"),
@@ -67,7 +67,8 @@ record RequestFixture(
             "#" + TestServers.freshName("to-make"));
     try (RawClient owner = servers.as(fixture.owner, 1);
         RawClient member = servers.as(fixture.member, 2)) {
-      for (String room : List.of(fixture.chatRoom, fixture.toJoin, fixture.toLeave, fixture.toBeKicked)) {
+      for (String room :
+          List.of(fixture.chatRoom, fixture.toJoin, fixture.toLeave, fixture.toBeKicked)) {
         owner.ok("CREATE_ROOM", in(room));
       }
       owner.ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(fixture.forGuests));
@@ -104,81 +105,88 @@ record RequestFixture(
   }
 
   /// Returns one write of each kind. All must succeed.
-  List<Ask> writes() {
+  List<RequestSpec> writes() {
     // This ban causes no event, because the account is not a member.
     String banned = "{'room':'%s','username':'%s'}".formatted(chatRoom, leaver.name());
-    List<Ask> writes =
+    List<RequestSpec> writes =
         List.of(
-            Ask.ofNobody("REGISTER", TestServers.credentials(newcomer), ""),
-            Ask.of(owner, "CREATE_ROOM", in(toMake)),
-            Ask.of(
+            RequestSpec.unauthenticated("REGISTER", TestServers.credentials(newcomer), ""),
+            RequestSpec.of(owner, "CREATE_ROOM", in(toMake)),
+            RequestSpec.of(
                 owner,
                 "CREATE_GROUP",
                 "{'room':'%s-g','title':'Two','usernames':['%s']}"
                     .formatted(toMake, leaver.name())),
-            Ask.of(owner, "SET_ROOM", "{'room':'%s','title':'Büro'}".formatted(chatRoom)),
-            Ask.of(member, "JOIN_ROOM", in(toJoin)),
-            Ask.of(member, "LEAVE_ROOM", in(toLeave)),
+            RequestSpec.of(owner, "SET_ROOM", "{'room':'%s','title':'Büro'}".formatted(chatRoom)),
+            RequestSpec.of(member, "JOIN_ROOM", in(toJoin)),
+            RequestSpec.of(member, "LEAVE_ROOM", in(toLeave)),
             // Invite `leaver`, because `member` blocks the owner.
-            Ask.of(
+            RequestSpec.of(
                 owner,
                 "INVITE",
                 "{'room':'%s','username':'%s'}".formatted(forGuests, leaver.name())),
-            Ask.of(owner, "KICK", memberIn(toBeKicked, "")),
-            Ask.of(owner, "SET_PUSH", "{}"),
-            Ask.of(owner, "BAN", banned),
-            Ask.of(owner, "UNBAN", banned),
-            Ask.of(owner, "SET_ROLE", memberIn(chatRoom, ",'role':'moderator'")),
-            Ask.of(owner, "SET_TOPIC", "{'room':'%s','topic':'news'}".formatted(chatRoom)),
-            Ask.of(owner, "SET_PRIVATE", "{'room':'%s','private':true}".formatted(chatRoom)),
-            Ask.of(
+            RequestSpec.of(owner, "KICK", memberIn(toBeKicked, "")),
+            RequestSpec.of(owner, "SET_PUSH", "{}"),
+            RequestSpec.of(owner, "BAN", banned),
+            RequestSpec.of(owner, "UNBAN", banned),
+            RequestSpec.of(owner, "SET_ROLE", memberIn(chatRoom, ",'role':'moderator'")),
+            RequestSpec.of(owner, "SET_TOPIC", "{'room':'%s','topic':'news'}".formatted(chatRoom)),
+            RequestSpec.of(
+                owner, "SET_PRIVATE", "{'room':'%s','private':true}".formatted(chatRoom)),
+            RequestSpec.of(
                 owner,
                 "SET_INVITE_CODE",
                 "{'invite_code':'%s','room':'%s'}".formatted(code("made"), chatRoom)),
-            Ask.of(member, "USE_INVITE_CODE", "{'invite_code':'%s'}".formatted(code("used"))),
-            Ask.of(owner, "SEND", "{'to':'%s','text':'one more'}".formatted(chatRoom)),
-            Ask.of(owner, "EDIT", messageAt(1, ",'text':'better'")),
-            Ask.of(member, "REACT", messageAt(2, ",'emoji':'+'")),
-            Ask.of(owner, "DELETE", messageAt(3, "")),
-            Ask.of(owner, "PIN", "{'room':'%s','seq':2}".formatted(chatRoom)),
-            Ask.of(owner, "UNPIN", "{'room':'%s','seq':4}".formatted(chatRoom)),
-            Ask.of(member, "SAVE", messageAt(4, "")),
-            Ask.of(member, "MUTE_THREAD", messageAt(4, "")),
-            Ask.of(member, "MARK_SEEN", "{'conversation':'%s','seqs':[4]}".formatted(chatRoom)),
-            Ask.of(member, "MARK_READ", messageAt(4, "")),
-            Ask.of(member, "BLOCK", "{'username':'%s'}".formatted(owner.name())),
-            Ask.of(owner, "UNBLOCK", "{'username':'%s'}".formatted(member.name())),
-            Ask.of(member, "SET_PROFILE", "{'name':'Em Member'}"),
-            Ask.of(
+            RequestSpec.of(
+                member, "USE_INVITE_CODE", "{'invite_code':'%s'}".formatted(code("used"))),
+            RequestSpec.of(owner, "SEND", "{'to':'%s','text':'one more'}".formatted(chatRoom)),
+            RequestSpec.of(owner, "EDIT", messageAt(1, ",'text':'better'")),
+            RequestSpec.of(member, "REACT", messageAt(2, ",'emoji':'+'")),
+            RequestSpec.of(owner, "DELETE", messageAt(3, "")),
+            RequestSpec.of(owner, "PIN", "{'room':'%s','seq':2}".formatted(chatRoom)),
+            RequestSpec.of(owner, "UNPIN", "{'room':'%s','seq':4}".formatted(chatRoom)),
+            RequestSpec.of(member, "SAVE", messageAt(4, "")),
+            RequestSpec.of(member, "MUTE_THREAD", messageAt(4, "")),
+            RequestSpec.of(
+                member, "MARK_SEEN", "{'conversation':'%s','seqs':[4]}".formatted(chatRoom)),
+            RequestSpec.of(member, "MARK_READ", messageAt(4, "")),
+            RequestSpec.of(member, "BLOCK", "{'username':'%s'}".formatted(owner.name())),
+            RequestSpec.of(owner, "UNBLOCK", "{'username':'%s'}".formatted(member.name())),
+            RequestSpec.of(member, "SET_PROFILE", "{'name':'Em Member'}"),
+            RequestSpec.of(
                 owner,
                 "CREATE_WEBHOOK",
-                "{'room':'%s','secret':'%s','name':'ci'}".formatted(chatRoom, code("of-a-webhook"))),
-            Ask.of(
-                owner, "END_WEBHOOK", "{'room':'%s','webhook':'00ff00ff00ff00ff'}".formatted(chatRoom)),
-            Ask.of(member, "SET_PREFERENCE", "{'name':'theme','value':'dark'}"),
-            Ask.of(
+                "{'room':'%s','secret':'%s','name':'ci'}"
+                    .formatted(chatRoom, code("of-a-webhook"))),
+            RequestSpec.of(
+                owner,
+                "END_WEBHOOK",
+                "{'room':'%s','webhook':'00ff00ff00ff00ff'}".formatted(chatRoom)),
+            RequestSpec.of(member, "SET_PREFERENCE", "{'name':'theme','value':'dark'}"),
+            RequestSpec.of(
                 changer,
                 "SET_PASSWORD",
                 "{'old':'%s','new':'%s'}".formatted(TestServers.PASSWORD, NEW_PASSWORD)),
-            Ask.of(leaver, "LOGOUT", "{'all':true}"),
-            Ask.of(gone, "DELETE_ACCOUNT", "{'password':'%s'}".formatted(TestServers.PASSWORD)));
-    return writes.stream().map(spec -> spec.repeatable("the " + spec.type())).toList();
+            RequestSpec.of(leaver, "LOGOUT", "{'all':true}"),
+            RequestSpec.of(
+                gone, "DELETE_ACCOUNT", "{'password':'%s'}".formatted(TestServers.PASSWORD)));
+    return writes.stream().map(spec -> spec.withRequestId("the " + spec.type())).toList();
   }
 
   /// Returns the writes that can be sent to two servers concurrently: those that do not end a login
   /// session.
-  List<Ask> writesForTwo() {
+  List<RequestSpec> writesForTwo() {
     Set<String> endLogins = Set.of("SET_PASSWORD", "LOGOUT", "DELETE_ACCOUNT");
     return writes().stream().filter(spec -> !endLogins.contains(spec.type())).toList();
   }
 
   /// Returns retries of all writes, to be sent after the writes have completed. Senders who were
   /// signed out log in again. DELETE_ACCOUNT is omitted, because its sender no longer exists.
-  List<Ask> repeats(TestServers servers, int number) throws IOException {
-    Person changed = signIn(servers, number, changer, NEW_PASSWORD);
-    Person back = signIn(servers, number, leaver, TestServers.PASSWORD);
-    List<Ask> retries = new ArrayList<>();
-    for (Ask spec : writes()) {
+  List<RequestSpec> retries(TestServers servers, int number) throws IOException {
+    TestUser changed = signIn(servers, number, changer, NEW_PASSWORD);
+    TestUser back = signIn(servers, number, leaver, TestServers.PASSWORD);
+    List<RequestSpec> retries = new ArrayList<>();
+    for (RequestSpec spec : writes()) {
       switch (spec.type()) {
         case "SET_PASSWORD" -> retries.add(spec.by(changed));
         case "LOGOUT" -> retries.add(spec.by(back));
@@ -189,7 +197,7 @@ record RequestFixture(
     return retries;
   }
 
-  static Person signIn(TestServers servers, int number, Person user, String password)
+  static TestUser signIn(TestServers servers, int number, TestUser user, String password)
       throws IOException {
     try (RawClient client = servers.client(number)) {
       String token =
@@ -197,7 +205,7 @@ record RequestFixture(
               .ok("LOGIN", "{'username':'%s','password':'%s'}".formatted(user.name(), password))
               .path("token")
               .asString();
-      return new Person(user.name(), token);
+      return new TestUser(user.name(), token);
     }
   }
 }

@@ -1,6 +1,6 @@
 package holdfast.protocol;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +32,7 @@ final class ReservedNamesTest {
   @Test
   void aClientCannotUseTheRequestIdThatDeletesAGuest() throws Exception {
     TestServers servers = TestServers.shared();
-    Person user = servers.person("anna");
+    TestUser user = servers.newUser("anna");
     try (RawClient client = servers.as(user, 1)) {
       client.error(
           "BAD_REQUEST", "SET_PREFERENCE", "{'name':'a','value':'b'}", "'request_id':'~left'");

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.config.ServerConfig;
 import holdfast.operate.NewCluster;
 import holdfast.operate.Recovery;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import java.nio.file.Files;
@@ -32,10 +32,10 @@ final class RestoredElsewhereTest {
   @Test
   void emptyServerJoinsTheRestoredClusterAlthoughAnOldServerRejectsIt() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      Person alice = servers.person("alice");
+      TestUser alice = servers.newUser("alice");
       ServerConfig config = servers.config();
       Path old = config.directory(new ServerId(3));
-      servers.endAll();
+      servers.closeAll();
       Path left = Files.move(old, tempDir.resolve("left"));
       Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
       Files.move(old, tempDir.resolve("restored-3"));
@@ -78,9 +78,9 @@ final class RestoredElsewhereTest {
   @Test
   void twoMembersThatLostTheirDisksDoNotBootstrapACluster() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      servers.person("alice");
+      servers.newUser("alice");
       ServerConfig config = servers.config();
-      servers.endAll();
+      servers.closeAll();
       for (int lost : List.of(2, 3)) {
         Files.move(config.directory(new ServerId(lost)), tempDir.resolve("lost-" + lost));
       }

@@ -87,7 +87,8 @@ final class RollingUpgradeTest {
 
   /// Returns peer links that impersonate server `from` and dial server `to`.
   private static PeerLinks links(
-      TestServers servers, PeerIdentity presented, int from, int to, Dialler dialler) throws Exception {
+      TestServers servers, PeerIdentity presented, int from, int to, Dialler dialler)
+      throws Exception {
     ClusterSecret secret = LocalSecret.forCommand(servers.config());
     PeerLinks.Settings settings =
         new PeerLinks.Settings(
@@ -115,7 +116,7 @@ final class RollingUpgradeTest {
   /// Stops a server and returns its identity, so that the test can take its place.
   private static PeerIdentity impersonate(TestServers servers, int number) throws Exception {
     // Waits until the server has joined the cluster.
-    servers.as(servers.person("alice"), number).close();
+    servers.as(servers.newUser("alice"), number).close();
     // A server reveals its identity even to an unknown peer that it rejects.
     PeerIdentity unknownPeer = TestIdentities.of(Optional.empty(), "key", "boot");
     PeerIdentity identity = dial(servers, unknownPeer, 9, number).by().orElseThrow();

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -25,8 +25,8 @@ final class RoomOptionsTest {
     String first = "{'conversation':'%s','seq':1,'emoji':'+','text':'edited'}".formatted(room);
     String secret = TestServers.freshName("o".repeat(32));
     String post = "{'secret':'%s','text':'built'}".formatted(secret);
-    try (RawClient owner = servers.as(servers.person("owner"), 1);
-        RawClient member = servers.as(servers.person("member"), 2)) {
+    try (RawClient owner = servers.as(servers.newUser("owner"), 1);
+        RawClient member = servers.as(servers.newUser("member"), 2)) {
       owner.ok("CREATE_ROOM", in(""));
       owner.ok("CREATE_WEBHOOK", in(",'name':'ci','secret':'%s'".formatted(secret)));
       member.ok("JOIN_ROOM", in(""));
@@ -57,9 +57,9 @@ final class RoomOptionsTest {
   @Test
   void theMembersOfAGroupGetItsMessagesWithoutJoining() throws Exception {
     TestServers servers = TestServers.shared();
-    Person bob = servers.person("bob");
-    String names = "['%s','%s']".formatted(bob.name(), servers.person("cat").name());
-    try (RawClient ann = servers.as(servers.person("ann"), 1);
+    TestUser bob = servers.newUser("bob");
+    String names = "['%s','%s']".formatted(bob.name(), servers.newUser("cat").name());
+    try (RawClient ann = servers.as(servers.newUser("ann"), 1);
         RawClient member = servers.as(bob, 2)) {
       ann.ok("CREATE_GROUP", in(",'title':'Ann, Bob, Cat','usernames':" + names));
       ann.ok("SEND", "{'to':'%s','text':'lunch?'}".formatted(room));

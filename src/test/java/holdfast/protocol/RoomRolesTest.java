@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,16 +22,16 @@ import tools.jackson.databind.JsonNode;
 /// Tests invitations, kicks, roles, topics and pins, on the primary and on a backup.
 final class RoomRolesTest {
   private static TestServers servers;
-  private static Person alice;
-  private static Person bob;
-  private static Person carol;
+  private static TestUser alice;
+  private static TestUser bob;
+  private static TestUser carol;
 
   @BeforeAll
   static void start() throws Exception {
     servers = TestServers.shared();
-    alice = servers.person("alice");
-    bob = servers.person("bob");
-    carol = servers.person("carol");
+    alice = servers.newUser("alice");
+    bob = servers.newUser("bob");
+    carol = servers.newUser("carol");
   }
 
   private static String room(String name) {
@@ -42,11 +42,11 @@ final class RoomRolesTest {
     return "#" + TestServers.freshName("room");
   }
 
-  private static String about(String room, Person user) {
+  private static String about(String room, TestUser user) {
     return "{'room':'%s','username':'%s'}".formatted(room, user.name());
   }
 
-  private static String role(String room, Person user, String role) {
+  private static String role(String room, TestUser user, String role) {
     return "{'room':'%s','username':'%s','role':'%s'}".formatted(room, user.name(), role);
   }
 
@@ -55,7 +55,7 @@ final class RoomRolesTest {
   }
 
   private static JsonNode assertChange(
-      RawClient client, String room, String change, Person user, Person by) throws IOException {
+      RawClient client, String room, String change, TestUser user, TestUser by) throws IOException {
     JsonNode event = client.event("ROOM");
     assertEquals(room, event.path("room").asString(), event::toString);
     assertEquals(change, event.path("change").asString(), event::toString);
@@ -76,8 +76,8 @@ final class RoomRolesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void aPrivateRoomIsOpenToInvitedAccounts(Door serverRole) throws IOException {
+  @EnumSource(ServerRole.class)
+  void aPrivateRoomIsOpenToInvitedAccounts(ServerRole serverRole) throws IOException {
     String name = fresh();
     try (RawClient a = servers.as(alice, serverRole);
         RawClient b = servers.as(bob, 1);
@@ -119,8 +119,8 @@ final class RoomRolesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void kickedAccountLosesAccessImmediately(Door serverRole) throws IOException {
+  @EnumSource(ServerRole.class)
+  void kickedAccountLosesAccessImmediately(ServerRole serverRole) throws IOException {
     String name = fresh();
     try (RawClient a = servers.as(alice, serverRole);
         RawClient b = servers.as(bob, 2)) {
@@ -144,8 +144,8 @@ final class RoomRolesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void membersAreNotifiedOfPinsAndCanListThem(Door serverRole) throws IOException {
+  @EnumSource(ServerRole.class)
+  void membersAreNotifiedOfPinsAndCanListThem(ServerRole serverRole) throws IOException {
     String name = fresh();
     try (RawClient a = servers.as(alice, serverRole);
         RawClient b = servers.as(bob, 1)) {
@@ -177,8 +177,8 @@ final class RoomRolesTest {
     String name = fresh();
     int limit = 200;
     String save = "{'conversation':'" + name + "','seq':%d,'remove':%b}";
-    try (RawClient a = servers.as(servers.person("saver"), 1);
-        RawClient b = servers.as(servers.person("saver"), 2)) {
+    try (RawClient a = servers.as(servers.newUser("saver"), 1);
+        RawClient b = servers.as(servers.newUser("saver"), 2)) {
       a.ok("CREATE_ROOM", room(name));
       b.ok("JOIN_ROOM", room(name));
       for (int seq = 1; seq <= limit + 1; seq++) {
@@ -244,8 +244,8 @@ final class RoomRolesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void onlyModeratorsAndOwnersSetRolesAndTopics(Door serverRole) throws IOException {
+  @EnumSource(ServerRole.class)
+  void onlyModeratorsAndOwnersSetRolesAndTopics(ServerRole serverRole) throws IOException {
     String name = fresh();
     try (RawClient a = servers.as(alice, serverRole);
         RawClient b = servers.as(bob, 1)) {
@@ -268,7 +268,8 @@ final class RoomRolesTest {
       a.ok("SET_ROLE", role(name, bob, "moderator"));
       b.ok("SET_TOPIC", topic(name, "ours"));
       for (RawClient recipient : List.of(a, b)) {
-        assertEquals("ours", assertChange(recipient, name, "topic", bob, bob).path("topic").asString());
+        assertEquals(
+            "ours", assertChange(recipient, name, "topic", bob, bob).path("topic").asString());
       }
       b.ok("SET_TOPIC", topic(name, "ours"));
       assertEquals(
@@ -285,7 +286,8 @@ final class RoomRolesTest {
       for (RawClient recipient : List.of(a, b)) {
         assertEquals(
             "member", assertChange(recipient, name, "role", alice, alice).path("role").asString());
-        assertEquals("owner", assertChange(recipient, name, "role", bob, alice).path("role").asString());
+        assertEquals(
+            "owner", assertChange(recipient, name, "role", bob, alice).path("role").asString());
       }
       assertEquals(Map.of(alice.name(), "member", bob.name(), "owner"), roles(a, name));
       a.ok("LEAVE_ROOM", room(name));

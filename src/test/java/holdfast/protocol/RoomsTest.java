@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,16 +21,16 @@ import tools.jackson.databind.JsonNode;
 /// Tests the life cycle of rooms, on the primary and on a backup.
 final class RoomsTest {
   private static TestServers servers;
-  private static Person alice;
-  private static Person bob;
-  private static Person carol;
+  private static TestUser alice;
+  private static TestUser bob;
+  private static TestUser carol;
 
   @BeforeAll
   static void start() throws Exception {
     servers = TestServers.shared();
-    alice = servers.person("alice");
-    bob = servers.person("bob");
-    carol = servers.person("carol");
+    alice = servers.newUser("alice");
+    bob = servers.newUser("bob");
+    carol = servers.newUser("carol");
   }
 
   private static String room(String name) {
@@ -46,7 +46,7 @@ final class RoomsTest {
   }
 
   private static void assertRoomEvent(
-      JsonNode event, String room, String change, Person user, Person by) {
+      JsonNode event, String room, String change, TestUser user, TestUser by) {
     assertTrue(event.path("time").isIntegralNumber(), event::toString);
     assertEquals(room, event.path("room").asString(), event::toString);
     assertEquals(change, event.path("change").asString(), event::toString);
@@ -66,7 +66,7 @@ final class RoomsTest {
 
   @Test
   void leavingARoomBetweenTwoPagesSkipsNoConversation() throws IOException {
-    Person dora = servers.person("dora");
+    TestUser dora = servers.newUser("dora");
     try (RawClient owner = servers.as(alice, 1);
         RawClient client = servers.as(dora, 1)) {
       for (int i = 0; i < 3; i++) {
@@ -83,8 +83,8 @@ final class RoomsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void aRoomIsCreatedUsedAndClosed(Door serverRole) throws IOException {
+  @EnumSource(ServerRole.class)
+  void aRoomIsCreatedUsedAndClosed(ServerRole serverRole) throws IOException {
     String name = fresh();
     try (RawClient a = servers.as(alice, serverRole);
         RawClient b = servers.as(bob, serverRole)) {
@@ -141,8 +141,8 @@ final class RoomsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void aPrivateRoomIsVisibleToItsMembersOnly(Door serverRole) throws IOException {
+  @EnumSource(ServerRole.class)
+  void aPrivateRoomIsVisibleToItsMembersOnly(ServerRole serverRole) throws IOException {
     String name = fresh();
     try (RawClient a = servers.as(alice, serverRole);
         RawClient b = servers.as(bob, serverRole)) {
@@ -174,8 +174,8 @@ final class RoomsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void roomsAndMembersAreListedByNameInPages(Door serverRole) throws IOException {
+  @EnumSource(ServerRole.class)
+  void roomsAndMembersAreListedByNameInPages(ServerRole serverRole) throws IOException {
     String stem = fresh();
     List<String> made = new ArrayList<>();
     try (RawClient a = servers.as(alice, serverRole);

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.command.HoldfastCommand;
 import holdfast.node.log.Applier;
 import holdfast.node.repair.Scrubber;
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import java.io.IOException;
@@ -68,16 +68,16 @@ final class ScrubTest {
 
   @TempDir private Path tempDir;
   private TestServers servers;
-  private Person alice;
+  private TestUser alice;
 
   private void start(Scrubber.Settings scrub, String... settings) throws Exception {
     servers = TestServers.startWithScrub(tempDir, 3, scrub, settings);
-    alice = servers.person("alice");
+    alice = servers.newUser("alice");
     try (RawClient client = servers.as(alice, 1)) {
       for (int seq = 1; seq <= MESSAGES; seq++) {
         String text = seq == 1 || seq == MESSAGES ? "original" : FILLER;
         client.ok("SEND", "{'to':'@%s','text':'%s'}".formatted(alice.name(), text));
-        client.forgetEvents();
+        client.discardEvents();
       }
     }
   }
@@ -180,7 +180,7 @@ final class ScrubTest {
   @Tag("nightly")
   @Test
   void suspectedPrimaryNeitherStopsWritesNorOverwritesCorrectRows() throws Exception {
-    corruptOneAndStopThird(Door.PRIMARY, ThirdServer.BEHIND);
+    corruptOneAndStopThird(ServerRole.PRIMARY, ThirdServer.BEHIND);
   }
 
   @Tag("nightly")
@@ -194,15 +194,16 @@ final class ScrubTest {
     "BACKUP, WITHOUT_DATABASE",
     "BACKUP, REPLACED"
   })
-  void clusterRecoversWithOneCorruptAndOneMissingServer(Door corrupt, ThirdServer third) throws Exception {
+  void clusterRecoversWithOneCorruptAndOneMissingServer(ServerRole corrupt, ThirdServer third)
+      throws Exception {
     corruptOneAndStopThird(corrupt, third);
   }
 
-  private void corruptOneAndStopThird(Door role, ThirdServer state) throws Exception {
+  private void corruptOneAndStopThird(ServerRole role, ThirdServer state) throws Exception {
     start(OFTEN, "log.keep=1MiB");
     int primary = servers.primary();
     int backup = primary % 3 + 1;
-    int corrupt = role == Door.PRIMARY ? primary : backup;
+    int corrupt = role == ServerRole.PRIMARY ? primary : backup;
     int intact = primary + backup - corrupt;
     int third = 6 - primary - backup;
     takeDown(third, state);
@@ -248,7 +249,7 @@ final class ScrubTest {
       try (RawClient client = servers.as(alice, servers.primary())) {
         for (int i = 0; i < MESSAGES; i++) {
           client.ok("SEND", "{'to':'@%s','text':'%s'}".formatted(alice.name(), FILLER));
-          client.forgetEvents();
+          client.discardEvents();
         }
       }
       await("a compaction").until(() -> !Files.exists(newest));
@@ -278,7 +279,8 @@ final class ScrubTest {
             if (exits.computeIfAbsent(number, this::exit).isDone()) {
               install(number, exits.remove(number));
             }
-            areCorrect &= value(number, "SELECT text FROM message WHERE seq = 1").equals("original");
+            areCorrect &=
+                value(number, "SELECT text FROM message WHERE seq = 1").equals("original");
           }
           return areCorrect && isDone.call();
         });
@@ -288,9 +290,10 @@ final class ScrubTest {
   /// not be indexed at all.
   @ParameterizedTest
   @ValueSource(strings = {"high = high + 1", "seq = seq + 64"})
-  void primaryWhoseIndexContradictsARowLetsAnotherServerSendTheSnapshot(String flip) throws Exception {
+  void primaryWhoseIndexContradictsARowLetsAnotherServerSendTheSnapshot(String flip)
+      throws Exception {
     start(ON_CHECK, "log.keep=1MiB");
-    Person bob = servers.person("bob");
+    TestUser bob = servers.newUser("bob");
     int primary = servers.primary();
     int intact = primary % 3 + 1;
     int lost = intact % 3 + 1;
@@ -299,7 +302,8 @@ final class ScrubTest {
     }
     String position =
         "SELECT max(low || ' ' || high || ' ' || seq) FROM message WHERE text = 'secret'";
-    await("the message").until(() -> value(primary, position) != null && value(intact, position) != null);
+    await("the message")
+        .until(() -> value(primary, position) != null && value(intact, position) != null);
     takeDown(lost, ThirdServer.WITHOUT_DATABASE);
     change(primary, "UPDATE message SET %s WHERE text = 'secret'".formatted(flip));
     servers.restart(lost);
@@ -333,7 +337,7 @@ final class ScrubTest {
     assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
     forge(corrupt, 1);
     await("the mark").until(() -> Files.exists(fileOf(corrupt, "holdfast.db-untrusted")));
-    servers.endAll();
+    servers.closeAll();
     // Simulate that the other servers stopped before their snapshot was complete.
     Files.deleteIfExists(fileOf(corrupt, "snapshot-ready.db"));
     Files.delete(database(lost));
@@ -374,7 +378,7 @@ final class ScrubTest {
         for (String request : requests) {
           assertEquals("OK", client.reply(request).path("type").asString());
         }
-        client.forgetEvents();
+        client.discardEvents();
       }
     }
     install(backup, exit);
@@ -386,7 +390,7 @@ final class ScrubTest {
     await("a compaction").until(() -> !Files.exists(database(3).resolveSibling("log/0000000001")));
     assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
     forge(1, 1);
-    servers.endAll();
+    servers.closeAll();
     Files.delete(database(3));
     servers.restart(1);
     servers.restart(3);
@@ -424,13 +428,14 @@ final class ScrubTest {
                 client.send("SEND", "{'to':'@%s','text':'new'}".formatted(alice.name())),
                 client.send("EDIT", "{%s,'seq':1,'text':'edit %d'}".formatted(conversation, i)),
                 client.send(
-                    "REACT", "{%s,'seq':2,'emoji':'+','remove':%b}".formatted(conversation, i % 2 == 1)),
+                    "REACT",
+                    "{%s,'seq':2,'emoji':'+','remove':%b}".formatted(conversation, i % 2 == 1)),
                 client.send("DELETE", "{%s,'seq':%d}".formatted(conversation, i + 3)),
                 client.send("SET_PREFERENCE", "{'name':'a','value':'%d'}".formatted(i % 2)));
         for (String request : requests) {
           done += client.reply(request).path("type").asString().equals("OK") ? 1 : 0;
         }
-        client.forgetEvents();
+        client.discardEvents();
       }
     }
     return done;
@@ -506,7 +511,7 @@ final class ScrubTest {
 
   private Connection connect(int number) throws SQLException {
     return DriverManager.getConnection(
-        "jdbc:sqlite:%s?busy_timeout=%d".formatted(database(number), RawClient.PATIENCE_MS));
+        "jdbc:sqlite:%s?busy_timeout=%d".formatted(database(number), RawClient.TIMEOUT_MS));
   }
 
   private void forge(int number, int seq) throws Exception {

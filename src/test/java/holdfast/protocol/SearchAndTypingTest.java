@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,16 +19,16 @@ import tools.jackson.databind.JsonNode;
 /// Tests SEARCH, TYPING and `ack: primary`, on the primary and on a backup.
 final class SearchAndTypingTest {
   private static TestServers servers;
-  private static Person alice;
-  private static Person bob;
-  private static Person carol;
+  private static TestUser alice;
+  private static TestUser bob;
+  private static TestUser carol;
 
   @BeforeAll
   static void start() throws Exception {
     servers = TestServers.shared();
-    alice = servers.person("alice");
-    bob = servers.person("bob");
-    carol = servers.person("carol");
+    alice = servers.newUser("alice");
+    bob = servers.newUser("bob");
+    carol = servers.newUser("carol");
   }
 
   private static void say(RawClient client, String to, String text) throws IOException {
@@ -44,8 +44,8 @@ final class SearchAndTypingTest {
   // ---- SEARCH
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void messageIsFoundImmediatelyAndOnlyByAccountsThatMaySeeIt(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void messageIsFoundImmediatelyAndOnlyByAccountsThatMaySeeIt(ServerRole role) throws IOException {
     String word = TestServers.freshName("octopus").replace("-", "");
     String room = "#" + TestServers.freshName("search");
     try (RawClient writer = servers.as(alice, role);
@@ -73,10 +73,10 @@ final class SearchAndTypingTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void searchResultsArePaged(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void searchResultsArePaged(ServerRole role) throws IOException {
     String word = TestServers.freshName("page").replace("-", "");
-    Person self = servers.person("self");
+    TestUser self = servers.newUser("self");
     try (RawClient client = servers.as(self, role)) {
       for (int i = 0; i < 5; i++) {
         say(client, "@" + self.name(), word + " " + i);
@@ -109,12 +109,14 @@ final class SearchAndTypingTest {
   // ---- TYPING
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void typingIsSentToTheOtherMembersOnEveryServer(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void typingIsSentToTheOtherMembersOnEveryServer(ServerRole role) throws IOException {
     String room = "#" + TestServers.freshName("typing");
     try (RawClient typist = servers.as(alice, role);
         RawClient here = servers.as(bob, role);
-        RawClient there = servers.as(carol, role == Door.PRIMARY ? Door.BACKUP : Door.PRIMARY)) {
+        RawClient there =
+            servers.as(
+                carol, role == ServerRole.PRIMARY ? ServerRole.BACKUP : ServerRole.PRIMARY)) {
       typist.ok("CREATE_ROOM", "{'room':'" + room + "'}");
       for (RawClient other : List.of(here, there)) {
         other.ok("JOIN_ROOM", "{'room':'" + room + "'}");
@@ -177,9 +179,9 @@ final class SearchAndTypingTest {
   // ---- ack primary
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void ackPrimaryReturnsAcceptedAndARetryReturnsTheOutcome(Door role) throws IOException {
-    Person self = servers.person("self");
+  @EnumSource(ServerRole.class)
+  void ackPrimaryReturnsAcceptedAndARetryReturnsTheOutcome(ServerRole role) throws IOException {
+    TestUser self = servers.newUser("self");
     String message = "{'to':'@" + self.name() + "','text':'soon'}";
     try (RawClient client = servers.as(self, role)) {
       String[] header = {"'ack':'primary'", "'request_id':'p-1'"};
@@ -193,7 +195,8 @@ final class SearchAndTypingTest {
       client.error("BAD_REQUEST", "SEND", message, "'ack':'none'");
       String name = TestServers.freshName("new");
       JsonNode registered = client.ok("REGISTER", TestServers.credentials(name), "'ack':'primary'");
-      assertEquals(name, registered.path("username").asString(), "REGISTER must return its outcome");
+      assertEquals(
+          name, registered.path("username").asString(), "REGISTER must return its outcome");
     }
   }
 }

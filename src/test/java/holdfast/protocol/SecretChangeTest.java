@@ -96,7 +96,7 @@ final class SecretChangeTest {
     try (TestServers started =
         TestServers.start(tempDir, SERVERS, "cluster.secret.file=" + tempDir.resolve("secret"))) {
       servers = started;
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       String first = alice.token();
       String oldKey = key(1);
       assertEquals(first, login(2, first), "the token must not change");

@@ -22,7 +22,7 @@ final class SessionsTest {
   }
 
   /// Signs in with the password. Returns the token.
-  private static String signIn(RawClient client, TestServers.Person user, String program)
+  private static String signIn(RawClient client, TestServers.TestUser user, String program)
       throws IOException {
     client.ok("HELLO", "{'client':'%s'}".formatted(program));
     return client.ok("LOGIN", TestServers.credentials(user.name())).path("token").asString();
@@ -30,7 +30,8 @@ final class SessionsTest {
 
   /// Waits for the session of `program`, which reaches the log shortly after the login, and returns
   /// it.
-  private static JsonNode session(RawClient client, String request, String payload, String program) {
+  private static JsonNode session(
+      RawClient client, String request, String payload, String program) {
     Callable<Optional<JsonNode>> session =
         () ->
             client
@@ -44,7 +45,7 @@ final class SessionsTest {
 
   @Test
   void endingOneSessionLeavesTheOthersSignedIn() throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient laptop = servers.client(1);
         RawClient phone = servers.client(2)) {
       String laptopToken = signIn(laptop, alice, "laptop/1");
@@ -71,7 +72,7 @@ final class SessionsTest {
   /// valid.
   @Test
   void signingOutWorksAfterManySignIns() throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient laptop = servers.client(1);
         RawClient script = servers.client(2)) {
       String token = "{'token':'%s'}".formatted(signIn(laptop, alice, "laptop/5"));
@@ -89,8 +90,8 @@ final class SessionsTest {
 
   @Test
   void anotherAccountsSessionCannotBeEnded() throws Exception {
-    TestServers.Person alice = servers.person("alice");
-    TestServers.Person eve = servers.person("eve");
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser eve = servers.newUser("eve");
     try (RawClient client = servers.client(1);
         RawClient attacker = servers.as(eve, 1)) {
       signIn(client, alice, "laptop/2");
@@ -102,7 +103,7 @@ final class SessionsTest {
 
   @Test
   void passwordChangeEndsAllOtherSessions() throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient here = servers.client(1);
         RawClient there = servers.client(2)) {
       signIn(here, alice, "here/3");
@@ -123,7 +124,7 @@ final class SessionsTest {
 
   @Test
   void operatorCanListAndEndSessions() throws Exception {
-    TestServers.Person bob = servers.person("bob");
+    TestServers.TestUser bob = servers.newUser("bob");
     String name = "'username':'%s'".formatted(bob.name());
     try (RawClient client = servers.client(1);
         RawClient operator = servers.operator(2)) {

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -37,8 +37,8 @@ final class SignInTest {
   // ---- HELLO and STATUS
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void helloReportsTheServersAndThePrimary(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void helloReportsTheServersAndThePrimary(ServerRole role) throws IOException {
     int number = servers.number(role);
     try (RawClient client = servers.client(number)) {
       client.ok("PING", "{}");
@@ -62,8 +62,8 @@ final class SignInTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void electionHistoryEndsWithTheCurrentPrimary(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void electionHistoryEndsWithTheCurrentPrimary(ServerRole role) throws IOException {
     try (RawClient client = servers.client(role)) {
       long term = client.ok("STATUS", "{}").path("term").asLong();
       JsonNode reply = client.ok("ELECTIONS", "{}");
@@ -71,14 +71,14 @@ final class SignInTest {
       assertEquals(term, last.path("term").asLong());
       assertEquals("" + servers.primary(), last.path("primary").asString());
       assertTrue(last.path("time").asLong() <= reply.path("now").asLong(), reply::toString);
-      assertEquals(role == Door.PRIMARY, last.path("votes").size() >= 2, reply::toString);
+      assertEquals(role == ServerRole.PRIMARY, last.path("votes").size() >= 2, reply::toString);
       assertTrue(last.path("ended").isMissingNode(), reply::toString);
     }
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void statusHasARowWithEveryFieldForEveryServer(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void statusHasARowWithEveryFieldForEveryServer(ServerRole role) throws IOException {
     try (RawClient client = servers.client(role)) {
       JsonNode status = client.ok("STATUS", "{}");
       Set<String> fields =
@@ -124,8 +124,8 @@ final class SignInTest {
   // ---- REGISTER
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void registerCreatesAnAccountWithoutLogin(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void registerCreatesAnAccountWithoutLogin(ServerRole role) throws IOException {
     String name = freshName("reg");
     try (RawClient client = servers.client(role)) {
       assertEquals(name, client.ok("REGISTER", credentials(name)).path("username").asString());
@@ -184,8 +184,8 @@ final class SignInTest {
   // ---- LOGIN
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void loginWorksByPasswordAndTokenOnEveryServer(Door role) throws IOException {
+  @EnumSource(ServerRole.class)
+  void loginWorksByPasswordAndTokenOnEveryServer(ServerRole role) throws IOException {
     String name = freshName("log");
     String token;
     try (RawClient client = servers.client(role)) {
@@ -209,13 +209,12 @@ final class SignInTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void badCredentialsGiveNoDetails(Door role) throws IOException {
-    Person user = servers.person("secretive");
+  @EnumSource(ServerRole.class)
+  void badCredentialsGiveNoDetails(ServerRole role) throws IOException {
+    TestUser user = servers.newUser("secretive");
     try (RawClient client = servers.client(role)) {
       String wrong = "{'username':'%s','password':'wrong horse'}";
-      JsonNode knownUser =
-          client.error("BAD_CREDENTIALS", "LOGIN", wrong.formatted(user.name()));
+      JsonNode knownUser = client.error("BAD_CREDENTIALS", "LOGIN", wrong.formatted(user.name()));
       JsonNode unknownUser =
           client.error("BAD_CREDENTIALS", "LOGIN", wrong.formatted(freshName("nobody")));
       assertEquals(knownUser, unknownUser);
@@ -235,8 +234,8 @@ final class SignInTest {
 
   @Test
   void aFailedLoginChangesNothingAndASecondOneReplacesTheFirst() throws IOException {
-    Person alice = servers.person("first");
-    Person bob = servers.person("second");
+    TestUser alice = servers.newUser("first");
+    TestUser bob = servers.newUser("second");
     try (RawClient client = servers.as(alice, 2);
         RawClient writer = servers.as(bob, 3)) {
       client.error("BAD_CREDENTIALS", "LOGIN", "{'token':'h1.no'}");
@@ -263,7 +262,7 @@ final class SignInTest {
   @Test
   void requestsAfterRegisterAndLoginAreHandledAfterThem() throws IOException {
     String name = freshName("eager");
-    try (RawClient client = servers.client(Door.BACKUP)) {
+    try (RawClient client = servers.client(ServerRole.BACKUP)) {
       String register = client.send("REGISTER", credentials(name));
       String login = client.send("LOGIN", credentials(name));
       String first = client.send("SEND", "{'to':'@%s','text':'1'}".formatted(name));
@@ -286,10 +285,10 @@ final class SignInTest {
 
   /// Otherwise the LOGOUT would end a later LOGIN of another account.
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void requestsAfterALogoutOfAllAreHandledAfterIt(Door role) throws IOException {
-    Person user = servers.person("leaves");
-    Person next = servers.person("comes");
+  @EnumSource(ServerRole.class)
+  void requestsAfterALogoutOfAllAreHandledAfterIt(ServerRole role) throws IOException {
+    TestUser user = servers.newUser("leaves");
+    TestUser next = servers.newUser("comes");
     try (RawClient client = servers.as(user, role)) {
       String logout = client.send("LOGOUT", "{'all':true}");
       String late = client.send("SEND", "{'to':'@%s','text':'late'}".formatted(user.name()));
@@ -306,9 +305,9 @@ final class SignInTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void logoutEndsOnlyThisConnectionsLogin(Door role) throws IOException {
-    Person user = servers.person("leaver");
+  @EnumSource(ServerRole.class)
+  void logoutEndsOnlyThisConnectionsLogin(ServerRole role) throws IOException {
+    TestUser user = servers.newUser("leaver");
     try (RawClient client = servers.as(user, role);
         RawClient other = servers.as(user, role)) {
       JsonNode payload = client.ok("LOGOUT", "{}");
@@ -326,9 +325,9 @@ final class SignInTest {
 
   /// This must also work right after LOGIN, before the session has reached the log.
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void logoutWithEndInvalidatesTheTokenOfThisLoginOnly(Door role) throws IOException {
-    Person user = servers.person("browser");
+  @EnumSource(ServerRole.class)
+  void logoutWithEndInvalidatesTheTokenOfThisLoginOnly(ServerRole role) throws IOException {
+    TestUser user = servers.newUser("browser");
     try (RawClient client = servers.as(user, role);
         RawClient copy = servers.client(1);
         RawClient other = servers.as(user, role)) {
@@ -348,9 +347,9 @@ final class SignInTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void logoutOfAllInvalidatesEveryTokenAndKeepsConnectionsOpen(Door role) throws IOException {
-    Person user = servers.person("everywhere");
+  @EnumSource(ServerRole.class)
+  void logoutOfAllInvalidatesEveryTokenAndKeepsConnectionsOpen(ServerRole role) throws IOException {
+    TestUser user = servers.newUser("everywhere");
     try (RawClient client = servers.as(user, role);
         RawClient one = servers.as(user, 1);
         RawClient two = servers.as(user, 2);
@@ -380,9 +379,9 @@ final class SignInTest {
 
   @Test
   void usersReportsWhoIsOnlineOnAnyServer() throws IOException {
-    Person here = servers.person("zz-here");
-    Person away = servers.person("zz-away");
-    Person asking = servers.person("zz-asks");
+    TestUser here = servers.newUser("zz-here");
+    TestUser away = servers.newUser("zz-away");
+    TestUser asking = servers.newUser("zz-asks");
     try (RawClient one = servers.as(here, 1);
         RawClient asker = servers.as(asking, 3)) {
       one.ok("PING", "{}");
@@ -397,7 +396,7 @@ final class SignInTest {
   @Test
   void lastSeenChangesWhenTheLastConnectionCloses() throws IOException {
     String name = freshName("leaves");
-    Person asking = servers.person("asks");
+    TestUser asking = servers.newUser("asks");
     try (RawClient asker = servers.as(asking, 1)) {
       asker.ok("REGISTER", credentials(name));
       long registered = lastSeen(asker, name);

@@ -12,7 +12,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import holdfast.protocol.FakeProvider.Fault;
 import holdfast.protocol.FakeProvider.Signature;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.util.Facts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -140,11 +140,11 @@ final class SingleSignOnTest {
     return visit(claims, Map.of(), Signature.VALID);
   }
 
-  private static Person finish(String fields) throws IOException {
+  private static TestUser finish(String fields) throws IOException {
     try (RawClient browser = servers.client(2)) {
       JsonNode response = browser.ok("SSO_TOKEN", "{" + fields + "}");
       provider.secrets.add(response.path("token").asString());
-      return new Person(response.path("username").asString(), response.path("token").asString());
+      return new TestUser(response.path("username").asString(), response.path("token").asString());
     }
   }
 
@@ -154,7 +154,7 @@ final class SingleSignOnTest {
     }
   }
 
-  private static String token(Person user) {
+  private static String token(TestUser user) {
     return "{'token':'%s'}".formatted(user.token());
   }
 
@@ -165,7 +165,7 @@ final class SingleSignOnTest {
   /// Advances all clocks, and waits until every server has the new time. It waits for the primary
   /// first, because the primary's heartbeats would reset the backups to the old time.
   private static void advance(Duration time) throws IOException {
-    Person observer = servers.person("witness");
+    TestUser observer = servers.newUser("witness");
     long wanted = clock.millis() + time.toMillis();
     ahead.addAndGet(time.toMillis());
     for (int number : List.of(servers.primary(), 1, 2, 3)) {
@@ -187,7 +187,7 @@ final class SingleSignOnTest {
   void theFirstSignInCreatesTheAccountAndLaterOnesFindItUnderAnyName() throws Exception {
     Map<String, Object> claims = staff("Jörg Meier@example.org");
     String fields = visit(claims, Map.of("name", "Jörg Meier"), Signature.VALID);
-    Person first = finish(fields);
+    TestUser first = finish(fields);
     assertEquals("jorg.meier", first.name());
     assertRejected("BAD_CREDENTIALS", fields);
     claims.put("preferred_username", "renamed");
@@ -205,7 +205,7 @@ final class SingleSignOnTest {
 
   @Test
   void newUserWhoseNameIsTakenMustChooseAnother() throws Exception {
-    Map<String, Object> claims = staff(servers.person("anna").name());
+    Map<String, Object> claims = staff(servers.newUser("anna").name());
     assertRejected("USERNAME_TAKEN", visit(claims));
     for (String name : List.of("holdfast", "NickServ", "all", "山田")) {
       assertRejected("USERNAME_TAKEN", visit(staff(name)));
@@ -290,11 +290,11 @@ final class SingleSignOnTest {
 
   @Test
   void linkingReplacesThePasswordUntilAnOperatorResetsIt() throws Exception {
-    Person owner = servers.person("owner");
+    TestUser owner = servers.newUser("owner");
     Map<String, Object> claims = staff(owner.name());
     assertRejected("NOT_LOGGED_IN", visit(claims) + ",'link':true");
     try (RawClient browser = servers.as(owner, 2);
-        RawClient second = servers.as(servers.person("second"), 2);
+        RawClient second = servers.as(servers.newUser("second"), 2);
         RawClient operator = servers.operator(2)) {
       String link = "{%s,'link':true,'password':'" + TestServers.PASSWORD + "'}";
       // A recent token is not enough, and a rejection does not consume the code.
@@ -331,7 +331,7 @@ final class SingleSignOnTest {
       browser.ok("DELETE_ACCOUNT", "{}");
     }
     // Until server 2 has applied the deletion, it finds the old account.
-    servers.as(servers.person("witness"), 2).close();
+    servers.as(servers.newUser("witness"), 2).close();
     assertEquals("reborn", finish(visit(claims) + ",'username':'reborn'").name());
   }
 
@@ -339,13 +339,13 @@ final class SingleSignOnTest {
   void administratorMustReauthenticateAndCannotResetSingleSignOnAccounts() throws Exception {
     Map<String, Object> claims = staff("chief");
     claims.put("auth_time", clock.instant().getEpochSecond() - 3_600);
-    Person chief = finish(visit(claims));
+    TestUser chief = finish(visit(claims));
     Map<String, Object> colleague = staff("colleague");
     finish(visit(colleague));
     try (RawClient operator = servers.operator(3);
         RawClient browser = servers.as(chief, 3)) {
       operator.ok("SET_ADMINISTRATOR", "{'username':'chief'}");
-      String reset = password(servers.person("forgetful").name(), "one-time password");
+      String reset = password(servers.newUser("forgetful").name(), "one-time password");
       browser.error("SIGN_IN_AGAIN", "RESET_PASSWORD", reset);
       claims.put("auth_time", clock.instant().getEpochSecond());
       browser.ok("LOGIN", token(finish(visit(claims))));
@@ -358,8 +358,8 @@ final class SingleSignOnTest {
 
   @Test
   void appPasswordCanBeRevokedAndExpiresWithTheSignInAfterTwoWeeks() throws Exception {
-    Person user = finish(visit(staff("irc.user")));
-    Person withPassword = servers.person("lasting");
+    TestUser user = finish(visit(staff("irc.user")));
+    TestUser withPassword = servers.newUser("lasting");
     try (RawClient browser = servers.as(user, 3);
         RawClient lasting = servers.as(withPassword, 3);
         RawClient app = servers.client(3)) {
@@ -389,7 +389,7 @@ final class SingleSignOnTest {
   @Test
   void whileTheProviderFailsOnlyNewSignInsFailAndStatusWarns() throws Exception {
     Map<String, Object> claims = staff("patient");
-    Person user = finish(visit(claims));
+    TestUser user = finish(visit(claims));
     try (RawClient client = servers.client(2)) {
       for (Fault fault : List.of(Fault.DISCONNECTS, Fault.HUGE_BODY, Fault.ENDLESS_BODY)) {
         provider.fault = fault;
@@ -417,7 +417,7 @@ final class SingleSignOnTest {
     try (TestServers single =
             TestServers.start(
                 other, 1, "oidc.issuer=" + issuer, "oidc.client=c", "oidc.allow=any");
-        RawClient client = single.as(single.person("anna"), 1)) {
+        RawClient client = single.as(single.newUser("anna"), 1)) {
       await().until(() -> warning(client).contains(issuer));
       client.error(
           "PROVIDER_FAILED",

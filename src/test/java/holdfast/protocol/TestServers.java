@@ -1,5 +1,7 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
+
 import holdfast.chat.model.ChatLimits;
 import holdfast.config.ConfigException;
 import holdfast.config.LocalSecret;
@@ -34,7 +36,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import static org.awaitility.Awaitility.await;
 
 /// An in-process cluster for tests. Its servers listen on free loopback ports, and store their data
 /// in the test's directory.
@@ -62,13 +63,13 @@ public final class TestServers implements AutoCloseable {
   private static final AtomicInteger names = new AtomicInteger();
 
   /// Selects the server that a test connects to, by its current role.
-  enum Door {
+  enum ServerRole {
     PRIMARY,
     BACKUP
   }
 
   /// An account with one of its tokens.
-  public record Person(String name, String token) {}
+  public record TestUser(String name, String token) {}
 
   /// The cluster that `shared()` returns, once it has been started.
   private static Optional<TestServers> shared = Optional.empty();
@@ -106,8 +107,8 @@ public final class TestServers implements AutoCloseable {
 
   /// Starts servers after `prepare` has created their data. `prepare` receives the path of the
   /// configuration file.
-  static TestServers startPrepared(Path directory, int count, Consumer<Path> prepare, String... settings)
-      throws Exception {
+  static TestServers startPrepared(
+      Path directory, int count, Consumer<Path> prepare, String... settings) throws Exception {
     return start(
         directory, FreePorts.take(2 * count), Collections.nCopies(count, CHEAP), prepare, settings);
   }
@@ -122,8 +123,8 @@ public final class TestServers implements AutoCloseable {
         settings);
   }
 
-  static TestServers startWithLimits(Path directory, int count, ChatLimits limits, String... settings)
-      throws Exception {
+  static TestServers startWithLimits(
+      Path directory, int count, ChatLimits limits, String... settings) throws Exception {
     return start(
         directory,
         FreePorts.take(2 * count),
@@ -145,15 +146,16 @@ public final class TestServers implements AutoCloseable {
   }
 
   static TestServers startWithClockAndPush(
-      Path directory, InstantSource clock, PushSender.Settings push, String... settings) throws Exception {
+      Path directory, InstantSource clock, PushSender.Settings push, String... settings)
+      throws Exception {
     var dependencies =
         new Server.Dependencies(
             clock, ChatLimits.defaults(), HASH_KIB, push, Scrubber.Settings.DEFAULT, SMALL_FILES);
     return start(directory, FreePorts.take(2), List.of(dependencies), settings);
   }
 
-  static TestServers startWithScrub(Path directory, int count, Scrubber.Settings scrub, String... settings)
-      throws Exception {
+  static TestServers startWithScrub(
+      Path directory, int count, Scrubber.Settings scrub, String... settings) throws Exception {
     var dependencies =
         new Server.Dependencies(
             InstantSource.system(),
@@ -162,12 +164,14 @@ public final class TestServers implements AutoCloseable {
             PushSender.Settings.DEFAULT,
             scrub,
             SMALL_FILES);
-    return start(directory, FreePorts.take(2 * count), Collections.nCopies(count, dependencies), settings);
+    return start(
+        directory, FreePorts.take(2 * count), Collections.nCopies(count, dependencies), settings);
   }
 
   /// Starts servers on these ports: the client port and peer port of server 1, then those of server
   /// 2, and so on.
-  static TestServers startAt(Path directory, List<Integer> ports, String... settings) throws Exception {
+  static TestServers startAt(Path directory, List<Integer> ports, String... settings)
+      throws Exception {
     return start(directory, ports, Collections.nCopies(ports.size() / 2, CHEAP), settings);
   }
 
@@ -182,7 +186,10 @@ public final class TestServers implements AutoCloseable {
   }
 
   private static TestServers start(
-      Path directory, List<Integer> ports, List<Server.Dependencies> dependencies, String... settings)
+      Path directory,
+      List<Integer> ports,
+      List<Server.Dependencies> dependencies,
+      String... settings)
       throws Exception {
     return start(directory, ports, dependencies, _ -> {}, settings);
   }
@@ -205,7 +212,8 @@ public final class TestServers implements AutoCloseable {
     }
     Path file = Files.writeString(directory.resolve("servers.properties"), text);
     prepare.accept(file);
-    List<String> all = new ArrayList<>(List.of(LONG_ELECTION_TIMEOUT, "http.address=off", "web.address=off"));
+    List<String> all =
+        new ArrayList<>(List.of(LONG_ELECTION_TIMEOUT, "http.address=off", "web.address=off"));
     all.addAll(Arrays.asList(settings));
     cluster.settings = all;
     cluster.config = ServerConfig.load(file, Map.of(), all);
@@ -367,14 +375,14 @@ public final class TestServers implements AutoCloseable {
     return primary() % servers.size() + 1;
   }
 
-  int number(Door role) throws IOException {
+  int number(ServerRole role) throws IOException {
     return switch (role) {
       case PRIMARY -> primary();
       case BACKUP -> backup();
     };
   }
 
-  RawClient client(Door role) throws IOException {
+  RawClient client(ServerRole role) throws IOException {
     return client(number(role));
   }
 
@@ -384,15 +392,15 @@ public final class TestServers implements AutoCloseable {
   }
 
   /// Registers an account with a fresh name.
-  public Person person(String stem) throws IOException {
+  public TestUser newUser(String stem) throws IOException {
     return register(freshName(stem));
   }
 
   /// Registers an account with exactly this name. Do not use it on the shared cluster.
-  Person register(String name) throws IOException {
+  TestUser register(String name) throws IOException {
     try (RawClient client = client(1)) {
       client.ok("REGISTER", credentials(name));
-      return new Person(name, client.ok("LOGIN", credentials(name)).path("token").asString());
+      return new TestUser(name, client.ok("LOGIN", credentials(name)).path("token").asString());
     }
   }
 
@@ -402,7 +410,7 @@ public final class TestServers implements AutoCloseable {
 
   /// Returns a connection to server `number` that is logged in as `user`. It first waits until that
   /// server has caught up, so that the connection gets no events of earlier writes.
-  RawClient as(Person user, int number) throws IOException {
+  RawClient as(TestUser user, int number) throws IOException {
     try (RawClient before = client(number)) {
       before.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
       before.ok("ROOMS", "{}", "'read':'linearizable'");
@@ -412,17 +420,17 @@ public final class TestServers implements AutoCloseable {
     return client;
   }
 
-  RawClient as(Person user, Door role) throws IOException {
+  RawClient as(TestUser user, ServerRole role) throws IOException {
     return as(user, number(role));
   }
 
   /// Closes all servers. They can be restarted.
-  void endAll() {
+  void closeAll() {
     servers.forEach(Server::close);
   }
 
   @Override
   public void close() {
-    endAll();
+    closeAll();
   }
 }

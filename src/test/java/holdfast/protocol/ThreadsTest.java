@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ final class ThreadsTest {
   private Member bob;
   private Member cat;
 
-  private record Member(Person user, RawClient client) {
+  private record Member(TestUser user, RawClient client) {
     String name() {
       return user.name();
     }
@@ -42,9 +42,9 @@ final class ThreadsTest {
   @BeforeEach
   void enter() throws Exception {
     servers = TestServers.shared();
-    ann = member("ann", Door.PRIMARY, "CREATE_ROOM");
-    bob = member("bob", Door.BACKUP, "JOIN_ROOM");
-    cat = member("cat", Door.BACKUP, "JOIN_ROOM");
+    ann = member("ann", ServerRole.PRIMARY, "CREATE_ROOM");
+    bob = member("bob", ServerRole.BACKUP, "JOIN_ROOM");
+    cat = member("cat", ServerRole.BACKUP, "JOIN_ROOM");
   }
 
   @AfterEach
@@ -54,8 +54,8 @@ final class ThreadsTest {
     }
   }
 
-  private Member member(String stem, Door role, String entry) throws IOException {
-    Person user = servers.person(stem);
+  private Member member(String stem, ServerRole role, String entry) throws IOException {
+    TestUser user = servers.newUser(stem);
     Member member = new Member(user, servers.as(user, role));
     member.ok(entry, "{'room':'%s'}".formatted(room));
     return member;
@@ -155,7 +155,7 @@ final class ThreadsTest {
     say(ann, "one");
     say(bob, "@%s two".formatted(cat.name()));
     say(ann, "three");
-    try (RawClient phone = servers.as(cat.user, Door.PRIMARY)) {
+    try (RawClient phone = servers.as(cat.user, ServerRole.PRIMARY)) {
       cat.ok("SET_PREFERENCE", "{'name':'ignore','value':'nobody  %s'}".formatted(bob.name()));
       assertEquals("ignore", phone.ownChange().at("/payload/name").asString());
       assertEquals("[1,3]", timelineOf(cat).path("unread_seqs").toString());
@@ -171,7 +171,7 @@ final class ThreadsTest {
 
   @Test
   void senderCanListTheUsersThatAMessageCannotReach() throws Exception {
-    String outsider = servers.person("dan").name();
+    String outsider = servers.newUser("dan").name();
     say(cat, "bye");
     try (RawClient operator = servers.operator(servers.primary())) {
       operator.ok("DISABLE_ACCOUNT", "{'username':'%s'}".formatted(cat.name()));

@@ -49,7 +49,7 @@ final class TicketTest {
 
   @Test
   void ticketStartsExactlyOneSessionOnAnyServer() throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient desktop = servers.as(alice, 1);
         RawClient phone = servers.client(2);
         RawClient thief = servers.client(3)) {
@@ -71,7 +71,7 @@ final class TicketTest {
 
   @Test
   void stolenDeviceCannotCreateALastingSession() throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient laptop = servers.as(alice, 1);
         RawClient thief = servers.client(2);
         RawClient phone = servers.client(3)) {
@@ -102,7 +102,7 @@ final class TicketTest {
 
   @Test
   void ticketLoginCanBeRetriedAfterALostResponse() throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient desktop = servers.as(alice, 1);
         RawClient phone = servers.client(2);
         RawClient again = servers.client(3)) {
@@ -117,7 +117,7 @@ final class TicketTest {
   /// The cluster time advances without writes, so a new ticket is always valid for a full minute.
   @Test
   void ticketIsValidForAMinuteOnAnIdleCluster() throws Exception {
-    try (RawClient desktop = servers.as(servers.person("alice"), 1)) {
+    try (RawClient desktop = servers.as(servers.newUser("alice"), 1)) {
       await().until(() -> !desktop.ok("SESSIONS", "{}").path("sessions").isEmpty());
       // Now the login is in the log, and nothing more is written.
       long first = expiry(desktop);
@@ -134,7 +134,7 @@ final class TicketTest {
 
   @Test
   void ticketOfADeletedAccountIsRejected() throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient desktop = servers.as(alice, 1);
         RawClient phone = servers.client(2)) {
       String ticket = ticket(desktop);
@@ -145,7 +145,7 @@ final class TicketTest {
 
   @Test
   void revokingAllTokensRevokesTickets() throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient desktop = servers.as(alice, 1);
         RawClient phone = servers.client(2)) {
       String ticket = ticket(desktop);
@@ -156,7 +156,7 @@ final class TicketTest {
 
   @Test
   void wrongTicketsCountAsWrongPasswords() throws Exception {
-    TestServers.Person alice = servers.person("alice");
+    TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient desktop = servers.as(alice, 1);
         RawClient thief = servers.client(2)) {
       String ticket = ticket(desktop);

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.command.HoldfastCommand;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
@@ -43,7 +43,7 @@ final class UnreadableEntryTest {
   /// Appends one entry to the log of every server, and restarts them. Each server gets its own
   /// element of `commands` as the entry's command. Returns the index of the entry.
   private static long restartWith(TestServers servers, String... commands) throws Exception {
-    servers.endAll();
+    servers.closeAll();
     List<SqliteStore> stores = new ArrayList<>();
     for (int number = 1; number <= commands.length; number++) {
       Path directory = servers.config().directory(new ServerId(number));
@@ -87,15 +87,15 @@ final class UnreadableEntryTest {
   }
 
   /// Registers a user, and waits until every server has applied the registration.
-  private static Person user(TestServers servers) throws IOException {
-    Person alice = servers.person("alice");
+  private static TestUser user(TestServers servers) throws IOException {
+    TestUser alice = servers.newUser("alice");
     for (int number = 1; number <= servers.size(); number++) {
       servers.as(alice, number).close();
     }
     return alice;
   }
 
-  private static JsonNode write(TestServers servers, int number, Person user) throws IOException {
+  private static JsonNode write(TestServers servers, int number, TestUser user) throws IOException {
     try (RawClient client = servers.client(number)) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
       return client.ask("SEND", "{'to':'@%s','text':'x'}".formatted(user.name()));
@@ -105,7 +105,7 @@ final class UnreadableEntryTest {
   @Test
   void onlyServerThatCannotApplyAnEntryHandsOverAndRedirectsItsClients() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3, "primary.preference=1")) {
-      Person alice = user(servers);
+      TestUser alice = user(servers);
       long index = restartWith(servers, CORRUPT, READABLE, READABLE);
 
       await()
@@ -128,7 +128,7 @@ final class UnreadableEntryTest {
   @Test
   void serversThatShareTheFaultAreUnhealthyButKeepTheirClients() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      Person alice = user(servers);
+      TestUser alice = user(servers);
       restartWith(servers, NEWER, NEWER, NEWER);
 
       for (int number = 1; number <= servers.size(); number++) {

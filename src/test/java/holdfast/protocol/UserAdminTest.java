@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +34,7 @@ final class UserAdminTest {
     servers.close();
   }
 
-  private static String login(Person user, String password) {
+  private static String login(TestUser user, String password) {
     return "{'username':'%s','password':'%s'}".formatted(user.name(), password);
   }
 
@@ -44,7 +44,7 @@ final class UserAdminTest {
 
   @Test
   void oneTimePasswordCanOnlyBeUsedToSetANewPassword() throws Exception {
-    Person alice = servers.person("alice");
+    TestUser alice = servers.newUser("alice");
     String reset = "{'username':'%s','password':'kibomu-tasole'}".formatted(alice.name());
     try (RawClient operator = servers.operator(1);
         RawClient before = servers.as(alice, 2);
@@ -68,7 +68,7 @@ final class UserAdminTest {
   /// a duplicate request.
   @Test
   void unauthenticatedRetryOfAPasswordChangeRequiresTheNewPassword() throws Exception {
-    Person alice = servers.person("alice");
+    TestUser alice = servers.newUser("alice");
     try (RawClient client = servers.as(alice, 1);
         RawClient attacker = servers.client(2)) {
       String change = "{'old':'%s','new':'my own choice'}".formatted(TestServers.PASSWORD);
@@ -86,7 +86,7 @@ final class UserAdminTest {
 
   @Test
   void disabledAccountIsSignedOutAndCannotSignIn() throws Exception {
-    Person bob = servers.person("bob");
+    TestUser bob = servers.newUser("bob");
     String name = "{'username':'%s'}".formatted(bob.name());
     try (RawClient operator = servers.operator(2);
         RawClient client = servers.as(bob, 1)) {
@@ -109,7 +109,7 @@ final class UserAdminTest {
     String brief = "the lift is out of order for a second";
     String lasting = "the lift is out of order for an hour";
     try (TestServers own = TestServers.start(Files.createDirectory(tempDir.resolve("own")), 1)) {
-      Person away = own.person("away");
+      TestUser away = own.newUser("away");
       try (RawClient operator = own.operator(1);
           RawClient later = own.client(1)) {
         operator.ok("ANNOUNCE", "{'text':'%s','seconds':1}".formatted(brief));
@@ -117,7 +117,7 @@ final class UserAdminTest {
         Callable<String> logIn =
             () -> {
               // Cause a write, which advances the cluster time.
-              own.person("clock");
+              own.newUser("clock");
               return later.ok("LOGIN", login(away, TestServers.PASSWORD)).toString();
             };
         String received =
@@ -131,9 +131,9 @@ final class UserAdminTest {
 
   @Test
   void roomOfDisabledOwnerGetsANewOwnerAndOperatorCanAssignOne() throws Exception {
-    Person leaver = servers.person("leaver");
-    Person heir = servers.person("heir");
-    Person other = servers.person("other");
+    TestUser leaver = servers.newUser("leaver");
+    TestUser heir = servers.newUser("heir");
+    TestUser other = servers.newUser("other");
     String room = "'room':'#heritage'";
     try (RawClient operator = servers.operator(2);
         RawClient owner = servers.as(leaver, 1);
@@ -145,7 +145,7 @@ final class UserAdminTest {
       operator.ok("DISABLE_ACCOUNT", "{'username':'%s'}".formatted(leaver.name()));
       member.ok("BAN", "{%s,'username':'%s'}".formatted(room, other.name()));
       operator.ok("GIVE_ROOM", "{%s,'username':'%s'}".formatted(room, other.name()));
-      later.forgetEvents();
+      later.discardEvents();
       later.ok("KICK", "{%s,'username':'%s'}".formatted(room, heir.name()));
       JsonNode accounts = operator.ok("ACCOUNTS", "{'pattern':'%s'}".formatted(leaver.name()));
       assertTrue(
@@ -155,9 +155,9 @@ final class UserAdminTest {
 
   @Test
   void announcementReachesConnectedAndLaterClients() throws Exception {
-    Person here = servers.person("here");
-    Person away = servers.person("away");
-    Person back = servers.person("back");
+    TestUser here = servers.newUser("here");
+    TestUser away = servers.newUser("away");
+    TestUser back = servers.newUser("back");
     String cursor;
     try (RawClient client = servers.client(1)) {
       cursor =
@@ -184,9 +184,9 @@ final class UserAdminTest {
 
   @Test
   void exportContainsTheMessagesThatTheAccountSentAndReceived() throws Exception {
-    Person carol = servers.person("carol");
-    Person dave = servers.person("dave");
-    Person eve = servers.person("eve");
+    TestUser carol = servers.newUser("carol");
+    TestUser dave = servers.newUser("dave");
+    TestUser eve = servers.newUser("eve");
     String room = "#" + TestServers.freshName("den");
     try (RawClient c = servers.as(carol, 1);
         RawClient d = servers.as(dave, 1);

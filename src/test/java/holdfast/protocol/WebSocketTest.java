@@ -100,7 +100,8 @@ final class WebSocketTest {
     "0x81 0x81 0 0 0 0 0xff, 1007", // not UTF-8
     "0x81 0xff 0x80 0 0 0 0 0 0 0, 1009", // negative length
   })
-  void protocolViolationClosesTheConnectionWithItsStatusCode(String bytes, int code) throws IOException {
+  void protocolViolationClosesTheConnectionWithItsStatusCode(String bytes, int code)
+      throws IOException {
     try (RawWebSocket socket = open()) {
       socket.bytes(Arrays.stream(bytes.split(" ")).mapToInt(Integer::decode).toArray());
       Frame last = socket.read().orElseThrow();

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.wire.HostileFrames;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,7 +38,7 @@ final class WebhookTest {
   private final String room = "#" + TestServers.freshName("ops");
   private final String inRoom = "{'room':'%s'}".formatted(room);
   private final String secret = UUID.randomUUID().toString();
-  private Person owner;
+  private TestUser owner;
 
   @BeforeAll
   static void start() throws Exception {
@@ -52,7 +52,7 @@ final class WebhookTest {
 
   @BeforeEach
   void createWebhook() throws IOException {
-    owner = servers.person("owner");
+    owner = servers.newUser("owner");
     try (RawClient client = servers.as(owner, 1)) {
       client.ok("CREATE_ROOM", inRoom);
       client.ok(
@@ -64,7 +64,7 @@ final class WebhookTest {
   private String postOnce(int server, String body, String... headers) throws IOException {
     int port = URI.create(servers.server(server).web().orElseThrow()).getPort();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.setSoTimeout(RawClient.PATIENCE_MS);
+      socket.setSoTimeout(RawClient.TIMEOUT_MS);
       String request =
           "POST /hooks/%s HTTP/1.1\r\nHost: localhost\r\n%sContent-Length: %d\r\n\r\n%s"
               .formatted(secret, String.join("", headers), body.length(), body);
@@ -96,7 +96,7 @@ final class WebhookTest {
     }
   }
 
-  private static boolean isOnline(RawClient client, Person user) throws IOException {
+  private static boolean isOnline(RawClient client, TestUser user) throws IOException {
     JsonNode users = client.ok("USERS", "{'pattern':'%s'}".formatted(user.name())).path("users");
     return users.path(0).path("online").asBoolean(false);
   }
@@ -106,7 +106,7 @@ final class WebhookTest {
   private static String statusForHeaders(String secret) throws IOException {
     int port = URI.create(servers.server(1).web().orElseThrow()).getPort();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.setSoTimeout(RawClient.PATIENCE_MS);
+      socket.setSoTimeout(RawClient.TIMEOUT_MS);
       String head =
           "POST /hooks/%s HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 200000\r\n\r\n"
               .formatted(secret);
@@ -204,7 +204,7 @@ final class WebhookTest {
   void identicalTextIsDeduplicatedOnceAndOnlyIfItsServerIsDown() throws Exception {
     int crashed = servers.backup();
     int survivor = crashed % 3 + 1;
-    Person observer = servers.person("witness");
+    TestUser observer = servers.newUser("witness");
     try (RawClient client = servers.as(owner, survivor);
         RawClient _ = servers.as(observer, crashed)) {
       // Presence shows whether the two servers are linked.
@@ -231,7 +231,7 @@ final class WebhookTest {
 
   @Test
   void webhookStopsPermanentlyWhenItsCreatorIsDemotedAndAnOwnerCanDeleteIt() throws Exception {
-    Person next = servers.person("next");
+    TestUser next = servers.newUser("next");
     try (RawClient creator = servers.as(owner, 1);
         RawClient other = servers.as(next, 2)) {
       String role = "{'room':'%s','username':'%s','role':'%s'}";

@@ -108,7 +108,8 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
         ask(
             line,
             new ClientRequest.JoinRoom(RequestHeader.PLAIN, room),
-            response -> response instanceof Response.Rejected ? encodeResponse(response) : new byte[0]);
+            response ->
+                response instanceof Response.Rejected ? encodeResponse(response) : new byte[0]);
     if (joined instanceof Response.Ok) {
       submit(
           line,
@@ -134,7 +135,8 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
   @Override
   public void onTooLarge() {
     session.endWithError(
-        new Response.Rejected(ErrorCode.FRAME_TOO_LARGE, "too long"), WordsProtocol::encodeResponse);
+        new Response.Rejected(ErrorCode.FRAME_TOO_LARGE, "too long"),
+        WordsProtocol::encodeResponse);
   }
 
   @Override

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.node.members.ChangeResult;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import java.io.IOException;
@@ -33,10 +33,12 @@ final class WrongClockTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PT48H", "PT-8760H"})
-  void wrongClockOnThePrimaryNeitherDuplicatesWritesNorShiftsTheClusterTime(Duration ahead) throws Exception {
+  void wrongClockOnThePrimaryNeitherDuplicatesWritesNorShiftsTheClusterTime(Duration ahead)
+      throws Exception {
     InstantSource wrong = () -> CORRECT.instant().plus(ahead);
-    try (TestServers servers = TestServers.startWithClocks(tempDir, List.of(CORRECT, CORRECT, wrong))) {
-      Person alice = servers.person("alice");
+    try (TestServers servers =
+        TestServers.startWithClocks(tempDir, List.of(CORRECT, CORRECT, wrong))) {
+      TestUser alice = servers.newUser("alice");
       JsonNode first = send(servers, alice, 1, "first");
       MemberChange transfer = new MemberChange.Transfer(new ServerId(3));
       assertInstanceOf(ChangeResult.Done.class, servers.server(1).change(transfer).get());
@@ -46,7 +48,8 @@ final class WrongClockTest {
       // Only two clocks remain, and they disagree. The server with the wrong clock stays primary.
       servers.server(1).close();
       long before = assertCorrectTime(send(servers, alice, 3, "third"));
-      assertTrue(assertCorrectTime(send(servers, alice, 3, "fourth")) > before, "time stands still");
+      assertTrue(
+          assertCorrectTime(send(servers, alice, 3, "fourth")) > before, "time stands still");
       assertEquals(first, send(servers, alice, 3, "first"), "a retry");
       assertEquals(3, servers.primary());
     }
@@ -57,7 +60,7 @@ final class WrongClockTest {
     AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
     InstantSource clock = () -> CORRECT.instant().plus(ahead.get());
     try (TestServers servers = TestServers.startWithClocks(tempDir, List.of(clock))) {
-      Person alice = servers.person("alice");
+      TestUser alice = servers.newUser("alice");
       JsonNode first = send(servers, alice, 1, "first");
       for (int weekend = 1; weekend <= 2; weekend++) {
         ahead.set(Duration.ofDays(7L * weekend));
@@ -111,7 +114,7 @@ final class WrongClockTest {
     assertTrue(actual.isAfter(earliest) && actual.isBefore(clock.instant().plusSeconds(1)), time);
   }
 
-  private static JsonNode send(TestServers servers, Person from, int server, String text)
+  private static JsonNode send(TestServers servers, TestUser from, int server, String text)
       throws IOException {
     try (RawClient client = servers.as(from, server)) {
       return client.ok(

@@ -99,7 +99,7 @@ public final class DistantSites {
         outstanding.add(client.send("SEND", message("x".repeat(CHARACTERS))));
       }
       acknowledged += isOk(client.reply(outstanding.remove())) ? 1 : 0;
-      client.forgetEvents();
+      client.discardEvents();
     } while (!outstanding.isEmpty() || System.nanoTime() - endNanos < 0);
     return acknowledged;
   }

@@ -103,7 +103,7 @@ public final class TestHttpServer implements AutoCloseable {
 
   public Socket connect() throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port());
-    socket.setSoTimeout(RawClient.PATIENCE_MS);
+    socket.setSoTimeout(RawClient.TIMEOUT_MS);
     return socket;
   }
 

@@ -1,5 +1,11 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import holdfast.node.members.ChangeResult;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -13,15 +19,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import tools.jackson.databind.JsonNode;
 
 /// Tests membership changes as clients and operators see them.
-final class MembersChangeTest {
+final class MembershipChangeTest {
   private static final long WAIT_SECONDS = 60;
 
   @TempDir private Path tempDir;
@@ -60,7 +61,7 @@ final class MembersChangeTest {
 
   /// Logs in on a server that has just joined. It responds with BEHIND until it has the cluster's
   /// state.
-  private static void awaitSignIn(TestServers servers, TestServers.Person user, int number)
+  private static void awaitSignIn(TestServers servers, TestServers.TestUser user, int number)
       throws Exception {
     try (RawClient client = servers.client(number)) {
       String login = "{'token':'%s'}".formatted(user.token());
@@ -71,7 +72,7 @@ final class MembersChangeTest {
   @Test
   void aServerThatJoinsIsReportedToClientsAndServesThem() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       try (RawClient client = servers.as(alice, 1)) {
         servers.join(servers.backup());
         awaitCluster(client, List.of("1", "2", "3", "4"));
@@ -93,7 +94,7 @@ final class MembersChangeTest {
   @Test
   void removedPrimaryHandsOverAndExits() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       int primary = servers.primary();
       int asked = servers.backup();
       try (RawClient client = servers.as(alice, asked)) {
@@ -118,7 +119,7 @@ final class MembersChangeTest {
   @Test
   void aRemovedServerDisconnectsItsClientsAtOnce() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       int removed = servers.backup();
       try (RawClient client = servers.as(alice, removed)) {
         assertEquals(
@@ -130,7 +131,7 @@ final class MembersChangeTest {
         JsonNode reported = RawClient.errorPayload("SHUTTING_DOWN", client.push());
         assertEquals(
             "this server has stopped; use another server", reported.path("message").asString());
-        client.ended();
+        client.assertClosed();
       }
     }
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that the primary purges the messages of a closed room from all servers.
 @Tag("slow")
-final class PurgeByServersTest {
+final class ClosedRoomPurgeTest {
   /// Enough messages for more than ten purge slices.
   private static final int MESSAGES = 250;
 

@@ -3,7 +3,7 @@ package holdfast.protocol;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.protocol.TestServers.Door;
+import holdfast.protocol.TestServers.ServerRole;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 /// Tests that connections are closed after being idle for `idle.timeout`, on the primary and on a
 /// backup.
 @Tag("slow")
-final class SilenceTest {
+final class IdleTimeoutTest {
   /// Short enough for the test, but long compared with a stall of a busy machine.
   private static final String SHORT = "idle.timeout=5s";
 
@@ -31,10 +31,10 @@ final class SilenceTest {
   void onlyTheIdleConnectionIsClosed() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3, SHORT)) {
       List<Pair> pairs = new ArrayList<>();
-      for (Door role : Door.values()) {
+      for (ServerRole role : ServerRole.values()) {
         Pair pair = new Pair(servers.client(role), servers.client(role));
         pair.idle().ok("PING", "{}");
-        pair.idle().patience(500);
+        pair.idle().setTimeoutMs(500);
         pairs.add(pair);
       }
       List<Pair> open = new ArrayList<>(pairs);
@@ -61,8 +61,8 @@ final class SilenceTest {
   @Test
   void aClientSilentForLongerThanAnnouncedIsOffline() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      TestServers.Person alice = servers.person("alice");
-      TestServers.Person bob = servers.person("bob");
+      TestServers.TestUser alice = servers.newUser("alice");
+      TestServers.TestUser bob = servers.newUser("bob");
       try (RawClient watching = servers.as(alice, 1);
           RawClient away = servers.as(bob, 2)) {
         watching.ok("SEND", "{'to':'@%s','text':'hi'}".formatted(bob.name()));

@@ -2,8 +2,8 @@ package holdfast.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.protocol.AsyncRequest.Ask;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.AsyncRequest.RequestSpec;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Sends every kind of request before, during and after the crash of the primary in a three-server
 /// cluster.
-final class EveryRequestAcrossADeathTest {
+final class EveryRequestAcrossFailoverTest {
   /// The request types that this test skips. Operator requests, END_SESSION, POST_WEBHOOK and
   /// single sign-on have their own tests, and QUIT closes the connection.
   private static final Set<String> TESTED_ELSEWHERE =
@@ -93,7 +93,7 @@ final class EveryRequestAcrossADeathTest {
   private static RequestFixture before;
 
   private static RequestFixture during;
-  private static Person outsider;
+  private static TestUser outsider;
   private static String cursorBefore;
   private static String cursorDuring;
 
@@ -113,7 +113,7 @@ final class EveryRequestAcrossADeathTest {
     survivors = new int[] {primary % 3 + 1, (primary + 1) % 3 + 1};
     before = RequestFixture.make(servers);
     during = RequestFixture.make(servers);
-    outsider = servers.person("stranger");
+    outsider = servers.newUser("stranger");
     cursorBefore = cursor(before.owner());
     cursorDuring = cursor(during.owner());
     repliesBefore = AsyncRequest.lastReplies(servers, primary, before.writes());
@@ -130,10 +130,10 @@ final class EveryRequestAcrossADeathTest {
     List<AsyncRequest> reads = AsyncRequest.prepare(servers, survivors[0], reads());
     try {
       servers.server(primary).close();
-      AsyncRequest.askAll(writes);
-      AsyncRequest.askAll(same);
-      AsyncRequest.askAll(rejections);
-      AsyncRequest.askAll(reads);
+      AsyncRequest.sendAll(writes);
+      AsyncRequest.sendAll(same);
+      AsyncRequest.sendAll(rejections);
+      AsyncRequest.sendAll(reads);
       repliesDuring = AsyncRequest.lastReplies(writes);
       repliesOfOtherSurvivor = AsyncRequest.lastReplies(same);
       rejectedDuring = AsyncRequest.lastReplies(rejections);
@@ -151,68 +151,70 @@ final class EveryRequestAcrossADeathTest {
     servers.close();
   }
 
-  private static String cursor(Person user) throws IOException {
+  private static String cursor(TestUser user) throws IOException {
     try (RawClient client = servers.client(1)) {
-      return client
-          .ok("LOGIN", "{'token':'%s'}".formatted(user.token()))
-          .path("cursor")
-          .asString();
+      return client.ok("LOGIN", "{'token':'%s'}".formatted(user.token())).path("cursor").asString();
     }
   }
 
   // ---- the requests
 
-  private static List<Ask> reads() {
-    Person owner = before.owner();
+  private static List<RequestSpec> reads() {
+    TestUser owner = before.owner();
     String chatRoom = "'conversation':'" + before.chatRoom() + "'";
     return List.of(
-        Ask.ofNobody("HELLO", "{}", ""),
-        Ask.ofNobody("PING", "{}", ""),
-        Ask.ofNobody("HELP", "{}", ""),
-        Ask.ofNobody("STATUS", "{}", ""),
-        Ask.ofNobody("ELECTIONS", "{}", ""),
-        Ask.ofNobody("EXISTS", "{'username':'%s'}".formatted(owner.name()), ""),
-        Ask.ofNobody("EXISTS", "{'username':'nobody-at-all'}", ""),
-        Ask.ofNobody("INVITATION", "{'invite_code':'%s'}".formatted(before.code("made")), ""),
-        Ask.ofNobody("LOGIN", TestServers.credentials(owner.name()), ""),
-        Ask.of(owner, "USERS", "{'pattern':'%s'}".formatted(owner.name())),
-        Ask.of(owner, "USERS", "{}", LINEARIZABLE),
-        Ask.of(before.member(), "PREFERENCES", "{}"),
-        Ask.of(owner, "PREFERENCES", "{}", LINEARIZABLE),
-        Ask.of(owner, "PROFILES", "{'usernames':['%s']}".formatted(before.member().name())),
-        Ask.of(owner, "SESSIONS", "{}"),
-        Ask.of(owner, "UPLOAD", "{'file':'%s','size':9,'data':'YWJj'}".formatted("a".repeat(32))),
-        Ask.of(owner, "LINKS", "{'files':['%s']}".formatted("a".repeat(32))),
-        Ask.of(owner, "PUSH", "{}"),
-        Ask.of(owner, "QR_CODE", "{'text':'a link'}"),
-        Ask.of(owner, "TICKET", TestServers.PASSWORD_ONLY),
-        Ask.of(owner, "CONVERSATIONS", "{}"),
-        Ask.of(owner, "CONVERSATIONS", "{}", LINEARIZABLE),
-        Ask.of(owner, "HISTORY", "{" + chatRoom + "}"),
-        Ask.of(owner, "HISTORY", "{" + chatRoom + "}", LINEARIZABLE),
-        Ask.of(owner, "SEARCH", "{'query':'better'}"),
-        Ask.of(owner, "SEARCH", "{'query':'better'}", LINEARIZABLE),
-        Ask.of(owner, "ROOMS", "{}"),
-        Ask.of(owner, "ROOMS", "{}", LINEARIZABLE),
-        Ask.of(owner, "MEMBERS", "{'room':'%s'}".formatted(before.chatRoom())),
-        Ask.of(owner, "MEMBERS", "{'room':'%s'}".formatted(before.chatRoom()), LINEARIZABLE),
-        Ask.of(owner, "BANS", "{'room':'%s'}".formatted(before.chatRoom())),
-        Ask.of(owner, "SAVED", "{}"),
-        Ask.of(owner, "MENTIONS", "{}"),
-        Ask.of(owner, "REPLIES", "{'conversation':'%s','seq':1}".formatted(before.chatRoom())),
-        Ask.of(owner, "UNREACHED", "{'conversation':'%s','seq':1}".formatted(before.chatRoom())),
-        Ask.of(owner, "WEBHOOKS", "{'room':'%s'}".formatted(before.chatRoom())),
-        Ask.of(owner, "PINS", "{'room':'%s'}".formatted(before.chatRoom())),
-        Ask.of(owner, "INVITE_CODES", "{'room':'%s'}".formatted(before.chatRoom())),
-        Ask.of(owner, "SYNC", "{'cursor':'%s'}".formatted(cursorBefore)),
-        Ask.of(owner, "TYPING", "{" + chatRoom + "}"));
+        RequestSpec.unauthenticated("HELLO", "{}", ""),
+        RequestSpec.unauthenticated("PING", "{}", ""),
+        RequestSpec.unauthenticated("HELP", "{}", ""),
+        RequestSpec.unauthenticated("STATUS", "{}", ""),
+        RequestSpec.unauthenticated("ELECTIONS", "{}", ""),
+        RequestSpec.unauthenticated("EXISTS", "{'username':'%s'}".formatted(owner.name()), ""),
+        RequestSpec.unauthenticated("EXISTS", "{'username':'nobody-at-all'}", ""),
+        RequestSpec.unauthenticated(
+            "INVITATION", "{'invite_code':'%s'}".formatted(before.code("made")), ""),
+        RequestSpec.unauthenticated("LOGIN", TestServers.credentials(owner.name()), ""),
+        RequestSpec.of(owner, "USERS", "{'pattern':'%s'}".formatted(owner.name())),
+        RequestSpec.of(owner, "USERS", "{}", LINEARIZABLE),
+        RequestSpec.of(before.member(), "PREFERENCES", "{}"),
+        RequestSpec.of(owner, "PREFERENCES", "{}", LINEARIZABLE),
+        RequestSpec.of(owner, "PROFILES", "{'usernames':['%s']}".formatted(before.member().name())),
+        RequestSpec.of(owner, "SESSIONS", "{}"),
+        RequestSpec.of(
+            owner, "UPLOAD", "{'file':'%s','size':9,'data':'YWJj'}".formatted("a".repeat(32))),
+        RequestSpec.of(owner, "LINKS", "{'files':['%s']}".formatted("a".repeat(32))),
+        RequestSpec.of(owner, "PUSH", "{}"),
+        RequestSpec.of(owner, "QR_CODE", "{'text':'a link'}"),
+        RequestSpec.of(owner, "TICKET", TestServers.PASSWORD_ONLY),
+        RequestSpec.of(owner, "CONVERSATIONS", "{}"),
+        RequestSpec.of(owner, "CONVERSATIONS", "{}", LINEARIZABLE),
+        RequestSpec.of(owner, "HISTORY", "{" + chatRoom + "}"),
+        RequestSpec.of(owner, "HISTORY", "{" + chatRoom + "}", LINEARIZABLE),
+        RequestSpec.of(owner, "SEARCH", "{'query':'better'}"),
+        RequestSpec.of(owner, "SEARCH", "{'query':'better'}", LINEARIZABLE),
+        RequestSpec.of(owner, "ROOMS", "{}"),
+        RequestSpec.of(owner, "ROOMS", "{}", LINEARIZABLE),
+        RequestSpec.of(owner, "MEMBERS", "{'room':'%s'}".formatted(before.chatRoom())),
+        RequestSpec.of(
+            owner, "MEMBERS", "{'room':'%s'}".formatted(before.chatRoom()), LINEARIZABLE),
+        RequestSpec.of(owner, "BANS", "{'room':'%s'}".formatted(before.chatRoom())),
+        RequestSpec.of(owner, "SAVED", "{}"),
+        RequestSpec.of(owner, "MENTIONS", "{}"),
+        RequestSpec.of(
+            owner, "REPLIES", "{'conversation':'%s','seq':1}".formatted(before.chatRoom())),
+        RequestSpec.of(
+            owner, "UNREACHED", "{'conversation':'%s','seq':1}".formatted(before.chatRoom())),
+        RequestSpec.of(owner, "WEBHOOKS", "{'room':'%s'}".formatted(before.chatRoom())),
+        RequestSpec.of(owner, "PINS", "{'room':'%s'}".formatted(before.chatRoom())),
+        RequestSpec.of(owner, "INVITE_CODES", "{'room':'%s'}".formatted(before.chatRoom())),
+        RequestSpec.of(owner, "SYNC", "{'cursor':'%s'}".formatted(cursorBefore)),
+        RequestSpec.of(owner, "TYPING", "{" + chatRoom + "}"));
   }
 
   /// Returns requests that are rejected permanently, with their codes. `outsider` is a regular
   /// member of only one room.
-  private static Map<Ask, String> expectedRejections() {
-    Map<Ask, String> rejected = new LinkedHashMap<>();
-    Person owner = before.owner();
+  private static Map<RequestSpec, String> expectedRejections() {
+    Map<RequestSpec, String> rejected = new LinkedHashMap<>();
+    TestUser owner = before.owner();
     String room = "'room':'" + before.toMake() + "'";
     String here = "'conversation':'" + before.toMake() + "'";
     String chatRoom = "'conversation':'" + before.chatRoom() + "'";
@@ -220,64 +222,66 @@ final class EveryRequestAcrossADeathTest {
     put(
         rejected,
         "USERNAME_TAKEN",
-        Ask.ofNobody("REGISTER", "{" + username + ",'password':'something else'}", ""));
+        RequestSpec.unauthenticated(
+            "REGISTER", "{" + username + ",'password':'something else'}", ""));
     put(
         rejected,
         "BAD_CREDENTIALS",
-        Ask.ofNobody("LOGIN", "{" + username + ",'password':'something else'}", ""),
-        Ask.ofNobody("LOGIN", TestServers.credentials(before.gone().name()), ""),
-        Ask.ofNobody("LOGIN", "{'token':'%s'}".formatted(before.leaver().token()), ""),
-        Ask.of(outsider, "SET_PASSWORD", "{'old':'wrong','new':'something else'}"),
-        Ask.of(before.member(), "DELETE_ACCOUNT", "{'password':'wrong'}"));
-    put(rejected, "NOT_LOGGED_IN", Ask.ofNobody("LOGOUT", "{'all':true}", ""));
-    put(rejected, "ROOM_EXISTS", Ask.of(outsider, "CREATE_ROOM", "{" + room + "}"));
+        RequestSpec.unauthenticated("LOGIN", "{" + username + ",'password':'something else'}", ""),
+        RequestSpec.unauthenticated("LOGIN", TestServers.credentials(before.gone().name()), ""),
+        RequestSpec.unauthenticated(
+            "LOGIN", "{'token':'%s'}".formatted(before.leaver().token()), ""),
+        RequestSpec.of(outsider, "SET_PASSWORD", "{'old':'wrong','new':'something else'}"),
+        RequestSpec.of(before.member(), "DELETE_ACCOUNT", "{'password':'wrong'}"));
+    put(rejected, "NOT_LOGGED_IN", RequestSpec.unauthenticated("LOGOUT", "{'all':true}", ""));
+    put(rejected, "ROOM_EXISTS", RequestSpec.of(outsider, "CREATE_ROOM", "{" + room + "}"));
     put(
         rejected,
         "NO_SUCH_ROOM",
-        Ask.of(outsider, "JOIN_ROOM", "{'room':'#nowhere-at-all'}"),
-        Ask.of(outsider, "HISTORY", "{'conversation':'#nowhere-at-all'}"),
-        Ask.of(outsider, "MEMBERS", "{'room':'#nowhere-at-all'}"));
+        RequestSpec.of(outsider, "JOIN_ROOM", "{'room':'#nowhere-at-all'}"),
+        RequestSpec.of(outsider, "HISTORY", "{'conversation':'#nowhere-at-all'}"),
+        RequestSpec.of(outsider, "MEMBERS", "{'room':'#nowhere-at-all'}"));
     put(
         rejected,
         "NO_SUCH_USER",
-        Ask.of(outsider, "SEND", "{'to':'@nobody-at-all','text':'x'}"),
-        Ask.of(outsider, "SEND", "{'to':'@%s','text':'x'}".formatted(before.gone().name())),
-        Ask.of(outsider, "BLOCK", "{'username':'nobody-at-all'}"),
-        Ask.of(outsider, "UNBLOCK", "{'username':'nobody-at-all'}"),
-        Ask.of(outsider, "TYPING", "{'conversation':'@nobody-at-all'}"));
+        RequestSpec.of(outsider, "SEND", "{'to':'@nobody-at-all','text':'x'}"),
+        RequestSpec.of(outsider, "SEND", "{'to':'@%s','text':'x'}".formatted(before.gone().name())),
+        RequestSpec.of(outsider, "BLOCK", "{'username':'nobody-at-all'}"),
+        RequestSpec.of(outsider, "UNBLOCK", "{'username':'nobody-at-all'}"),
+        RequestSpec.of(outsider, "TYPING", "{'conversation':'@nobody-at-all'}"));
     put(
         rejected,
         "NO_SUCH_MESSAGE",
-        Ask.of(outsider, "EDIT", "{" + here + ",'seq':99,'text':'x'}"),
-        Ask.of(outsider, "DELETE", "{" + here + ",'seq':99}"),
-        Ask.of(outsider, "REACT", "{" + here + ",'seq':99,'emoji':'+'}"));
+        RequestSpec.of(outsider, "EDIT", "{" + here + ",'seq':99,'text':'x'}"),
+        RequestSpec.of(outsider, "DELETE", "{" + here + ",'seq':99}"),
+        RequestSpec.of(outsider, "REACT", "{" + here + ",'seq':99,'emoji':'+'}"));
     put(
         rejected,
         "NO_SUCH_ROOM",
-        Ask.of(outsider, "JOIN_ROOM", "{'room':'%s'}".formatted(before.forGuests())),
-        Ask.of(outsider, "LEAVE_ROOM", "{'room':'%s'}".formatted(before.chatRoom())),
-        Ask.of(outsider, "SEND", "{'to':'%s','text':'x'}".formatted(before.chatRoom())),
-        Ask.of(outsider, "MARK_READ", "{" + chatRoom + ",'seq':1}"),
-        Ask.of(outsider, "HISTORY", "{" + chatRoom + "}"),
-        Ask.of(outsider, "SEARCH", "{" + chatRoom + ",'query':'word'}"),
-        Ask.of(outsider, "TYPING", "{" + chatRoom + "}"));
-    put(rejected, "BLOCKED", Ask.of(owner, "SEND", toMember("x")));
+        RequestSpec.of(outsider, "JOIN_ROOM", "{'room':'%s'}".formatted(before.forGuests())),
+        RequestSpec.of(outsider, "LEAVE_ROOM", "{'room':'%s'}".formatted(before.chatRoom())),
+        RequestSpec.of(outsider, "SEND", "{'to':'%s','text':'x'}".formatted(before.chatRoom())),
+        RequestSpec.of(outsider, "MARK_READ", "{" + chatRoom + ",'seq':1}"),
+        RequestSpec.of(outsider, "HISTORY", "{" + chatRoom + "}"),
+        RequestSpec.of(outsider, "SEARCH", "{" + chatRoom + ",'query':'word'}"),
+        RequestSpec.of(outsider, "TYPING", "{" + chatRoom + "}"));
+    put(rejected, "BLOCKED", RequestSpec.of(owner, "SEND", toMember("x")));
     put(
         rejected,
         "FORBIDDEN",
-        Ask.of(outsider, "INVITE", "{" + room + "," + username + "}"),
-        Ask.of(outsider, "KICK", "{" + room + "," + username + "}"),
-        Ask.of(outsider, "SET_ROLE", "{" + room + "," + username + ",'role':'member'}"),
-        Ask.of(outsider, "SET_TOPIC", "{" + room + ",'topic':'x'}"),
-        Ask.of(outsider, "SET_PRIVATE", "{" + room + ",'private':true}"),
-        Ask.of(outsider, "EDIT", "{" + here + ",'seq':1,'text':'x'}"),
-        Ask.of(outsider, "DELETE", "{" + here + ",'seq':1}"));
+        RequestSpec.of(outsider, "INVITE", "{" + room + "," + username + "}"),
+        RequestSpec.of(outsider, "KICK", "{" + room + "," + username + "}"),
+        RequestSpec.of(outsider, "SET_ROLE", "{" + room + "," + username + ",'role':'member'}"),
+        RequestSpec.of(outsider, "SET_TOPIC", "{" + room + ",'topic':'x'}"),
+        RequestSpec.of(outsider, "SET_PRIVATE", "{" + room + ",'private':true}"),
+        RequestSpec.of(outsider, "EDIT", "{" + here + ",'seq':1,'text':'x'}"),
+        RequestSpec.of(outsider, "DELETE", "{" + here + ",'seq':1}"));
     put(
         rejected,
         "BAD_REQUEST",
-        Ask.of(outsider, "SET_PREFERENCE", "{'name':'','value':'x'}"),
-        Ask.of(outsider, "BLOCK", "{'username':'%s'}".formatted(outsider.name())),
-        Ask.of(outsider, "SYNC", "{'cursor':'what'}"));
+        RequestSpec.of(outsider, "SET_PREFERENCE", "{'name':'','value':'x'}"),
+        RequestSpec.of(outsider, "BLOCK", "{'username':'%s'}".formatted(outsider.name())),
+        RequestSpec.of(outsider, "SYNC", "{'cursor':'what'}"));
     return rejected;
   }
 
@@ -285,15 +289,15 @@ final class EveryRequestAcrossADeathTest {
     return "{'to':'@%s','text':'%s'}".formatted(before.member().name(), text);
   }
 
-  private static void put(Map<Ask, String> rejected, String code, Ask... specs) {
-    for (Ask spec : specs) {
+  private static void put(Map<RequestSpec, String> rejected, String code, RequestSpec... specs) {
+    for (RequestSpec spec : specs) {
       boolean isRead =
           Set.of("LOGIN", "HISTORY", "MEMBERS", "SEARCH", "SYNC", "TYPING").contains(spec.type());
-      rejected.put(isRead ? spec : spec.repeatable("refused " + rejected.size()), code);
+      rejected.put(isRead ? spec : spec.withRequestId("refused " + rejected.size()), code);
     }
   }
 
-  private static List<Ask> rejections() {
+  private static List<RequestSpec> rejections() {
     return List.copyOf(expectedRejections().keySet());
   }
 
@@ -303,7 +307,7 @@ final class EveryRequestAcrossADeathTest {
     return codes;
   }
 
-  private static Map<String, String> allOk(List<Ask> specs) {
+  private static Map<String, String> allOk(List<RequestSpec> specs) {
     Map<String, String> codes = new LinkedHashMap<>();
     specs.forEach(spec -> codes.put(spec.name(), "OK"));
     return codes;
@@ -331,9 +335,11 @@ final class EveryRequestAcrossADeathTest {
 
   @Test
   void writeSentToTwoServersDuringFailoverIsAppliedOnce() {
-    for (Ask spec : during.writesForTwo()) {
+    for (RequestSpec spec : during.writesForTwo()) {
       assertEquals(
-          outcome(repliesDuring.get(spec.name())), outcome(repliesOfOtherSurvivor.get(spec.name())), spec.name());
+          outcome(repliesDuring.get(spec.name())),
+          outcome(repliesOfOtherSurvivor.get(spec.name())),
+          spec.name());
     }
   }
 
@@ -347,7 +353,7 @@ final class EveryRequestAcrossADeathTest {
   private static void assertSameOutcomes(
       RequestFixture fixture, Map<String, JsonNode> replies, int number) throws IOException {
     Map<String, JsonNode> again =
-        AsyncRequest.lastReplies(servers, number, fixture.repeats(servers, number));
+        AsyncRequest.lastReplies(servers, number, fixture.retries(servers, number));
     Map<String, String> first = new TreeMap<>();
     Map<String, String> second = new TreeMap<>();
     again.forEach((name, reply) -> {
@@ -357,8 +363,8 @@ final class EveryRequestAcrossADeathTest {
     assertEquals(fixture.writes().size() - 1, first.size());
     assertEquals(first, second);
     // A duplicate LOGOUT must not sign out an account that has logged in again.
-    Person back = RequestFixture.signIn(servers, number, fixture.leaver(), TestServers.PASSWORD);
-    AsyncRequest.lastReplies(servers, number, fixture.repeats(servers, number));
+    TestUser back = RequestFixture.signIn(servers, number, fixture.leaver(), TestServers.PASSWORD);
+    AsyncRequest.lastReplies(servers, number, fixture.retries(servers, number));
     try (RawClient client = servers.client(number)) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(back.token()));
       client.error("BAD_CREDENTIALS", "LOGIN", TestServers.credentials(fixture.gone().name()));
@@ -373,14 +379,14 @@ final class EveryRequestAcrossADeathTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void everyWriteIsAppliedOnceHoweverOftenItIsRetried(int which) throws IOException {
-    AsyncRequest.lastReplies(servers, survivors[which], before.repeats(servers, survivors[which]));
-    AsyncRequest.lastReplies(servers, survivors[which], during.repeats(servers, survivors[which]));
+    AsyncRequest.lastReplies(servers, survivors[which], before.retries(servers, survivors[which]));
+    AsyncRequest.lastReplies(servers, survivors[which], during.retries(servers, survivors[which]));
     assertReceivedOnce(before.owner(), cursorBefore, before.chatRoom(), survivors[which]);
     assertReceivedOnce(during.owner(), cursorDuring, during.chatRoom(), survivors[which]);
   }
 
   /// Asserts that the owner receives exactly one event per write, starting at `cursor`.
-  private static void assertReceivedOnce(Person owner, String cursor, String chatRoom, int number)
+  private static void assertReceivedOnce(TestUser owner, String cursor, String chatRoom, int number)
       throws IOException {
     String end = TestServers.freshName("the end");
     Map<String, Integer> received = new TreeMap<>();
@@ -393,7 +399,7 @@ final class EveryRequestAcrossADeathTest {
         event = client.push();
       }
     }
-    assertEquals(new TreeMap<>(RequestFixture.HEARD_BY_OWNER), received);
+    assertEquals(new TreeMap<>(RequestFixture.EVENTS_OF_OWNER), received);
   }
 
   /// Counts an event, unless it belongs to the setup for the rejected requests.

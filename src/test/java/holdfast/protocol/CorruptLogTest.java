@@ -1,7 +1,12 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import holdfast.command.HoldfastCommand;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory;
 import java.io.IOException;
@@ -19,26 +24,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /// Tests servers whose log has one flipped bit.
-final class DamagedLogTest {
+final class CorruptLogTest {
   private static final String LAST = "acknowledged last";
   private static final int HEAD_AT = 4_096;
   private static final int FRAME_BYTES = 16;
 
   @TempDir private Path tempDir;
   private TestServers servers;
-  private Person alice;
+  private TestUser alice;
   private int requests;
   private final StringWriter output = new StringWriter();
 
   private void start(int count, String... settings) throws Exception {
     servers = TestServers.start(tempDir, count, settings);
-    alice = servers.person("alice");
+    alice = servers.newUser("alice");
   }
 
   @AfterEach
@@ -52,17 +53,20 @@ final class DamagedLogTest {
 
   private void send(String text, int through) throws IOException {
     String payload = "{'to':'@%s','text':'%s'}".formatted(alice.name(), text);
-    AsyncRequest.Ask spec =
-        AsyncRequest.Ask.of(alice, "SEND", payload, "'request_id':'%d'".formatted(++requests));
+    AsyncRequest.RequestSpec spec =
+        AsyncRequest.RequestSpec.of(
+            alice, "SEND", payload, "'request_id':'%d'".formatted(++requests));
     assertEquals(
         List.of("OK"),
         List.copyOf(
-            AsyncRequest.codes(AsyncRequest.lastReplies(servers, through, List.of(spec))).values()));
+            AsyncRequest.codes(AsyncRequest.lastReplies(servers, through, List.of(spec)))
+                .values()));
   }
 
   private String lastMessage(int number) throws IOException {
     String payload = "{'conversation':'@%s','limit':1}".formatted(alice.name());
-    AsyncRequest.Ask spec = AsyncRequest.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
+    AsyncRequest.RequestSpec spec =
+        AsyncRequest.RequestSpec.of(alice, "HISTORY", payload, "'read':'linearizable'");
     return AsyncRequest.lastReplies(servers, number, List.of(spec))
         .get(spec.name())
         .at("/payload/messages/0/text")
@@ -111,7 +115,7 @@ final class DamagedLogTest {
     int stopped = corrupt % 3 + 1;
     servers.server(stopped).close();
     send(LAST, primary);
-    servers.endAll();
+    servers.closeAll();
     corruptLastMessage(corrupt);
     DataDirectory.delete(directory(corrupt).resolve(DataDirectory.MAIN));
     servers.restart(corrupt);
@@ -123,7 +127,7 @@ final class DamagedLogTest {
     servers.restart(primary);
     await().until(() -> !status(corrupt, "warning").contains("accept-loss"));
     assertEquals(LAST, lastMessage(corrupt));
-    servers.endAll();
+    servers.closeAll();
     servers.restart(corrupt);
     servers.restart(stopped);
     await().until(() -> !status(stopped, "primary").isEmpty());
@@ -135,14 +139,14 @@ final class DamagedLogTest {
     start(1, "log.keep=1MiB");
     send(LAST, 1);
     assertEquals(LAST, lastMessage(1));
-    servers.endAll();
+    servers.closeAll();
     corruptLastMessage(1);
     servers.restart(1);
     await().until(() -> status(1, "why").contains("accept-loss 1"));
     assertEquals(0, command("check", "accept-loss", "1", "--yes"), output::toString);
     await().until(() -> !status(1, "primary").isEmpty());
     assertEquals(LAST, lastMessage(1));
-    servers.endAll();
+    servers.closeAll();
     servers.restart(1);
     send("after the restart", 1);
     assertTrue(status(1, "warning").contains("log-damaged"));

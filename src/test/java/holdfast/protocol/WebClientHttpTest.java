@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Tests how the web port serves the web client and the health checks, using raw HTTP.
-final class WebPageTest {
+final class WebClientHttpTest {
   private static final String WEB_URL = "https://chat.example.org";
   private static final Pattern LENGTH = Pattern.compile("Content-Length: (\\d+)\r\n");
 
@@ -45,7 +45,7 @@ final class WebPageTest {
 
   private static Socket connect() throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), URI.create(web).getPort());
-    socket.setSoTimeout(RawClient.PATIENCE_MS);
+    socket.setSoTimeout(RawClient.TIMEOUT_MS);
     return socket;
   }
 

@@ -3,7 +3,7 @@ package holdfast.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.chat.model.ChatLimits;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests retries that arrive after many newer requests, including after their deduplication entry
 /// was evicted.
-final class BusyRepeatsTest {
+final class LateRetryTest {
   private static final int KEPT = 4_096;
 
   /// The number of requests in flight at once.
@@ -34,7 +34,7 @@ final class BusyRepeatsTest {
       for (int i = done; i < done + WINDOW; i++) {
         RawClient.okPayload(client.reply("f" + i));
       }
-      client.forgetEvents();
+      client.discardEvents();
     }
   }
 
@@ -46,8 +46,8 @@ final class BusyRepeatsTest {
   void lateRetryIsNeverAppliedTwice(@TempDir Path tempDir) throws Exception {
     ChatLimits limits = new ChatLimits(ChatLimits.DAY_MS, KEPT, 100, 100);
     try (TestServers servers = TestServers.startWithLimits(tempDir, 3, limits)) {
-      Person alice = servers.person("alice");
-      Person bob = servers.person("bob");
+      TestUser alice = servers.newUser("alice");
+      TestUser bob = servers.newUser("bob");
       String note = "{'to':'@%s','text':'once'}".formatted(bob.name());
       String id = "'request_id':'r'";
       JsonNode first;
@@ -61,7 +61,8 @@ final class BusyRepeatsTest {
         try (RawClient client = servers.as(alice, number)) {
           assertEquals(first, client.ok("SEND", note, id));
           assertEquals(first, client.ok("SEND", note, id, since));
-          assertEquals(first, client.ok("SEND", note, id, "'age_ms':59000"), "as sent by older clients");
+          assertEquals(
+              first, client.ok("SEND", note, id, "'age_ms':59000"), "as sent by older clients");
         }
       }
       try (RawClient client = servers.as(bob, 2)) {

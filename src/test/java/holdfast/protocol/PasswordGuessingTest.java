@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests the rate limit on password guesses, and the validity of tokens over time and after a
 /// change of the secret.
-final class GuessingTest {
+final class PasswordGuessingTest {
   private static final String SECRET = "cluster.secret=0123456789abcdef";
 
   @TempDir Path tempDir;
@@ -36,7 +36,7 @@ final class GuessingTest {
   @Test
   void concurrentGuessesAreCountedBeforeTheyAreVerified() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 1)) {
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       List<RawClient> attackers = new ArrayList<>();
       List<JsonNode> replies = new ArrayList<>();
       try {
@@ -98,9 +98,9 @@ final class GuessingTest {
   void changingTheSecretInvalidatesAllTokens() throws Exception {
     List<Integer> ports = FreePorts.take(2);
     String token;
-    TestServers.Person alice;
+    TestServers.TestUser alice;
     try (TestServers servers = TestServers.startAt(tempDir, ports, SECRET)) {
-      alice = servers.person("alice");
+      alice = servers.newUser("alice");
       token = "{'token':'%s'}".formatted(alice.token());
       expectOk(servers, token);
     }
@@ -123,9 +123,9 @@ final class GuessingTest {
   @Test
   void attackersCannotLockOutAKnownAddressAfterARestart() throws Exception {
     List<Integer> ports = FreePorts.take(2);
-    TestServers.Person alice;
+    TestServers.TestUser alice;
     try (TestServers servers = TestServers.startAt(tempDir, ports)) {
-      alice = servers.person("alice");
+      alice = servers.newUser("alice");
       try (RawClient home = from(2, servers)) {
         home.ok("LOGIN", login(alice.name(), TestServers.PASSWORD));
       }
@@ -153,7 +153,7 @@ final class GuessingTest {
     AtomicLong ahead = new AtomicLong();
     InstantSource clock = () -> Instant.now().plusMillis(ahead.get());
     try (TestServers servers = TestServers.startWithClocks(tempDir, List.of(clock))) {
-      TestServers.Person alice = servers.person("alice");
+      TestServers.TestUser alice = servers.newUser("alice");
       String token = alice.token();
       try (RawClient writer = servers.as(alice, 1)) {
         for (int days : new int[] {60, 120, 179}) {

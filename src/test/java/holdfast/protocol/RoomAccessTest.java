@@ -2,7 +2,7 @@ package holdfast.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests that only current members can read the messages and events of a room. It covers private
 /// and public rooms, every way to resume, and every request that reads a room.
-final class PresentMembersTest {
+final class RoomAccessTest {
   private static final String ALL =
       "final,second,topic then,reaction,kicked,kicked,left,1=final,after,topic later"
           + ",invited,joined,2=second,last";
@@ -60,7 +60,7 @@ final class PresentMembersTest {
   private static TestServers servers;
   private static String secret;
   private static String open;
-  private static final Map<Reader, Person> users = new EnumMap<>(Reader.class);
+  private static final Map<Reader, TestUser> users = new EnumMap<>(Reader.class);
   private static final Map<Reader, String> cursors = new EnumMap<>(Reader.class);
 
   /// The events that each reader got when it resumed, by room.
@@ -73,9 +73,9 @@ final class PresentMembersTest {
     secret = "#" + TestServers.freshName("secret");
     open = "#" + TestServers.freshName("open");
     for (Reader reader : Reader.values()) {
-      users.put(reader, servers.person(reader.name().toLowerCase(Locale.ROOT)));
+      users.put(reader, servers.newUser(reader.name().toLowerCase(Locale.ROOT)));
     }
-    try (RawClient owner = servers.as(servers.person("owner"), 1)) {
+    try (RawClient owner = servers.as(servers.newUser("owner"), 1)) {
       owner.ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(secret));
       owner.ok("CREATE_ROOM", "{'room':'%s'}".formatted(open));
       for (Reader reader : Reader.values()) {
@@ -94,7 +94,7 @@ final class PresentMembersTest {
     }
     resume(ResumeMode.LOGIN_FROM_MEMORY);
     // A server that has just started has no events in memory.
-    servers.endAll();
+    servers.closeAll();
     servers.restart(1);
     servers.awaitPrimary();
     resume(ResumeMode.LOGIN_FROM_DATABASE);

@@ -2,8 +2,8 @@ package holdfast.protocol;
 
 import static org.awaitility.Awaitility.await;
 
-import holdfast.protocol.TestServers.Door;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.ServerRole;
+import holdfast.protocol.TestServers.TestUser;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -11,12 +11,12 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests that a rate limit preserves the order of a connection's writes, on the primary and on a
 /// backup.
-final class RatesTest {
+final class RateLimitOrderTest {
   @ParameterizedTest
-  @EnumSource(Door.class)
-  void noWriteOvertakesARateLimitedWrite(Door role) throws Exception {
+  @EnumSource(ServerRole.class)
+  void noWriteOvertakesARateLimitedWrite(ServerRole role) throws Exception {
     TestServers servers = TestServers.shared();
-    Person alice = servers.person("order");
+    TestUser alice = servers.newUser("order");
     try (RawClient client = servers.as(alice, role)) {
       Callable<JsonNode> createRoom =
           () -> {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import holdfast.api.EventCursor;
 import holdfast.config.ServerConfig;
 import holdfast.node.repair.Scrubber;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import holdfast.server.StartException;
@@ -37,7 +37,7 @@ import tools.jackson.databind.JsonNode;
 /// The cluster that `BitFlipTest` corrupts. It holds a small chat with a compacted log, and is
 /// reset before each seed. A server that requests a restart is restarted, as the `server` command
 /// would do. Queries to an unavailable server return an empty result or false.
-final class FlippedCluster {
+final class BitFlipCluster {
   static final int FILES = 2;
 
   private static final int ROUNDS = 25;
@@ -51,7 +51,7 @@ final class FlippedCluster {
 
   private final TestServers servers;
   private final Path original;
-  private final List<Person> users = new ArrayList<>();
+  private final List<TestUser> users = new ArrayList<>();
   private final List<Conversation> conversations = new ArrayList<>();
   private final Set<String> texts = new TreeSet<>();
   private final Map<String, byte[]> files = new HashMap<>();
@@ -61,27 +61,27 @@ final class FlippedCluster {
 
   /// A conversation of two users. All its messages contain the word `secret`. One flipped bit
   /// cannot turn that word into the secret of another conversation.
-  private record Conversation(Optional<String> room, Person one, Person other, String secret) {
-    boolean has(Person user) {
+  private record Conversation(Optional<String> room, TestUser one, TestUser other, String secret) {
+    boolean has(TestUser user) {
       return one.equals(user) || other.equals(user);
     }
 
-    String nameFor(Person user) {
+    String nameFor(TestUser user) {
       return room.orElse("@" + (user.equals(one) ? other : one).name());
     }
   }
 
-  private FlippedCluster(TestServers servers, Path original) {
+  private BitFlipCluster(TestServers servers, Path original) {
     this.servers = servers;
     this.original = original;
   }
 
   /// Starts `size` servers, fills them with data, and stops them.
-  static FlippedCluster prepare(Path tempDir, int size) throws Exception {
+  static BitFlipCluster prepare(Path tempDir, int size) throws Exception {
     try (TestServers servers =
         TestServers.startWithScrub(
             tempDir, size, SCRUB, "log.keep=1MiB", "web.address=127.0.0.1:0")) {
-      FlippedCluster cluster = new FlippedCluster(servers, tempDir.resolve("original"));
+      BitFlipCluster cluster = new BitFlipCluster(servers, tempDir.resolve("original"));
       cluster.fill();
       for (int number = 1; number <= size; number++) {
         int each = number;
@@ -89,7 +89,7 @@ final class FlippedCluster {
             .until(() ->
                 cluster.textsAt(each).containsAll(cluster.texts) && cluster.deliversFiles(each));
       }
-      servers.endAll();
+      servers.closeAll();
       Path database = cluster.directory(1).resolve(DataDirectory.MAIN);
       cluster.clusterId = RawSql.strings(database, "SELECT cluster_id FROM state").getFirst();
       copy(servers.config().dataDir(), cluster.original);
@@ -101,7 +101,7 @@ final class FlippedCluster {
     for (String name : List.of("ann", "bob", "eve")) {
       users.add(servers.register(name));
     }
-    Person ann = users.get(0);
+    TestUser ann = users.get(0);
     conversations.add(new Conversation(Optional.of("#town"), ann, users.get(1), "apricot"));
     conversations.add(new Conversation(Optional.of("#den"), ann, users.get(2), "blueberry"));
     conversations.add(new Conversation(Optional.empty(), ann, users.get(1), "cucumber"));
@@ -116,21 +116,23 @@ final class FlippedCluster {
       }
       for (int round = 0; round < ROUNDS; round++) {
         for (Conversation conversation : conversations) {
-          String text = "word %s %d @%s".formatted(conversation.secret, round, conversation.other.name());
+          String text =
+              "word %s %d @%s".formatted(conversation.secret, round, conversation.other.name());
           client.ok("SEND", "{'to':'%s','text':'%s'}".formatted(conversation.nameFor(ann), text));
           texts.add(text);
         }
-        client.forgetEvents();
+        client.discardEvents();
       }
       for (Conversation conversation : conversations.subList(0, FILES)) {
-        byte[] content = FileClient.picture(3_000 + files.size());
+        byte[] content = FileClient.image(3_000 + files.size());
         files.put(FileClient.send(client, conversation.nameFor(ann), content), content);
         client.ok("PIN", "{'room':'%s','seq':2}".formatted(conversation.nameFor(ann)));
       }
     }
     for (Conversation conversation : conversations) {
       try (RawClient client = servers.as(conversation.other, 1)) {
-        String message = "'conversation':'%s','seq':3".formatted(conversation.nameFor(conversation.other));
+        String message =
+            "'conversation':'%s','seq':3".formatted(conversation.nameFor(conversation.other));
         client.ok("SAVE", "{%s}".formatted(message));
         client.ok("REACT", "{%s,'emoji':'+'}".formatted(message));
         client.ok("MARK_READ", "{%s}".formatted(message));
@@ -145,7 +147,7 @@ final class FlippedCluster {
     String edit = "{'conversation':'%s','seq':1,'text':'%s'}";
     for (int i = 0; i < LONG_EDITS; i++) {
       client.ok("EDIT", edit.formatted(notes, "\ud83d\ude00".repeat(8_000)));
-      client.forgetEvents();
+      client.discardEvents();
     }
     for (int number = 1; number <= size(); number++) {
       Path first = directory(number).resolve("log/0000000001");
@@ -248,17 +250,17 @@ final class FlippedCluster {
 
   void stopAll() {
     exits.clear();
-    servers.endAll();
+    servers.closeAll();
   }
 
   /// Returns the reason why a server failed to start or has exited, or empty if it is running.
-  Optional<String> refusal(int number) {
+  Optional<String> failure(int number) {
     supervise();
     return Optional.ofNullable(failures.get(number));
   }
 
   boolean isServing(int number) {
-    return refusal(number).isEmpty() && servers.server(number).isServing();
+    return failure(number).isEmpty() && servers.server(number).isServing();
   }
 
   // ---- queries
@@ -273,7 +275,7 @@ final class FlippedCluster {
     }
   }
 
-  private RawClient signIn(Person user, int number) throws IOException {
+  private RawClient signIn(TestUser user, int number) throws IOException {
     RawClient client = servers.client(number);
     try {
       if (!isOk(client.ask("LOGIN", "{'token':'%s'}".formatted(user.token())))) {
@@ -294,19 +296,20 @@ final class FlippedCluster {
   /// other kind of read. Fails if a user can see a message of another user's conversation.
   Set<String> textsAt(int number) {
     Set<String> found = new TreeSet<>();
-    for (Person user : users) {
+    for (TestUser user : users) {
       List<JsonNode> seen = new ArrayList<>();
       Optional<Boolean> _ = attempt(() -> found.addAll(readAll(user, number, seen)));
       String all = seen.toString();
       for (Conversation conversation : conversations) {
         assertFalse(
-            !conversation.has(user) && all.contains(conversation.secret), () -> user.name() + " sees " + all);
+            !conversation.has(user) && all.contains(conversation.secret),
+            () -> user.name() + " sees " + all);
       }
     }
     return found;
   }
 
-  private List<String> readAll(Person user, int number, List<JsonNode> seen) throws IOException {
+  private List<String> readAll(TestUser user, int number, List<JsonNode> seen) throws IOException {
     try (RawClient client = signIn(user, number)) {
       List<String> history = new ArrayList<>();
       for (Conversation conversation : conversations) {
@@ -338,7 +341,8 @@ final class FlippedCluster {
               try (RawClient client = signIn(users.getFirst(), number)) {
                 for (Conversation conversation : conversations) {
                   String to = conversation.nameFor(users.getFirst());
-                  client.ok("SEND", "{'to':'%s','text':'new %s'}".formatted(to, conversation.secret));
+                  client.ok(
+                      "SEND", "{'to':'%s','text':'new %s'}".formatted(to, conversation.secret));
                 }
                 return true;
               }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.EventCursor;
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.DatabaseFile;
 import holdfast.storage.sqlite.Schema;
@@ -35,23 +35,23 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests a single server with a corrupt value in a row or an index. It must not show a message to
 /// an unauthorized user or delete a file, and it must report the corruption.
-final class DamagedRowsTest {
+final class CorruptRowsTest {
   private static final String TOWN = "(SELECT id FROM room WHERE name = '#town')";
   private static final String SECRET = "(SELECT id FROM message WHERE text = 'word secret')";
-  private static final byte[] PHOTO = FileClient.picture(5_000);
+  private static final byte[] PHOTO = FileClient.image(5_000);
 
   @TempDir private Path tempDir;
   private TestServers servers;
-  private Person ann;
-  private Person bob;
+  private TestUser ann;
+  private TestUser bob;
   private String photo;
 
   /// Starts the server and fills it. Ann writes to `#town` and to herself. Bob pins and saves a
   /// message in `#town`.
   private void start() throws Exception {
     servers = TestServers.start(tempDir, 1, "web.address=127.0.0.1:0");
-    ann = servers.person("ann");
-    bob = servers.person("bob");
+    ann = servers.newUser("ann");
+    bob = servers.newUser("bob");
     try (RawClient a = servers.as(ann, 1);
         RawClient b = servers.as(bob, 1)) {
       b.ok("CREATE_ROOM", "{'room':'#town'}");
@@ -137,7 +137,7 @@ final class DamagedRowsTest {
   void indexWithCorruptPageIsRebuilt(String index) throws Exception {
     start();
     String before = seenBy(bob) + seenBy(ann);
-    servers.endAll();
+    servers.closeAll();
     long page =
         Long.parseLong(
             value(
@@ -192,7 +192,7 @@ final class DamagedRowsTest {
   }
 
   /// Returns everything that `user` can read, using every kind of read request.
-  private String seenBy(Person user) throws Exception {
+  private String seenBy(TestUser user) throws Exception {
     List<JsonNode> seen = new ArrayList<>();
     try (RawClient client = servers.as(user, 1)) {
       seen.add(client.ok("HISTORY", "{'conversation':'#town'}"));
@@ -235,7 +235,7 @@ final class DamagedRowsTest {
   }
 
   private void restartAfter(String... changes) throws Exception {
-    servers.endAll();
+    servers.closeAll();
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
       for (String change : changes) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// Tests the operator requests that change the membership. Any server accepts them.
-final class OperatorsMembersTest {
+final class MembershipRequestsTest {
   @TempDir private Path tempDir;
 
   private static String server(String id, String host, int clientPort, int peerPort) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.TestServers.Person;
+import holdfast.protocol.TestServers.TestUser;
 import java.net.ConnectException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,14 +19,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /// Tests what clients see during a graceful shutdown.
-final class StoppingTest {
+final class GracefulShutdownTest {
   @TempDir private Path tempDir;
 
   @Test
   void aStoppingPrimaryServesAsABackupUntilItsClientsHaveLeft() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
-      Person alice = servers.person("alice");
-      Person bob = servers.person("bob");
+      TestUser alice = servers.newUser("alice");
+      TestUser bob = servers.newUser("bob");
       int primary = servers.primary();
       try (RawClient client = servers.as(alice, primary)) {
         Thread stop = Thread.ofPlatform().start(servers.server(primary)::stop);
@@ -38,7 +38,7 @@ final class StoppingTest {
         String hello = client.ok("HELLO", "{}").path("primary").asString();
         assertNotEquals(Integer.toString(primary), hello);
         client.ok("QUIT", "{}");
-        client.ended();
+        client.assertClosed();
         stop.join();
       }
     }
@@ -52,7 +52,7 @@ final class StoppingTest {
       Thread stop = Thread.ofPlatform().start(servers.server(1)::stop);
       RawClient.errorPayload("SHUTTING_DOWN", client.push());
       RawClient.errorPayload("SHUTTING_DOWN", client.push());
-      client.ended();
+      client.assertClosed();
       stop.join();
     }
   }
@@ -62,7 +62,7 @@ final class StoppingTest {
   @ValueSource(ints = {1, 3})
   void lateRequestsAreRejectedAndEarlierOnesAnswered(int count) throws Exception {
     try (TestServers servers = TestServers.start(tempDir, count)) {
-      Person alice = servers.person("alice");
+      TestUser alice = servers.newUser("alice");
       int number = count == 1 ? 1 : servers.backup();
       String say = "{'to':'@%s','text':'x'}".formatted(alice.name());
       try (RawClient slow = servers.as(alice, number);
@@ -95,7 +95,7 @@ final class StoppingTest {
           RawClient.errorPayload("BEHIND", slow.reply(id));
         }
         RawClient.errorPayload("SHUTTING_DOWN", slow.push());
-        slow.ended();
+        slow.assertClosed();
         stop.join();
       }
     }
@@ -106,14 +106,14 @@ final class StoppingTest {
   @Test
   void interruptedThreadClosesAServerCleanly(@TempDir Path ownDir) throws Exception {
     try (TestServers one = TestServers.start(ownDir, 1)) {
-      TestServers.Person alice = one.person("alice");
+      TestServers.TestUser alice = one.newUser("alice");
       try (RawClient client = one.as(alice, 1)) {
         for (int i = 0; i < 100; i++) {
           client.send("SEND", "{'to':'@%s','text':'x'}".formatted(alice.name()));
         }
         client.event("MESSAGE");
         Thread.currentThread().interrupt();
-        one.endAll();
+        one.closeAll();
         assertTrue(Thread.interrupted());
       }
       one.restart(1);

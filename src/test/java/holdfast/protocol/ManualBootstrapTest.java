@@ -12,13 +12,13 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests servers that have no data yet, as clients and operators see them.
 @Tag("slow")
-final class WaitingServersTest {
+final class ManualBootstrapTest {
   @TempDir Path tempDir;
 
   @Test
   void emptyMajorityRejectsWritesUntilAnOperatorBootstrapsACluster() throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3, "election.timeout=600ms-1200ms")) {
-      servers.endAll();
+      servers.closeAll();
       for (int number = 1; number <= 3; number++) {
         Files.move(
             servers.config().directory(new ServerId(number)), tempDir.resolve("gone-" + number));
@@ -32,10 +32,10 @@ final class WaitingServersTest {
         JsonNode status = client.ok("STATUS", "{}");
         String why = status.path("why").asString();
         assertTrue(why.contains("server 1 waits for server 3"), why);
-        operator.patience(30_000);
+        operator.setTimeoutMs(30_000);
         operator.ok("FOUND_CLUSTER", "{}");
         operator.error("BAD_REQUEST", "FOUND_CLUSTER", "{}");
-        client.patience(30_000);
+        client.setTimeoutMs(30_000);
         client.ok("REGISTER", credentials);
       }
       servers.restart(3);

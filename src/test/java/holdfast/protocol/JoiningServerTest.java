@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a new server that starts before it has been added to the cluster, as happens under a
 /// service manager.
-final class WaitingServerTest {
+final class JoiningServerTest {
   @TempDir private Path tempDir;
 
   @Test
