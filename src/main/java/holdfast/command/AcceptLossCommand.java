@@ -32,7 +32,7 @@ import picocli.CommandLine.ParentCommand;
     mixinStandardHelpOptions = true)
 final class AcceptLossCommand implements Callable<Integer> {
   /// Longer than the server needs to reject the request.
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   @ParentCommand private CheckCommand check;
 
@@ -53,19 +53,20 @@ final class AcceptLossCommand implements Callable<Integer> {
       }
     }
     try (DirectClient link = OperatorClient.connect(config, member)) {
-      link.ask(new ServerAdmin.AcceptLoss(RequestHeader.PLAIN), OkPayload.Empty.class, ANSWER_MAX);
-      check.say("server %s can vote again; check its disk".formatted(server));
+      link.ask(
+          new ServerAdmin.AcceptLoss(RequestHeader.PLAIN), OkPayload.Empty.class, RESPONSE_TIMEOUT);
+      check.printLine("server %s can vote again; check its disk".formatted(server));
       return 0;
     }
   }
 
   private void printRisk(ServerConfig config) throws InterruptedException {
-    check.say(
+    check.printLine(
         "The last writes before the corruption are lost unless another running server has them.");
-    ClusterStatus status = ClusterStatus.askCluster(config);
+    ClusterStatus status = ClusterStatus.queryCluster(config);
     for (Member member : config.servers()) {
       if (status.of(member).isEmpty()) {
-        check.say(
+        check.printLine(
             "Server %s does not answer. If you can, start it instead: if it has those writes and returns later, it must be replaced."
                 .formatted(member.id()));
       }

@@ -59,7 +59,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class BackupCommand extends ConfiguredCommand {
   /// Timeout for one part of the backup, which may be queued behind a table check.
-  private static final Duration PART_MAX = Duration.ofMinutes(2);
+  private static final Duration PART_TIMEOUT = Duration.ofMinutes(2);
 
   private static final int PERCENT = 100;
 
@@ -88,7 +88,7 @@ final class BackupCommand extends ConfiguredCommand {
       paramLabel = "DIR",
       description =
           "Directory for attached files (default: FILE.files). Files that are already there are not downloaded again.")
-  private Optional<Path> filesFolder = Optional.empty();
+  private Optional<Path> filesDirectory = Optional.empty();
 
   @Override
   public Integer call() throws Exception {
@@ -96,8 +96,10 @@ final class BackupCommand extends ConfiguredCommand {
       throw new ParameterException(spec.commandLine(), "specify either FILE or --resume");
     }
     if (resume) {
-      ask(new UserAdmin.SetReadOnly(OperatorClient.repeatable(), false), OkPayload.Written.class);
-      say("the cluster accepts writes again: earlier backups will not contain them");
+      ask(
+          new UserAdmin.SetReadOnly(OperatorClient.idempotentHeader(), false),
+          OkPayload.Written.class);
+      printLine("the cluster accepts writes again: earlier backups will not contain them");
       return 0;
     }
     Path file = target.get();
@@ -105,13 +107,13 @@ final class BackupCommand extends ConfiguredCommand {
       throw new IOException(file + " already exists: choose another name");
     }
     ServerConfig config = options.load();
-    Optional<Path> dailyFolder = config.backups().map(BackupConfig::folder);
-    if (dailyFolder.isPresent()) {
-      checkFilesFolder(dailyFolder.get());
+    Optional<Path> dailyDirectory = config.backups().map(BackupConfig::directory);
+    if (dailyDirectory.isPresent()) {
+      checkFilesDirectory(dailyDirectory.get());
     }
     List<Member> sources = sources(config);
     if (sources.isEmpty()) {
-      say(
+      printLine(
           "not done: no server answers. The data directory of a stopped server can simply be copied");
       return ExitStatus.FAILED;
     }
@@ -119,11 +121,11 @@ final class BackupCommand extends ConfiguredCommand {
       if (last) {
         stopWrites(link);
       }
-      say("copying the database of server " + sources.getFirst().id());
+      printLine("copying the database of server " + sources.getFirst().id());
       StateFile copy =
           downloadDatabase(
               link, file, progress(TerminalWriter.unfiltered(spec.commandLine().getErr())));
-      say(
+      printLine(
           "%s: %d accounts and %d messages, up to log index %d (%s) of cluster %s"
               .formatted(
                   file,
@@ -133,12 +135,12 @@ final class BackupCommand extends ConfiguredCommand {
                   HumanUnits.utc(copy.time()),
                   copy.clusterId()));
     } catch (EOFException | SocketException e) {
-      say(
+      printLine(
           "no backup was written: lost the connection to server %s; run the command again"
               .formatted(sources.getFirst().id()));
       return ExitStatus.FAILED;
     }
-    if (dailyFolder.isPresent() && isIn(dailyFolder.get(), file)) {
+    if (dailyDirectory.isPresent() && isIn(dailyDirectory.get(), file)) {
       // The servers read the backup to find out which files in the directory to keep.
       FileOwner.inherit(file);
     }
@@ -146,22 +148,22 @@ final class BackupCommand extends ConfiguredCommand {
   }
 
   /// Prevents adding files that the servers could not open to the directory of the daily backups.
-  private void checkFilesFolder(Path dailyFolder) throws IOException {
-    if (filesFolder.isPresent()
-        && filesFolder.get().endsWith(FileDirectory.NAME)
-        && isIn(dailyFolder, filesFolder.get())) {
-      String owner = Files.getOwner(dailyFolder).getName();
+  private void checkFilesDirectory(Path dailyDirectory) throws IOException {
+    if (filesDirectory.isPresent()
+        && filesDirectory.get().endsWith(FileDirectory.NAME)
+        && isIn(dailyDirectory, filesDirectory.get())) {
+      String owner = Files.getOwner(dailyDirectory).getName();
       if (!owner.equals(System.getProperty("user.name"))) {
         throw new IOException(
             "%s holds the files of the daily backups, which belong to %s: omit --files, or run the command with `sudo -u %2$s`"
-                .formatted(filesFolder.get(), owner));
+                .formatted(filesDirectory.get(), owner));
       }
     }
   }
 
-  private static boolean isIn(Path folder, Path file) throws IOException {
+  private static boolean isIn(Path directory, Path file) throws IOException {
     Path parent = file.toAbsolutePath().getParent();
-    return Files.exists(folder) && Files.exists(parent) && Files.isSameFile(folder, parent);
+    return Files.exists(directory) && Files.exists(parent) && Files.isSameFile(directory, parent);
   }
 
   /// Makes the cluster read-only through the server that is being copied. That server responds only
@@ -169,15 +171,16 @@ final class BackupCommand extends ConfiguredCommand {
   private void stopWrites(DirectClient link) throws IOException {
     try {
       link.ask(
-          new UserAdmin.SetReadOnly(OperatorClient.repeatable(), true),
+          new UserAdmin.SetReadOnly(OperatorClient.idempotentHeader(), true),
           OkPayload.Written.class,
-          PART_MAX);
+          PART_TIMEOUT);
     } catch (ChatException.Rejected | IOException e) {
-      say(
+      printLine(
           "no backup was written: run the command again. Writes may be stopped: `backup --resume` allows them");
       throw e;
     }
-    say("all writes are stopped, even if this backup fails: `backup --resume` allows them again");
+    printLine(
+        "all writes are stopped, even if this backup fails: `backup --resume` allows them again");
   }
 
   /// Downloads each file from the first server that has it. Only a majority of the servers is
@@ -188,22 +191,25 @@ final class BackupCommand extends ConfiguredCommand {
     if (named.isEmpty()) {
       return 0;
     }
-    FileDirectory folder = filesFolder.map(FileDirectory::new).orElse(BackupFiles.beside(file));
+    FileDirectory directory =
+        filesDirectory.map(FileDirectory::new).orElse(BackupFiles.beside(file));
     List<StoredFile> missing = named;
     for (int i = 0; i < sources.size() && !missing.isEmpty(); i++) {
       List<StoredFile> left = new ArrayList<>();
       try (DirectClient link = OperatorClient.connect(config, sources.get(i))) {
         for (StoredFile stored : missing) {
-          if (!folder.has(stored) && !download(link, stored, folder)) {
+          if (!directory.has(stored) && !download(link, stored, directory)) {
             left.add(stored);
           }
         }
       }
       missing = left;
     }
-    say("%s: %d of %d files".formatted(folder.root(), named.size() - missing.size(), named.size()));
+    printLine(
+        "%s: %d of %d files"
+            .formatted(directory.root(), named.size() - missing.size(), named.size()));
     if (!missing.isEmpty()) {
-      say(
+      printLine(
           "incomplete: the remaining files are missing on the reachable servers, or were deleted in the meantime; see `status`");
     }
     return missing.isEmpty() ? 0 : ExitStatus.FAILED;
@@ -219,7 +225,7 @@ final class BackupCommand extends ConfiguredCommand {
             new ServerAdmin.BackupFile(RequestHeader.PLAIN, stored.key(), draft.length());
         byte[] piece =
             Base64.getDecoder()
-                .decode(link.ask(request, OkPayload.BackupPiece.class, PART_MAX).data());
+                .decode(link.ask(request, OkPayload.BackupPiece.class, PART_TIMEOUT).data());
         if (piece.length == 0) {
           return false;
         }
@@ -234,18 +240,19 @@ final class BackupCommand extends ConfiguredCommand {
   /// Returns the server given with `--server`, even if it is not in the config file. By default,
   /// returns all reachable servers ordered by lag, with the primary last to keep the load off it.
   private List<Member> sources(ServerConfig config) throws InterruptedException, ConfigException {
-    List<Member> answering =
-        ClusterStatus.askCluster(config).answers().stream()
-            .filter(answer -> answer.own().isPresent())
-            .filter(answer -> server.isEmpty() || server.get().equals(answer.member().id()))
+    List<Member> reachable =
+        ClusterStatus.queryCluster(config).responses().stream()
+            .filter(response -> response.own().isPresent())
+            .filter(response -> server.isEmpty() || server.get().equals(response.member().id()))
             .sorted(
-                Comparator.<ClusterStatus.Answer, Boolean>comparing(ClusterStatus.Answer::isPrimary)
-                    .thenComparingLong(answer -> answer.own().orElseThrow().lagMs()))
-            .map(ClusterStatus.Answer::member)
+                Comparator.<ClusterStatus.Response, Boolean>comparing(
+                        ClusterStatus.Response::isPrimary)
+                    .thenComparingLong(response -> response.own().orElseThrow().lagMs()))
+            .map(ClusterStatus.Response::member)
             .toList();
-    return answering.isEmpty() && server.isPresent()
+    return reachable.isEmpty() && server.isPresent()
         ? List.of(config.server(server.get()))
-        : answering;
+        : reachable;
   }
 
   private static LongConsumer progress(PrintWriter err) {
@@ -291,7 +298,8 @@ final class BackupCommand extends ConfiguredCommand {
     private Future<SnapshotPart> fetch(Optional<String> after) {
       ServerAdmin request = new ServerAdmin.BackupDatabase(RequestHeader.PLAIN, after);
       FutureTask<SnapshotPart> part =
-          new FutureTask<>(() -> link.ask(request, OkPayload.BackupPart.class, PART_MAX).part());
+          new FutureTask<>(
+              () -> link.ask(request, OkPayload.BackupPart.class, PART_TIMEOUT).part());
       Thread.startVirtualThread(part);
       return part;
     }

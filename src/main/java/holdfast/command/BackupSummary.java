@@ -35,7 +35,7 @@ final class BackupSummary {
         .ifPresent(age -> lines.add("the last daily backup is %s old".formatted(age)));
     config
         .backups()
-        .map(ServerConfig.BackupConfig::folder)
+        .map(ServerConfig.BackupConfig::directory)
         .filter(directory -> isOnDataDisk(config, directory))
         .ifPresent(directory ->
             lines.add(

@@ -39,7 +39,7 @@ final class BenchCommand implements Callable<Integer> {
   private static final int SERVERS = 3;
   private static final int OUTSTANDING_MAX = 10_000;
   private static final Duration WARM_UP = Duration.ofSeconds(10);
-  private static final Duration STATUS_MAX = Duration.ofSeconds(2);
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
   @Option(
       names = "--outstanding",
@@ -103,9 +103,9 @@ final class BenchCommand implements Callable<Integer> {
 
   private void measure(List<Member> members) throws IOException, InterruptedException {
     Member primary =
-        ClusterStatus.ask(members, STATUS_MAX)
+        ClusterStatus.query(members, STATUS_TIMEOUT)
             .primary()
-            .map(ClusterStatus.Answer::member)
+            .map(ClusterStatus.Response::member)
             .orElseThrow(() -> new IOException("there is no primary"));
     List<Member> primaryFirst =
         Stream.concat(Stream.of(primary), members.stream().filter(one -> !one.equals(primary)))

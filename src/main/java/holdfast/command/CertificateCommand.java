@@ -27,19 +27,20 @@ final class CertificateCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
-    Optional<ClusterStatus.Answer> primary = ClusterStatus.askCluster(config).primary();
+    Optional<ClusterStatus.Response> primary = ClusterStatus.queryCluster(config).primary();
     if (primary.isEmpty()) {
-      say("not done: there is no primary; see `status`");
+      printLine("not done: there is no primary; see `status`");
       return ExitStatus.FAILED;
     }
-    say("waiting for server %s to order the certificate".formatted(primary.get().member().id()));
+    printLine(
+        "waiting for server %s to order the certificate".formatted(primary.get().member().id()));
     try (DirectClient link = OperatorClient.connect(config, primary.get().member())) {
       link.ask(
           new ServerAdmin.OrderCertificate(RequestHeader.PLAIN),
           OkPayload.Empty.class,
           AcmeOrders.ORDER_TIMEOUT.multipliedBy(2));
     }
-    say("the certificate was issued; all servers will use it within a few seconds");
+    printLine("the certificate was issued; all servers will use it within a few seconds");
     return 0;
   }
 }

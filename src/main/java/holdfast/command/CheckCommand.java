@@ -54,7 +54,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class CheckCommand extends ConfiguredCommand {
   /// Timeout for a short request, which may be queued behind one part of a running backup.
-  private static final Duration ANSWER_MAX = Duration.ofMinutes(1);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(1);
 
   @Parameters(paramLabel = "FILE", arity = "0..1", description = "The backup to test.")
   private Optional<Path> file = Optional.empty();
@@ -64,7 +64,7 @@ final class CheckCommand extends ConfiguredCommand {
       paramLabel = "DIR",
       description =
           "Directory with the backup's attached files (default: FILE.files, or `files` next to FILE).")
-  private Optional<Path> filesFolder = Optional.empty();
+  private Optional<Path> filesDirectory = Optional.empty();
 
   @Option(
       names = "--show",
@@ -92,20 +92,20 @@ final class CheckCommand extends ConfiguredCommand {
     if (accepted.isPresent()) {
       return accept(options.load(), accepted.get());
     }
-    return file.isPresent() ? tryOut(file.get()) : compare();
+    return file.isPresent() ? testBackup(file.get()) : compare();
   }
 
-  private int tryOut(Path file) throws Exception {
+  private int testBackup(Path file) throws Exception {
     StateFile backup = StateFile.verified(file);
-    say(RestoreCommand.summary(backup));
+    printLine(RestoreCommand.summary(backup));
     List<String> faults = RestoreTrial.run(backup, file.toAbsolutePath().getParent()).faults();
-    faults.forEach(this::say);
-    say(
+    faults.forEach(this::printLine);
+    printLine(
         faults.isEmpty()
             ? "a test server started from the backup and found its tables intact; its temporary data was deleted"
             : "a test server started from the backup, but its tables have errors: make another backup");
     if (!faults.isEmpty()) {
-      return ExitStatus.REFUSED;
+      return ExitStatus.REJECTED;
     }
     return hasAllFiles(file) ? 0 : ExitStatus.FAILED;
   }
@@ -114,11 +114,11 @@ final class CheckCommand extends ConfiguredCommand {
   /// them.
   private boolean hasAllFiles(Path backup) throws IOException {
     List<FileDirectory> places = new ArrayList<>(BackupFiles.directoriesOf(backup));
-    filesFolder.map(FileDirectory::new).ifPresent(places::addFirst);
+    filesDirectory.map(FileDirectory::new).ifPresent(places::addFirst);
     List<StoredFile> named = BackupFiles.referencedBy(backup);
     int missing = BackupFiles.missing(named, places).size();
     if (missing > 0) {
-      say(
+      printLine(
           "incomplete: %d of %d files are missing or corrupt in %s. If they are elsewhere, add --files DIR"
               .formatted(
                   missing,
@@ -127,46 +127,48 @@ final class CheckCommand extends ConfiguredCommand {
                       .map(place -> place.root().toString())
                       .collect(Collectors.joining(" and "))));
     } else if (!named.isEmpty()) {
-      say("%d of %1$d files are intact".formatted(named.size()));
+      printLine("%d of %1$d files are intact".formatted(named.size()));
     }
     return missing == 0;
   }
 
   private int compare() throws Exception {
     ServerConfig config = options.load();
-    ClusterStatus status = ClusterStatus.askCluster(config);
-    List<Member> answering = status.answers().stream().map(ClusterStatus.Answer::member).toList();
-    if (answering.isEmpty()) {
-      say("no server answers");
+    ClusterStatus status = ClusterStatus.queryCluster(config);
+    List<Member> reachable =
+        status.responses().stream().map(ClusterStatus.Response::member).toList();
+    if (reachable.isEmpty()) {
+      printLine("no server answers");
       return ExitStatus.FAILED;
     }
     // Every server that has a database has applied this index. The others fail the check.
     long logIndex =
-        status.answers().stream()
-            .flatMap(answer -> answer.own().stream())
+        status.responses().stream()
+            .flatMap(response -> response.own().stream())
             .mapToLong(own -> own.appliedIndex())
             .filter(index -> index > 0)
             .min()
             .orElse(0);
-    say("checking everything up to log index " + logIndex);
+    printLine("checking everything up to log index " + logIndex);
     TableComparison comparison = new TableComparison();
     List<String> failures = new ArrayList<>();
-    for (Member member : answering) {
+    for (Member member : reachable) {
       ask(config, member, logIndex, comparison, failures);
     }
     List<Member> skipped =
-        status.view().map(ClusterStatus.Answer::members).orElse(config.servers()).stream()
+        status.view().map(ClusterStatus.Response::members).orElse(config.servers()).stream()
             .filter(one -> status.of(one).isEmpty())
             .toList();
-    skipped.forEach(member -> say("server " + member.id() + ": no answer, skipped"));
+    skipped.forEach(member -> printLine("server " + member.id() + ": no answer, skipped"));
     List<String> differences = comparison.differences();
-    differences.forEach(this::say);
-    boolean areRowsEqual = compareRows(config, answering, comparison);
-    boolean well =
+    differences.forEach(this::printLine);
+    boolean areRowsEqual = compareRows(config, reachable, comparison);
+    boolean isHealthy =
         failures.isEmpty() && differences.isEmpty() && areRowsEqual && comparison.faults() == 0;
     String whole = skipped.isEmpty() ? "all servers" : "the others";
-    say(well ? whole + " are intact and equal" : "problems found; see docs/OPERATING.md");
-    return well && skipped.isEmpty() ? 0 : ExitStatus.FAILED;
+    printLine(
+        isHealthy ? whole + " are intact and equal" : "problems found; see docs/OPERATING.md");
+    return isHealthy && skipped.isEmpty() ? 0 : ExitStatus.FAILED;
   }
 
   private void ask(
@@ -177,10 +179,10 @@ final class CheckCommand extends ConfiguredCommand {
       List<String> failures)
       throws ConfigException {
     try (DirectClient link = OperatorClient.connect(config, member)) {
-      comparison.ask(link, member.id(), logIndex).forEach(this::say);
+      comparison.ask(link, member.id(), logIndex).forEach(this::printLine);
     } catch (ChatException.Rejected | IOException e) {
       failures.add(e.getMessage());
-      say("server " + member.id() + ": check failed: " + e.getMessage());
+      printLine("server " + member.id() + ": check failed: " + e.getMessage());
     }
   }
 
@@ -199,14 +201,15 @@ final class CheckCommand extends ConfiguredCommand {
         if (comparison.includes(member.id())) {
           DirectClient link = OperatorClient.connect(config, member);
           links.add(link);
-          sources.put(member.id(), ask -> link.ask(ask, OkPayload.TableSlice.class, ANSWER_MAX));
+          sources.put(
+              member.id(), ask -> link.ask(ask, OkPayload.TableSlice.class, RESPONSE_TIMEOUT));
         }
       }
-      RowComparison rows = new RowComparison(sources, this::say);
+      RowComparison rows = new RowComparison(sources, this::printLine);
       List<RowComparison.Difference> all = new ArrayList<>();
       tables.forEach(table -> all.addAll(print(rows.differences(table))));
       if (!all.isEmpty()) {
-        say(
+        printLine(
             (show ? "" : "`check --show` prints each server's version. ")
                 + "If `status` says that no majority decides, `check --accept N` keeps the rows of server N");
       }
@@ -237,24 +240,24 @@ final class CheckCommand extends ConfiguredCommand {
   /// Sends the decision to all reachable servers, the chosen one first: if it rejects the request,
   /// the others must not discard their databases.
   private int accept(ServerConfig config, ServerId chosen) throws Exception {
-    List<Member> answering =
-        ClusterStatus.askCluster(config).answers().stream()
-            .map(ClusterStatus.Answer::member)
+    List<Member> reachable =
+        ClusterStatus.queryCluster(config).responses().stream()
+            .map(ClusterStatus.Response::member)
             .sorted(Comparator.comparing(member -> !member.id().equals(chosen)))
             .toList();
-    if (answering.isEmpty() || !answering.getFirst().id().equals(chosen)) {
-      say("not done: server %s does not answer".formatted(chosen));
+    if (reachable.isEmpty() || !reachable.getFirst().id().equals(chosen)) {
+      printLine("not done: server %s does not answer".formatted(chosen));
       return ExitStatus.FAILED;
     }
     if (!yes && !isConfirmed("accept the database of server %s as it is".formatted(chosen))) {
       return ExitStatus.FAILED;
     }
     ServerAdmin request = new ServerAdmin.AcceptDatabase(RequestHeader.PLAIN, chosen);
-    for (Member member : answering) {
+    for (Member member : reachable) {
       try (DirectClient link = OperatorClient.connect(config, member)) {
         boolean isReplaced =
-            link.ask(request, OkPayload.DatabaseAccepted.class, ANSWER_MAX).damaged();
-        say(
+            link.ask(request, OkPayload.DatabaseAccepted.class, RESPONSE_TIMEOUT).damaged();
+        printLine(
             "server %s: %s"
                 .formatted(member.id(), isReplaced ? "will receive a copy" : "keeps its database"));
       } catch (ChatException.Rejected e) {
@@ -262,10 +265,10 @@ final class CheckCommand extends ConfiguredCommand {
         if (member.id().equals(chosen) || e.code() != ErrorCode.SHUTTING_DOWN) {
           throw e;
         }
-        say("server %s: %s".formatted(member.id(), e.getMessage()));
+        printLine("server %s: %s".formatted(member.id(), e.getMessage()));
       }
     }
-    say("run `check` again when `status` shows no copy in progress");
+    printLine("run `check` again when `status` shows no copy in progress");
     return 0;
   }
 }

@@ -34,7 +34,7 @@ final class CommonOptions {
   }
 
   /// Rejects a secret on the command line, where other users of the machine can read it.
-  private void refuseSecret() throws ConfigException {
+  private void rejectSecretArgument() throws ConfigException {
     if (sets.stream().anyMatch(set -> set.strip().startsWith("cluster.secret="))) {
       throw new ConfigException(
           "--set cluster.secret would expose the secret to every user of this machine in the process"
@@ -43,13 +43,13 @@ final class CommonOptions {
   }
 
   public ServerConfig load() throws ConfigException {
-    refuseSecret();
+    rejectSecretArgument();
     return ServerConfig.load(config, System.getenv(), sets);
   }
 
   /// Reads the configuration for a chat client, whose user may not be allowed to read the secret.
   public ServerConfig loadForClient() throws ConfigException {
-    refuseSecret();
+    rejectSecretArgument();
     return ServerConfig.loadForClient(config, System.getenv(), sets);
   }
 }

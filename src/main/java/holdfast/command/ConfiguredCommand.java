@@ -38,14 +38,14 @@ abstract class ConfiguredCommand implements Callable<Integer> {
   }
 
   /// Prints a line, expanding commands in backquotes so that they can be pasted into a shell.
-  protected final void say(String line) {
+  protected final void printLine(String line) {
     PrintWriter out = spec.commandLine().getOut();
     out.println(PrintedCommand.in(spec, line));
     out.flush();
   }
 
   /// Prints a line to standard error.
-  protected final void complain(String line) {
+  protected final void printError(String line) {
     PrintWriter err = spec.commandLine().getErr();
     err.println("holdfast: " + line);
     err.flush();
@@ -84,7 +84,7 @@ abstract class ConfiguredCommand implements Callable<Integer> {
     boolean isYes =
         Optional.ofNullable(in.readLine()).map(line -> line.strip().equals("yes")).orElse(false);
     if (!isYes) {
-      say("cancelled");
+      printLine("cancelled");
     }
     return isYes;
   }

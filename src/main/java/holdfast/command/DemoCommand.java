@@ -44,7 +44,7 @@ final class DemoCommand extends ConfiguredCommand {
     Narrator narrator = Narrator.onTerminal(TerminalWriter.unfiltered(spec.commandLine().getOut()));
     if (web) {
       narrator.say("Starting five servers and a continuous chat load ...");
-      boolean isSound =
+      boolean succeeded =
           WebDemo.run(
               options.sets(),
               narrator,
@@ -53,7 +53,7 @@ final class DemoCommand extends ConfiguredCommand {
                 narrator.say("Press Ctrl+C to stop.");
                 browse(address);
               });
-      return isSound ? 0 : ExitStatus.FAILED;
+      return succeeded ? 0 : ExitStatus.FAILED;
     }
     BufferedReader keys =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

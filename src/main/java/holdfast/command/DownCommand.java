@@ -40,15 +40,15 @@ final class DownCommand extends ConfiguredCommand {
   private List<ServerId> ids = new ArrayList<>();
 
   /// Exit status so far.
-  private int worst;
+  private int exitStatus;
 
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
-    List<Member> wanted = LocalAddresses.wanted(config, ids);
+    List<Member> wanted = LocalAddresses.selected(config, ids);
     try (OperatorLock _ = OperatorLock.take(config.dataDir())) {
-      end(config, running(config, wanted));
-      return worst;
+      stop(config, running(config, wanted));
+      return exitStatus;
     }
   }
 
@@ -59,8 +59,8 @@ final class DownCommand extends ConfiguredCommand {
       try {
         running(config, member.id()).ifPresent(process -> running.put(member.id(), process));
       } catch (IOException e) {
-        complain("server " + member.id() + " was not stopped: " + FileOwner.describe(e));
-        worst = ExitStatus.FAILED;
+        printError("server " + member.id() + " was not stopped: " + FileOwner.describe(e));
+        exitStatus = ExitStatus.FAILED;
       }
     }
     return running;
@@ -71,24 +71,24 @@ final class DownCommand extends ConfiguredCommand {
     Optional<ProcessHandle> process = file.running();
     Optional<LockHolder> other = file.startedElsewhere();
     if (other.isPresent()) {
-      say(
+      printLine(
           "server %s is still running: %s was not started by up; %s"
-              .formatted(id, other.get(), Systemd.way("stop", other.get())));
-      worst = ExitStatus.FAILED;
+              .formatted(id, other.get(), Systemd.instructions("stop", other.get())));
+      exitStatus = ExitStatus.FAILED;
     } else if (process.isEmpty() && file.exists()) {
-      say("server " + id + " had already stopped");
+      printLine("server " + id + " had already stopped");
       file.delete();
     }
     return process;
   }
 
-  private void end(ServerConfig config, Map<ServerId, ProcessHandle> running)
+  private void stop(ServerConfig config, Map<ServerId, ProcessHandle> running)
       throws IOException, InterruptedException, ExecutionException {
     if (running.isEmpty()) {
-      say("no server started by up is running");
+      printLine("no server started by up is running");
     }
-    if (!BackgroundProcess.stop(config, running, this::say)) {
-      worst = ExitStatus.FAILED;
+    if (!BackgroundProcess.stop(config, running, this::printLine)) {
+      exitStatus = ExitStatus.FAILED;
     }
   }
 }

@@ -13,7 +13,7 @@ final class ExitStatus {
 
   /// The operation was rejected: for example, the data belongs to another cluster, the schema is
   /// newer, or the disk is unusable.
-  public static final int REFUSED = 4;
+  public static final int REJECTED = 4;
 
   private ExitStatus() {}
 }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class ExportCommand extends ConfiguredCommand {
   @Parameters(paramLabel = "DIR", description = "Directory to create; it must not exist.")
-  private Path folder;
+  private Path directory;
 
   @Option(
       names = {"--backup", "--from"},
@@ -38,35 +38,35 @@ final class ExportCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() throws Exception {
-    if (Files.exists(folder)) {
-      throw new IOException(folder + " already exists: choose another name");
+    if (Files.exists(directory)) {
+      throw new IOException(directory + " already exists: choose another name");
     }
-    OwnerOnly.createDirectories(folder);
-    Path scratch = folder.resolve("backup.part");
+    OwnerOnly.createDirectories(directory);
+    Path scratch = directory.resolve("backup.part");
     try {
       Path source = backup.orElse(scratch.resolve("backup"));
       if (backup.isEmpty() && !download(source)) {
         return ExitStatus.FAILED;
       }
-      MattermostWriter.Summary written = MattermostWriter.write(source, folder);
-      say(
+      MattermostWriter.Summary written = MattermostWriter.write(source, directory);
+      printLine(
           "%s: %d accounts, %d rooms, %d messages and %d files"
               .formatted(
-                  folder,
+                  directory,
                   written.accounts(),
                   written.rooms(),
                   written.messages(),
                   written.files()));
       if (!written.changes().isEmpty()) {
-        say("Changed so that Mattermost accepts it:");
+        printLine("Changed so that Mattermost accepts it:");
         written.changes().forEach(spec.commandLine().getOut()::println);
       }
       if (written.missingFiles() > 0) {
-        complain("incomplete: the backup lacks %d files".formatted(written.missingFiles()));
+        printError("incomplete: the backup lacks %d files".formatted(written.missingFiles()));
       }
       return written.missingFiles() > 0 ? ExitStatus.FAILED : 0;
     } finally {
-      delete(Files.exists(folder.resolve("import.jsonl")) ? scratch : folder);
+      delete(Files.exists(directory.resolve("import.jsonl")) ? scratch : directory);
     }
   }
 
@@ -79,7 +79,7 @@ final class ExportCommand extends ConfiguredCommand {
     StringWriter printed = new StringWriter();
     line.setOut(new PrintWriter(printed)).setErr(spec.commandLine().getErr());
     if (line.execute(arguments) != 0) {
-      printed.toString().lines().forEach(this::say);
+      printed.toString().lines().forEach(this::printLine);
     }
     return Files.exists(file);
   }

@@ -38,7 +38,7 @@ final class FileSelection {
   /// Returns the request for the page at the cursor `next`, or for the first page if it is empty.
   UserAdmin.StoredFiles request(Optional<String> next) {
     return new UserAdmin.StoredFiles(
-        OperatorClient.repeatable(),
+        OperatorClient.idempotentHeader(),
         name.map(UserCommand::account),
         before.map(day -> day.atStartOfDay(ZoneOffset.UTC).toInstant().toEpochMilli()),
         file,

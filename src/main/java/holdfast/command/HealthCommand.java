@@ -7,7 +7,7 @@ import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.Poll;
 import holdfast.operate.RestartOrder;
-import holdfast.operate.SilentServers;
+import holdfast.operate.UnreachableServers;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.io.PrintWriter;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class HealthCommand extends ConfiguredCommand {
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
   @Parameters(
       paramLabel = "N",
@@ -54,7 +54,7 @@ final class HealthCommand extends ConfiguredCommand {
         "Wait up to this long (for example 2m) until the server votes and has caught up, and a "
             + "cluster of three or more can tolerate another failure."
       })
-  private Optional<Duration> patience = Optional.empty();
+  private Optional<Duration> waitTimeout = Optional.empty();
 
   /// The primary's commit index when the wait began.
   private OptionalLong committed = OptionalLong.empty();
@@ -62,10 +62,10 @@ final class HealthCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
-    Member member = id.isPresent() ? config.server(id.get()) : only(config);
+    Member member = id.isPresent() ? config.server(id.get()) : onlyLocalServer(config);
     AtomicReference<ServerHealth> last = new AtomicReference<>();
     Poll.until(
-        patience.orElse(Duration.ZERO),
+        waitTimeout.orElse(Duration.ZERO),
         () -> {
           last.set(health(config, member));
           return Optional.of(last.get()).filter(ServerHealth::healthy);
@@ -77,22 +77,22 @@ final class HealthCommand extends ConfiguredCommand {
   }
 
   private ServerHealth health(ServerConfig config, Member member) throws InterruptedException {
-    ClusterStatus own = ClusterStatus.ask(config, List.of(member), ANSWER_MAX);
+    ClusterStatus own = ClusterStatus.query(config, List.of(member), RESPONSE_TIMEOUT);
     ServerHealth health =
-        ServerHealth.of(member, own.of(member).map(ClusterStatus.Answer::status), live);
-    if (own.answers().isEmpty()) {
-      return SilentServers.causes(config, List.of(member), own).stream()
+        ServerHealth.of(member, own.of(member).map(ClusterStatus.Response::status), live);
+    if (own.responses().isEmpty()) {
+      return UnreachableServers.causes(config, List.of(member), own).stream()
           .findFirst()
           .map(cause -> new ServerHealth(false, health.message() + "; " + cause.sentence()))
           .orElse(health);
     }
-    if (patience.isEmpty() || live || !health.healthy()) {
+    if (waitTimeout.isEmpty() || live || !health.healthy()) {
       return health;
     }
-    ClusterStatus all = ClusterStatus.askCluster(config, ANSWER_MAX);
+    ClusterStatus all = ClusterStatus.queryCluster(config, RESPONSE_TIMEOUT);
     if (committed.isEmpty()) {
       committed =
-          all.primary().flatMap(ClusterStatus.Answer::own).stream()
+          all.primary().flatMap(ClusterStatus.Response::own).stream()
               .mapToLong(ServerStatus::commitIndex)
               .findFirst();
     }
@@ -101,8 +101,8 @@ final class HealthCommand extends ConfiguredCommand {
         .orElse(health);
   }
 
-  private Member only(ServerConfig config) {
-    List<Member> here = LocalAddresses.here(config);
+  private Member onlyLocalServer(ServerConfig config) {
+    List<Member> here = LocalAddresses.localServers(config);
     if (here.size() != 1) {
       throw new ParameterException(
           spec.commandLine(),

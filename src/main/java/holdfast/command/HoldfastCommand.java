@@ -70,8 +70,8 @@ public final class HoldfastCommand implements Runnable {
           ExportCommand.class,
           UserCommand.class,
           UserCommand.RegistrationCommand.class,
-          FoundCommand.class,
-          FoundCommand.Alias.class,
+          BootstrapCommand.class,
+          BootstrapCommand.Alias.class,
           SurvivorCommand.class,
           CertificateCommand.class,
           ServerCommand.class,
@@ -98,11 +98,11 @@ public final class HoldfastCommand implements Runnable {
 
   /// Commands that log to standard error. Logging is off for all others, because it would disturb
   /// their output.
-  private static final Set<Class<?>> SERVERS =
+  private static final Set<Class<?>> SERVER_COMMANDS =
       Set.of(ServerCommand.class, SuperviseCommand.class, RehearseCommand.class);
 
   /// Error codes of requests that the server understood but did not allow.
-  private static final Set<ErrorCode> REFUSALS =
+  private static final Set<ErrorCode> REJECTION_CODES =
       Set.of(ErrorCode.BAD_REQUEST, ErrorCode.NO_SUCH_USER, ErrorCode.UNKNOWN_TYPE);
 
   private static final Duration DURATION_MIN = Duration.ofSeconds(10);
@@ -215,7 +215,7 @@ public final class HoldfastCommand implements Runnable {
   private static int execute(ParseResult parsed) {
     boolean isServer =
         parsed.hasSubcommand()
-            && SERVERS.contains(parsed.subcommand().commandSpec().userObject().getClass());
+            && SERVER_COMMANDS.contains(parsed.subcommand().commandSpec().userObject().getClass());
     if (!isServer) {
       System.setProperty("holdfast.log", "OFF");
     }
@@ -239,16 +239,18 @@ public final class HoldfastCommand implements Runnable {
   private static int onUsageError(ParameterException failure, String[] arguments) {
     CommandLine command = failure.getCommandLine();
     String problem = failure.getMessage();
-    List<String> meant = List.of();
+    List<String> suggestions = List.of();
     if (failure instanceof UnmatchedArgumentException unmatched) {
       problem = "unknown argument or command: " + unmatched.getUnmatched().getFirst();
-      meant = unmatched.getSuggestions();
+      suggestions = unmatched.getSuggestions();
     }
     PrintWriter err = command.getErr();
     err.println(
         "holdfast: "
             + problem
-            + (meant.isEmpty() ? "" : "; did you mean " + String.join(" or ", meant) + "?"));
+            + (suggestions.isEmpty()
+                ? ""
+                : "; did you mean " + String.join(" or ", suggestions) + "?"));
     err.println("Help: " + command.getCommandSpec().qualifiedName() + " --help");
     return ExitStatus.USAGE_ERROR;
   }
@@ -262,18 +264,18 @@ public final class HoldfastCommand implements Runnable {
   private static int onFailure(Exception failure, CommandLine command, ParseResult parsed) {
     return switch (failure) {
       case ConfigException e -> {
-        say(command, e.getMessage());
+        printFailure(command, e.getMessage());
         yield ExitStatus.USAGE_ERROR;
       }
       case StartException e -> {
-        say(command, e.getMessage());
+        printFailure(command, e.getMessage());
         yield e.exitCode();
       }
       case StoreException e -> {
-        say(command, e.getMessage());
+        printFailure(command, e.getMessage());
         yield switch (e.kind()) {
           case IN_USE -> ExitStatus.IN_USE;
-          case REJECTED -> ExitStatus.REFUSED;
+          case REJECTED -> ExitStatus.REJECTED;
           case DISK -> ExitStatus.FAILED;
         };
       }
@@ -283,16 +285,16 @@ public final class HoldfastCommand implements Runnable {
         command.getErr().println("holdfast: " + e.getMessage());
         yield ExitStatus.USAGE_ERROR;
       }
-      case ChatException.Rejected e when REFUSALS.contains(e.code()) -> {
-        say(command, "rejected: " + OperatorClient.reason(e));
-        yield ExitStatus.REFUSED;
+      case ChatException.Rejected e when REJECTION_CODES.contains(e.code()) -> {
+        printFailure(command, "rejected: " + OperatorClient.reason(e));
+        yield ExitStatus.REJECTED;
       }
       case ChatException.Rejected e -> {
-        say(command, e.getMessage() + " (" + e.code() + ")");
+        printFailure(command, e.getMessage() + " (" + e.code() + ")");
         yield ExitStatus.FAILED;
       }
       case IOException e -> {
-        say(command, FileOwner.describe(e));
+        printFailure(command, FileOwner.describe(e));
         yield ExitStatus.FAILED;
       }
       default -> {
@@ -303,8 +305,8 @@ public final class HoldfastCommand implements Runnable {
   }
 
   /// Prints why the command failed. Server commands use their log format.
-  private static void say(CommandLine command, String sentence) {
-    boolean isServer = SERVERS.contains(command.getCommandSpec().userObject().getClass());
+  private static void printFailure(CommandLine command, String sentence) {
+    boolean isServer = SERVER_COMMANDS.contains(command.getCommandSpec().userObject().getClass());
     command
         .getErr()
         .println(

@@ -91,7 +91,7 @@ final class ImportCommand extends ConfiguredCommand {
       paramLabel = "DIR",
       description =
           "Directory for the table of names, claim links and temporary files (default: NAME.import in the current directory).")
-  private Optional<Path> folder = Optional.empty();
+  private Optional<Path> directory = Optional.empty();
 
   @Option(
       names = "--abandon",
@@ -111,71 +111,75 @@ final class ImportCommand extends ConfiguredCommand {
     try (OperatorClient client = client()) {
       Cluster cluster = new Cluster(client);
       if (abandon) {
-        say("abandoned %d unfinished conversations".formatted(cluster.abandon()));
+        printLine("abandoned %d unfinished conversations".formatted(cluster.abandon()));
         return 0;
       }
       Path file = export.orElseThrow();
       Path work =
-          folder.isPresent() ? folder.get() : Path.of(file.toRealPath().getFileName() + ".import");
+          directory.isPresent()
+              ? directory.get()
+              : Path.of(file.toRealPath().getFileName() + ".import");
       try (Importer importer = new Importer(file, work, cluster)) {
-        say("%s: an export from %s".formatted(file, importer.read()));
+        printLine("%s: an export from %s".formatted(file, importer.read()));
         return run(importer);
       }
     } catch (ImportException e) {
-      complain(e.getMessage());
-      return ExitStatus.REFUSED;
+      printError(e.getMessage());
+      return ExitStatus.REJECTED;
     }
   }
 
   private int run(Importer importer) throws IOException, InterruptedException {
     List<String> duplicates = importer.compare();
     if (!duplicates.isEmpty() && !allowDuplicates) {
-      complain(
+      printError(
           "another export of this workspace was imported before: the cluster has %d of its conversations (%s). An import cannot be updated. If that was a trial, import this export into a new cluster. To import a second copy of every account, room and message, or if this is a different workspace, add --allow-duplicates"
               .formatted(
                   duplicates.size(),
                   String.join(", ", duplicates.stream().limit(EXAMPLES_MAX).toList())));
-      return ExitStatus.REFUSED;
+      return ExitStatus.REJECTED;
     }
     if (fetchFiles) {
-      say("downloading files");
-      for (String refused : importer.fetchFiles(origins)) {
-        say("not downloaded from %s: if you trust it, add --fetch-from %<s".formatted(refused));
+      printLine("downloading files");
+      for (String origin : importer.fetchFiles(origins)) {
+        printLine(
+            "not downloaded from %s: if you trust it, add --fetch-from %<s".formatted(origin));
       }
     }
     importer.plan(owner.orElseThrow());
     printTable(importer.counts(), Map.of());
     printSection("Left out:", importer.skipped());
     printSection("Imported with changes:", importer.changed());
-    say(
+    printLine(
         "Space needed on each server: about %s for messages and %s for files"
             .formatted(
                 HumanUnits.size(importer.databaseBytes()), HumanUnits.size(importer.fileBytes())));
     List<String> errors = errors(importer);
     List<String> risks = risks(importer);
-    errors.forEach(this::complain);
+    errors.forEach(this::printError);
     risks.forEach(
         yes
-            ? this::complain
+            ? this::printError
             : risk -> spec.commandLine().getOut().println("Before you add --yes: " + risk));
     if (!errors.isEmpty() || (yes && !risks.isEmpty())) {
-      complain("nothing was imported");
-      return ExitStatus.REFUSED;
+      printError("nothing was imported");
+      return ExitStatus.REJECTED;
     }
     if (!yes) {
-      say("Nothing was changed. Check the names in %s, then add --yes".formatted(importer.names()));
+      printLine(
+          "Nothing was changed. Check the names in %s, then add --yes".formatted(importer.names()));
       return 0;
     }
     Importer.Result result =
         importer.write(new ProgressBar(importer.messagesLeft(), spec.commandLine().getErr()));
     printTable(importer.counts(), result.counts());
     if (Files.exists(importer.links())) {
-      say(
+      printLine(
           "Give each user their own link from %s. Each link works once and is valid for %d days"
               .formatted(importer.links(), ChatLimits.CLAIM_DAYS));
     }
     if (!result.differing().isEmpty()) {
-      complain(
+      printError(
           "these conversations differ from the export: " + String.join(", ", result.differing()));
       return ExitStatus.FAILED;
     }
@@ -218,17 +222,18 @@ final class ImportCommand extends ConfiguredCommand {
 
   private void printSection(String heading, List<String> lines) {
     if (!lines.isEmpty()) {
-      say(heading);
+      printLine(heading);
       lines.forEach(spec.commandLine().getOut()::println);
     }
   }
 
   private void printTable(Map<String, Long> planned, Map<String, Long> stored) {
-    say(
+    printLine(
         ROW.formatted("", "in the export", stored.isEmpty() ? "" : "in the cluster")
             .stripTrailing());
     planned.forEach((label, count) ->
-        say(ROW.formatted(label, count, Objects.toString(stored.get(label), "")).stripTrailing()));
+        printLine(
+            ROW.formatted(label, count, Objects.toString(stored.get(label), "")).stripTrailing()));
   }
 
   /// Shows progress and the remaining time. Updates in place on a terminal, and otherwise prints a

@@ -30,17 +30,17 @@ import java.util.stream.Collectors;
 /// @param certificate where to write the CA certificate with which clients verify the servers
 record IrcSettings(ServerConfig config, String user, Path certificate, PrintWriter out) {
 
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
   private record Address(String host, int port) {}
 
   /// Returns each server's IRC address as the cluster reports it, or from the config file if the
   /// server is unreachable.
   private List<Address> addresses() throws InterruptedException {
-    Optional<ClusterStatus.Answer> view = ClusterStatus.askCluster(config).view();
+    Optional<ClusterStatus.Response> view = ClusterStatus.queryCluster(config).view();
     List<Address> addresses = new ArrayList<>();
     for (Member server : config.servers()) {
-      view.flatMap(answer -> answer.row(server))
+      view.flatMap(response -> response.row(server))
           .flatMap(ServerStatus::vitals)
           .map(vitals -> vitals.ircPort().stream().mapToInt(Long::intValue).findFirst())
           .orElseGet(() -> config.ircPort(server))
@@ -153,7 +153,7 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
         return link.ask(
                 new ClientRequest.Admin(RequestHeader.PLAIN, Optional.empty()),
                 OkPayload.AdminChallenge.class,
-                ANSWER_MAX)
+                RESPONSE_TIMEOUT)
             .salt();
       } catch (IOException e) {
         last = e;

@@ -59,60 +59,61 @@ final class JoinCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() throws Exception {
-    Enrollment given = Enrollment.parse(line.isPresent() ? line.get() : read());
+    Enrollment enrollment = Enrollment.parse(line.isPresent() ? line.get() : read());
     ServerConfig before = options.loadForClient();
-    boolean isMember = given.isClusterOf(before);
+    boolean isMember = enrollment.isClusterOf(before);
     if (isMember
-        && !given.isMoved()
-        && before.servers().stream().anyMatch(one -> one.id().equals(given.id()))) {
-      say("server %s is already a member".formatted(given.id()));
-      return start(given.id());
+        && !enrollment.isMoved()
+        && before.servers().stream().anyMatch(one -> one.id().equals(enrollment.id()))) {
+      printLine("server %s is already a member".formatted(enrollment.id()));
+      return start(enrollment.id());
     }
-    Path moved = before.dataDir().resolve("server-" + given.id());
-    if (given.isMoved() && !DirectorySummary.hasData(moved)) {
-      say("first move the data directory of server %s to %s".formatted(given.id(), moved));
-      return ExitStatus.REFUSED;
+    Path moved = before.dataDir().resolve("server-" + enrollment.id());
+    if (enrollment.isMoved() && !DirectorySummary.hasData(moved)) {
+      printLine(
+          "first move the data directory of server %s to %s".formatted(enrollment.id(), moved));
+      return ExitStatus.REJECTED;
     }
     // Keep other servers of the same cluster.
     List<Path> unused =
         isMember
             ? List.of()
             : LeftoverDirectories.directories(before.dataDir()).stream()
-                .filter(directory -> !(given.isMoved() && directory.equals(moved)))
+                .filter(directory -> !(enrollment.isMoved() && directory.equals(moved)))
                 .toList();
     for (Path directory : unused) {
-      Optional<String> refusal = refusal(directory);
-      if (refusal.isPresent()) {
-        say(refusal.get());
-        return ExitStatus.REFUSED;
+      Optional<String> reasonToKeep = reasonToKeep(directory);
+      if (reasonToKeep.isPresent()) {
+        printLine(reasonToKeep.get());
+        return ExitStatus.REJECTED;
       }
     }
     if (!isMember) {
-      BackgroundProcess.stop(before, before.servers(), this::say);
+      BackgroundProcess.stop(before, before.servers(), this::printLine);
     }
     for (Path directory : unused) {
       DirectorySeeder.checkStopped(directory);
     }
-    write(given);
-    giveDirectoriesToServiceUser(before, given.id());
+    write(enrollment);
+    giveDirectoriesToServiceUser(before, enrollment.id());
     for (Path directory : unused) {
-      say(
+      printLine(
           "renamed %s to %s: a cluster without accounts"
               .formatted(directory, LeftoverDirectories.rename(directory)));
     }
-    return start(given.id());
+    return start(enrollment.id());
   }
 
   private int start(ServerId id) throws ConfigException, IOException, InterruptedException {
     ServerConfig config = options.load();
     if (!config.isLocal(config.server(id))) {
-      say("start it: " + Systemd.toStart(config, List.of(id)));
-      say(config.natAdvice(id.toString()) + " first");
+      printLine("start it: " + Systemd.startCommand(config, List.of(id)));
+      printLine(config.natAdvice(id.toString()) + " first");
       return 0;
     }
-    if (Systemd.runs(config.file())) {
+    if (Systemd.manages(config.file())) {
       Systemd.start(config, id);
-      say("server %s is running; see `status`".formatted(id));
+      printLine("server %s is running; see `status`".formatted(id));
       return 0;
     }
     String[] arguments = withOptions("up", id.toString());
@@ -129,7 +130,8 @@ final class JoinCommand extends ConfiguredCommand {
     try {
       return new ProcessBuilder(command).inheritIO().start().waitFor();
     } catch (IOException e) {
-      say("start the server as the user %s: `%s`".formatted(user, String.join(" ", arguments)));
+      printLine(
+          "start the server as the user %s: `%s`".formatted(user, String.join(" ", arguments)));
       return 0;
     }
   }
@@ -151,7 +153,7 @@ final class JoinCommand extends ConfiguredCommand {
       Files.createDirectories(config.dataDir().toAbsolutePath().getParent());
     }
     List<Path> directories = new ArrayList<>(List.of(config.dataDir()));
-    config.backups().ifPresent(backups -> directories.add(backups.folder()));
+    config.backups().ifPresent(backups -> directories.add(backups.directory()));
     for (Path directory : directories) {
       // A missing parent of the backup directory may be a disk that is not mounted.
       if (Files.notExists(directory) && Files.isDirectory(directory.toAbsolutePath().getParent())) {
@@ -169,7 +171,7 @@ final class JoinCommand extends ConfiguredCommand {
 
   private String read() throws IOException, ConfigException {
     if (StandardOutput.isTerminal()) {
-      say("Paste the line that `add` printed (it begins with hf1.):");
+      printLine("Paste the line that `add` printed (it begins with hf1.):");
     }
     String line =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
@@ -180,7 +182,7 @@ final class JoinCommand extends ConfiguredCommand {
   }
 
   /// Returns why `directory` must not be replaced: it contains accounts, or might.
-  private static Optional<String> refusal(Path directory) {
+  private static Optional<String> reasonToKeep(Path directory) {
     String kept =
         "nothing was changed: %s contains %s. If it is not needed, move it away and run this command"
             + " again; otherwise set another data.dir in the config file";
@@ -197,26 +199,27 @@ final class JoinCommand extends ConfiguredCommand {
 
   /// Writes the shared config file, and the secret to the path that the file specifies. Previous
   /// files are kept with the suffix `.old`.
-  private void write(Enrollment given) throws IOException, ConfigException {
+  private void write(Enrollment enrollment) throws IOException, ConfigException {
     Path file = options.file().toRealPath();
     Path beside = file.resolveSibling("cluster.secret");
-    keep(file);
-    keep(beside);
-    ClusterSecret secret = new ClusterSecret(given.secret());
+    backUp(file);
+    backUp(beside);
+    ClusterSecret secret = new ClusterSecret(enrollment.secret());
     // Write the secret first, because the config file is invalid without it.
     LocalSecret.write(beside, secret);
-    ServersFile.write(file, ServersFile.withDefaults(given.file(), TextFile.read(file), KEPT_KEYS));
+    ServersFile.write(
+        file, ServersFile.withDefaults(enrollment.file(), TextFile.read(file), KEPT_KEYS));
     Path named = options.loadForClient().secretFile();
     if (!named.equals(beside)) {
       LocalSecret.write(named, secret);
       Files.delete(beside);
     }
-    say(
+    printLine(
         "wrote the cluster's configuration to %s; the previous file is kept as %s.old"
             .formatted(file, file.getFileName()));
   }
 
-  private static void keep(Path file) throws IOException {
+  private static void backUp(Path file) throws IOException {
     if (Files.exists(file)) {
       Files.copy(
           file,

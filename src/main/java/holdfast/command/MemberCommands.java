@@ -109,7 +109,7 @@ final class MemberCommands {
           Enrollment.of(server.id(), isMoved, LocalSecret.forCommand(config), file);
       return "echo %s | %s%s join"
           .formatted(
-              enrollment.line(), Systemd.runs(config.file()) ? "sudo " : "", spec.root().name());
+              enrollment.line(), Systemd.manages(config.file()) ? "sudo " : "", spec.root().name());
     }
 
     /// Writes the address of `added` to this machine's config file, and returns the new content.
@@ -143,14 +143,14 @@ final class MemberCommands {
             .getOut()
             .printf("%s now has %s: copy it to all machines.%n", config.file(), change);
       } catch (IOException e) {
-        sayNotWritten(config, change, FileOwner.describe(e));
+        printNotWritten(config, change, FileOwner.describe(e));
       } catch (ConfigException e) {
-        sayNotWritten(config, change, e.getMessage());
+        printNotWritten(config, change, e.getMessage());
       }
       return text;
     }
 
-    private void sayNotWritten(ServerConfig config, String change, String why) {
+    private void printNotWritten(ServerConfig config, String change, String why) {
       spec.commandLine()
           .getErr()
           .printf(
@@ -188,10 +188,10 @@ final class MemberCommands {
     @Override
     public Integer call() throws Exception {
       ServerConfig config = options.load();
-      List<Member> hidden = hidden(config);
-      if (!hidden.isEmpty()) {
-        say(openSentence(config, hidden));
-        return ExitStatus.REFUSED;
+      List<Member> onLoopback = loopbackMembers(config);
+      if (!onLoopback.isEmpty()) {
+        printLine(loopbackAdvice(config, onLoopback));
+        return ExitStatus.REJECTED;
       }
       Member member = JoinClient.at(config, id, address);
       ask(
@@ -203,14 +203,14 @@ final class MemberCommands {
 
     /// Returns the members with a loopback address if the new server is on another machine, and so
     /// could not reach them.
-    private List<Member> hidden(ServerConfig config) throws InterruptedException {
+    private List<Member> loopbackMembers(ServerConfig config) throws InterruptedException {
       String host = address.replaceFirst(":[^:]*:[^:]*$", "").replaceAll("[\\[\\]]", "");
       if (MemberReader.isLoopback(host)) {
         return List.of();
       }
-      return ClusterStatus.askCluster(config)
+      return ClusterStatus.queryCluster(config)
           .view()
-          .map(ClusterStatus.Answer::members)
+          .map(ClusterStatus.Response::members)
           .orElse(List.of())
           .stream()
           .filter(member -> MemberReader.isLoopback(member.host()))
@@ -218,15 +218,15 @@ final class MemberCommands {
     }
 
     /// Returns instructions for moving this machine's servers from loopback to a network address.
-    private static String openSentence(ServerConfig config, List<Member> hidden) {
+    private static String loopbackAdvice(ServerConfig config, List<Member> onLoopback) {
       List<String> lines = new ArrayList<>();
       lines.add(
           "not done: the existing servers are reachable only from this machine. Replace HOST with this"
               + " machine's network address, and write these lines to "
               + config.file()
               + ":");
-      for (Member member : hidden) {
-        lines.add("  server.%s=%s".formatted(member.id(), opened(member)));
+      for (Member member : onLoopback) {
+        lines.add("  server.%s=%s".formatted(member.id(), addressTemplate(member)));
       }
       if (config.secret().isEmpty()) {
         lines.add("Copy the secret next to that file:");
@@ -237,7 +237,7 @@ final class MemberCommands {
       return String.join("\n", lines);
     }
 
-    private static String opened(Member member) {
+    private static String addressTemplate(Member member) {
       return "HOST:%d:%d".formatted(member.clientPort(), member.peerPort());
     }
   }
@@ -285,7 +285,7 @@ final class MemberCommands {
       ask(
           new ServerAdmin.ReplaceServer(RequestHeader.PLAIN, change, loseFiles),
           OkPayload.Empty.class);
-      say("server %s was removed from the cluster permanently.".formatted(subject));
+      printLine("server %s was removed from the cluster permanently.".formatted(subject));
       print(config, next, Optional.of(subject));
       return 0;
     }
@@ -320,17 +320,17 @@ final class MemberCommands {
       MemberChange.Move change =
           new MemberChange.Move(subject, there.host(), there.clientPort(), there.peerPort());
       ask(new ServerAdmin.MoveServer(RequestHeader.PLAIN, change), OkPayload.Empty.class);
-      say("server %s now has the address %s.".formatted(subject, MemberReader.text(there)));
+      printLine("server %s now has the address %s.".formatted(subject, MemberReader.text(there)));
       String file = write(config, there, Optional.empty());
-      dnsAdvice(config, subject, DnsChange.MOVE).ifPresent(this::say);
+      dnsAdvice(config, subject, DnsChange.MOVE).ifPresent(this::printLine);
       if (!LocalHost.matches(there.host())) {
-        say(
+        printLine(
             "Move its data directory to data/server-%s on that machine, and delete the old copy. Then run this command there. It contains the cluster secret, so keep it private."
                 .formatted(subject));
-        say("  " + line(config, there, file, true));
+        printLine("  " + line(config, there, file, true));
       } else {
-        say("Start it there with its data directory, and delete the old copy:");
-        say("  " + PrintedCommand.of(spec, "up " + subject));
+        printLine("Start it there with its data directory, and delete the old copy:");
+        printLine("  " + PrintedCommand.of(spec, "up " + subject));
       }
       return 0;
     }
@@ -363,10 +363,10 @@ final class MemberCommands {
       ask(
           new ServerAdmin.RemoveServer(RequestHeader.PLAIN, change, loseFiles),
           OkPayload.Empty.class);
-      say(
+      printLine(
           "server %s was removed. If it is running, it shuts down automatically. Its number cannot be used again"
               .formatted(subject));
-      dnsAdvice(options.load(), subject, DnsChange.REMOVE).ifPresent(this::say);
+      dnsAdvice(options.load(), subject, DnsChange.REMOVE).ifPresent(this::printLine);
       return 0;
     }
   }
@@ -378,7 +378,7 @@ final class MemberCommands {
       footer = {"", "Exit status: 0 success, 1 failed.", "Example: transfer 2"},
       mixinStandardHelpOptions = true)
   static final class Transfer extends ConfiguredCommand {
-    private static final Duration TRANSFER_MAX = Duration.ofSeconds(20);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(20);
 
     @Parameters(paramLabel = "N", description = "The server's number.")
     private ServerId target = new ServerId(1);
@@ -387,8 +387,8 @@ final class MemberCommands {
     public Integer call() throws Exception {
       ServerConfig config = options.load();
       PrintWriter out = spec.commandLine().getOut();
-      ClusterStatus status = ClusterStatus.askCluster(config);
-      Optional<Member> primary = status.primary().map(ClusterStatus.Answer::member);
+      ClusterStatus status = ClusterStatus.queryCluster(config);
+      Optional<Member> primary = status.primary().map(ClusterStatus.Response::member);
       if (primary.isEmpty()) {
         out.println("not done: there is no primary; see " + PrintedCommand.of(spec, "status"));
         return ExitStatus.FAILED;
@@ -402,7 +402,7 @@ final class MemberCommands {
             link.ask(
                 new ServerAdmin.TransferPrimary(RequestHeader.PLAIN, target),
                 OkPayload.PrimaryMoved.class,
-                TRANSFER_MAX);
+                TRANSFER_TIMEOUT);
         out.println(
             "server %s is now primary in term %s; the previous primary was server %s"
                 .formatted(moved.primary(), Timeline.termText(moved.term()), primary.get().id()));

@@ -48,46 +48,47 @@ import picocli.CommandLine.Command;
     },
     mixinStandardHelpOptions = true)
 final class OpenCommand extends ConfiguredCommand {
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
-  private static final Duration REQUEST_MAX = Duration.ofSeconds(2);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
   /// Offset of the shared web port from the lowest client port. It is just below the ports of the
   /// individual servers.
-  private static final int PORT_ABOVE = 99;
+  private static final int SHARED_PORT_OFFSET = 99;
 
   /// Width of the quiet zone around a QR code, in modules.
   private static final int QR_MARGIN = 2;
 
   @Override
   public Integer call() throws Exception {
-    boolean isChanged = addLines();
+    boolean isChanged = addMissingSettings();
     ServerConfig config = options.load();
-    List<Member> here = LocalAddresses.here(config, List.of());
+    List<Member> here = LocalAddresses.localServers(config, List.of());
     String address = address(config, here.getFirst());
-    sayWhatToCopy(config, here);
-    if (isChanged || fault(config, here.getFirst()).isPresent()) {
+    printCopyAdvice(config, here);
+    if (isChanged || probeWebPort(config, here.getFirst()).isPresent()) {
       int status = restart(config, here);
       if (status != 0) {
         return status;
       }
     }
-    boolean answers =
+    boolean responses =
         Poll.until(
-                ANSWER_MAX,
-                () -> Optional.of(true).filter(_ -> fault(config, here.getFirst()).isEmpty()))
+                READY_TIMEOUT,
+                () ->
+                    Optional.of(true).filter(_ -> probeWebPort(config, here.getFirst()).isEmpty()))
             .isPresent();
-    if (!answers) {
-      say(
+    if (!responses) {
+      printLine(
           "%s does not answer: %s"
-              .formatted(address, fault(config, here.getFirst()).orElse("slow")));
+              .formatted(address, probeWebPort(config, here.getFirst()).orElse("slow")));
       return ExitStatus.FAILED;
     }
-    explain(config, here.getFirst(), address);
+    printInstructions(config, here.getFirst(), address);
     return 0;
   }
 
   /// Adds the missing settings to the config file. Returns true if it added any.
-  private boolean addLines() throws ConfigException, IOException {
+  private boolean addMissingSettings() throws ConfigException, IOException {
     Map<String, String> lines = new TreeMap<>();
     ServerConfig config;
     try {
@@ -107,18 +108,18 @@ final class OpenCommand extends ConfiguredCommand {
     boolean isShared = page.filter(given -> given.port().orElse(0) > 0).isPresent();
     // With a public URL, a loopback address may be intentional: a reverse proxy may be in front of
     // it.
-    if (!isNamed(config)
+    if (!hasPublicUrl(config)
         && (!config.web().isOpen() || (config.servers().size() > 1 && !isShared))) {
       int lowest = config.servers().stream().mapToInt(Member::clientPort).min().orElseThrow();
-      int port = isShared ? page.get().port().getAsInt() : lowest + PORT_ABOVE;
+      int port = isShared ? page.get().port().getAsInt() : lowest + SHARED_PORT_OFFSET;
       lines.put("web.address", "0.0.0.0:" + port);
     }
     if (lines.isEmpty()) {
       return false;
     }
     ServersFile.replace(options.file(), lines::containsKey, lines);
-    say("Added to " + options.file() + ":");
-    lines.forEach((key, value) -> say("  " + key + "=" + value));
+    printLine("Added to " + options.file() + ":");
+    lines.forEach((key, value) -> printLine("  " + key + "=" + value));
     return true;
   }
 
@@ -130,9 +131,9 @@ final class OpenCommand extends ConfiguredCommand {
       PidFile file = PidFile.of(config, member.id());
       Optional<LockHolder> other = file.startedElsewhere();
       if (other.isPresent()) {
-        say(
+        printLine(
             "server %s is still running with the old settings; %s, then run `open` again"
-                .formatted(member.id(), Systemd.way("restart", other.get())));
+                .formatted(member.id(), Systemd.instructions("restart", other.get())));
         return ExitStatus.FAILED;
       }
       runs |= file.running().isPresent();
@@ -141,14 +142,14 @@ final class OpenCommand extends ConfiguredCommand {
     return HoldfastCommand.commandLine(arguments).execute(arguments);
   }
 
-  private static boolean isNamed(ServerConfig config) {
+  private static boolean hasPublicUrl(ServerConfig config) {
     return config.web().url().isPresent();
   }
 
   /// Returns the URL to share with users: `web.url`, or else the address of the machine of server
   /// `own`.
   static String address(ServerConfig config, Member own) {
-    if (isNamed(config)) {
+    if (hasPublicUrl(config)) {
       return config.web().url().orElseThrow();
     }
     String host = MemberReader.isLoopback(own.host()) ? LocalHost.networkAddress() : own.host();
@@ -158,9 +159,9 @@ final class OpenCommand extends ConfiguredCommand {
 
   /// Returns why the web port is not ready, or empty if it is. The probe is local, so it needs
   /// neither a certificate nor a route to the public name.
-  private static Optional<String> fault(ServerConfig config, Member own) {
+  private static Optional<String> probeWebPort(ServerConfig config, Member own) {
     HttpAddress page = config.web().address().orElseThrow();
-    String host = MemberReader.isAny(page.host()) ? "127.0.0.1" : page.host();
+    String host = MemberReader.isWildcard(page.host()) ? "127.0.0.1" : page.host();
     String asked =
         "http://%s:%d"
             .formatted(
@@ -168,8 +169,8 @@ final class OpenCommand extends ConfiguredCommand {
     try {
       HttpURLConnection connection =
           (HttpURLConnection) URI.create(asked + "/readyz").toURL().openConnection();
-      connection.setConnectTimeout(Math.toIntExact(REQUEST_MAX.toMillis()));
-      connection.setReadTimeout(Math.toIntExact(REQUEST_MAX.toMillis()));
+      connection.setConnectTimeout(Math.toIntExact(REQUEST_TIMEOUT.toMillis()));
+      connection.setReadTimeout(Math.toIntExact(REQUEST_TIMEOUT.toMillis()));
       int status = connection.getResponseCode();
       if (status == HttpURLConnection.HTTP_OK) {
         return Optional.empty();
@@ -184,11 +185,12 @@ final class OpenCommand extends ConfiguredCommand {
     }
   }
 
-  private void explain(ServerConfig config, Member own, String address) throws IOException {
-    say("\nEveryone on your network can chat here:\n\n  " + address + "\n");
-    say(lines(QrCode.encodeText(address, QrCode.Ecc.LOW)));
-    if (showsOwnCertificate(config)) {
-      say(
+  private void printInstructions(ServerConfig config, Member own, String address)
+      throws IOException {
+    printLine("\nEveryone on your network can chat here:\n\n  " + address + "\n");
+    printLine(render(QrCode.encodeText(address, QrCode.Ecc.LOW)));
+    if (usesSelfSignedCertificate(config)) {
+      printLine(
           """
           Each browser shows a warning once, because the certificate is self-signed: choose
           to continue. With this certificate, phones get no notifications, and reloading fails
@@ -197,34 +199,36 @@ final class OpenCommand extends ConfiguredCommand {
           already trust, such as your company's or Tailscale's (tls.certificate).
           """);
     }
-    whoMaySignUp(config, config.dialed(own))
-        .ifPresent(who -> say("From now on " + who + ". To change that: `registration`"));
-    say("Sign up there, then run `user admin NAME` to manage users and rooms in the web client.");
+    registrationPolicy(config, config.dialed(own))
+        .ifPresent(who -> printLine("From now on " + who + ". To change that: `registration`"));
+    printLine(
+        "Sign up there, then run `user admin NAME` to manage users and rooms in the web client.");
   }
 
   /// Returns true if browsers see the cluster's self-signed certificate: no certificate is
   /// configured or ordered, and there is no reverse proxy.
-  private static boolean showsOwnCertificate(ServerConfig config) {
+  private static boolean usesSelfSignedCertificate(ServerConfig config) {
     boolean hasProxy =
-        isNamed(config) && (!config.web().isOpen() || config.encryption().plainClients());
+        hasPublicUrl(config) && (!config.web().isOpen() || config.encryption().plainClients());
     return config.encryption().certificate().isEmpty() && !AcmeState.isNeeded(config) && !hasProxy;
   }
 
-  private static Optional<String> whoMaySignUp(ServerConfig config, Member own) throws IOException {
+  private static Optional<String> registrationPolicy(ServerConfig config, Member own)
+      throws IOException {
     ClientRequest hello =
         new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
     try (DirectClient server =
         DirectClient.open(
-            own.host(), own.clientPort(), OperatorClient.trust(config), REQUEST_MAX)) {
+            own.host(), own.clientPort(), OperatorClient.trust(config), REQUEST_TIMEOUT)) {
       return server
-          .ask(hello, OkPayload.Hello.class, REQUEST_MAX)
+          .ask(hello, OkPayload.Hello.class, REQUEST_TIMEOUT)
           .registration()
           .flatMap(Registration::of)
           .map(Registration::description);
     }
   }
 
-  private void sayWhatToCopy(ServerConfig config, List<Member> here) {
+  private void printCopyAdvice(ServerConfig config, List<Member> here) {
     String others =
         config.servers().stream()
             .filter(member -> !here.contains(member))
@@ -232,14 +236,14 @@ final class OpenCommand extends ConfiguredCommand {
             .distinct()
             .collect(Collectors.joining(", "));
     if (!others.isEmpty()) {
-      say(
+      printLine(
           "Copy %s and %s to the other machines (%s), and run `open` there, too."
               .formatted(options.file(), config.secretFile(), others));
     }
   }
 
   /// Renders the code with half blocks, two rows per line, for light text on a dark terminal.
-  private static String lines(QrCode code) {
+  private static String render(QrCode code) {
     StringBuilder lines = new StringBuilder();
     for (int y = -QR_MARGIN; y < code.size + QR_MARGIN; y += 2) {
       lines.append("  ");

@@ -17,7 +17,7 @@ import org.jline.utils.NonBlockingReader;
 /// one, until the user presses q or Ctrl-C. Otherwise updates are appended until the output is
 /// closed.
 final class RefreshingOutput implements AutoCloseable {
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final String HOME_AND_CLEAR = "\u001b[H\u001b[2J";
 
   private final PrintWriter out;
@@ -50,7 +50,7 @@ final class RefreshingOutput implements AutoCloseable {
       out.print(text);
       // checkError also flushes.
       boolean isRead = !out.checkError();
-      return isRead && !interrupted.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+      return isRead && !interrupted.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
     Terminal screen = terminal.get();
     screen.writer().print(HOME_AND_CLEAR + TerminalSanitizer.text(text) + "\nq or Ctrl-C quits\n");
@@ -59,7 +59,7 @@ final class RefreshingOutput implements AutoCloseable {
   }
 
   private boolean quits(NonBlockingReader keys) throws IOException {
-    long deadline = System.nanoTime() + PAUSE.toNanos();
+    long deadline = System.nanoTime() + INTERVAL.toNanos();
     while (interrupted.getCount() > 0) {
       long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
       if (left <= 0) {

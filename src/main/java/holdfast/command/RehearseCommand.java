@@ -53,13 +53,13 @@ final class RehearseCommand implements Callable<Integer> {
   private static final String PASSWORD = "rehearsal only";
   private static final List<String> ANY_HTTP_PORTS =
       List.of("http.address=127.0.0.1:0", "web.address=127.0.0.1:0");
-  private static final Duration REHEARSAL_MAX = Duration.ofMinutes(3);
-  private static final Duration START_MAX = Duration.ofSeconds(30);
-  private static final Duration STATUS_MAX = Duration.ofMillis(500);
-  private static final Duration WRITING = Duration.ofSeconds(3);
+  private static final Duration REHEARSAL_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
+  private static final Duration LIGHT_LOAD_DURATION = Duration.ofSeconds(3);
 
   /// Long enough for the JIT compilers to finish, with profiles of a server under load.
-  private static final Duration FLOODING = Duration.ofSeconds(10);
+  private static final Duration HEAVY_LOAD_DURATION = Duration.ofSeconds(10);
 
   @Option(
       names = "--dir",
@@ -75,7 +75,7 @@ final class RehearseCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     FutureTask<Integer> rehearsal = new FutureTask<>(this::rehearse);
     Thread.ofPlatform().name("rehearsal").daemon().start(rehearsal);
-    return rehearsal.get(REHEARSAL_MAX.toSeconds(), TimeUnit.SECONDS);
+    return rehearsal.get(REHEARSAL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private Integer rehearse() throws Exception {
@@ -87,9 +87,9 @@ final class RehearseCommand implements Callable<Integer> {
         awaitAllUp(cluster);
         fetchMetrics();
         visitPage(URI.create(running.values().iterator().next().web().orElseThrow()));
-        WriteLoad.run(cluster.members(), 1, Duration.ZERO, WRITING);
-        WriteLoad.run(cluster.members(), 64, Duration.ZERO, WRITING);
-        WriteLoad.run(cluster.members(), 256, Duration.ZERO, FLOODING);
+        WriteLoad.run(cluster.members(), 1, Duration.ZERO, LIGHT_LOAD_DURATION);
+        WriteLoad.run(cluster.members(), 64, Duration.ZERO, LIGHT_LOAD_DURATION);
+        WriteLoad.run(cluster.members(), 256, Duration.ZERO, HEAVY_LOAD_DURATION);
         chat(cluster);
       } finally {
         running.values().forEach(Server::close);
@@ -105,12 +105,12 @@ final class RehearseCommand implements Callable<Integer> {
   /// Waits until every server follows one primary, and returns it.
   private static ServerId awaitAllUp(LocalCluster cluster)
       throws InterruptedException, IOException {
-    return Poll.until(START_MAX, () -> primaryOfAll(cluster.members()))
-        .orElseThrow(() -> new IOException("no cluster within " + START_MAX));
+    return Poll.until(START_TIMEOUT, () -> primaryOfAll(cluster.members()))
+        .orElseThrow(() -> new IOException("no cluster within " + START_TIMEOUT));
   }
 
   private static Optional<ServerId> primaryOfAll(List<Member> members) throws InterruptedException {
-    return ClusterStatus.ask(members, STATUS_MAX)
+    return ClusterStatus.query(members, STATUS_TIMEOUT)
         .primary()
         .filter(primary -> primary.status().servers().stream().allMatch(ServerStatus::up))
         .map(primary -> primary.member().id());

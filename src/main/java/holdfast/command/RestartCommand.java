@@ -9,8 +9,8 @@ import holdfast.operate.OperatorLock;
 import holdfast.operate.PidFile;
 import holdfast.operate.Poll;
 import holdfast.operate.RestartOrder;
-import holdfast.operate.SilentServers;
 import holdfast.operate.Systemd;
+import holdfast.operate.UnreachableServers;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.LockHolder;
@@ -45,10 +45,10 @@ final class RestartCommand extends ConfiguredCommand {
 
   /// Timeout for the other servers to catch up before one is stopped, and for each restarted server
   /// to become ready.
-  private static final Duration SYNC_MAX = Duration.ofMinutes(2);
+  private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
 
   /// The reason for waiting is printed after this delay.
-  private static final Duration SILENT_MAX = Duration.ofSeconds(5);
+  private static final Duration REASON_DELAY = Duration.ofSeconds(5);
 
   @Parameters(
       paramLabel = "N",
@@ -60,26 +60,28 @@ final class RestartCommand extends ConfiguredCommand {
   public Integer call() throws Exception {
     ServerConfig config = options.load();
     try (OperatorLock _ = OperatorLock.take(config.dataDir())) {
-      List<Member> left = running(config);
-      if (left.isEmpty()) {
-        say("no server started by up is running: `up` starts them");
+      List<Member> remaining = running(config);
+      if (remaining.isEmpty()) {
+        printLine("no server started by up is running: `up` starts them");
         return ExitStatus.FAILED;
       }
-      while (!left.isEmpty()) {
-        ClusterStatus before = ClusterStatus.askCluster(config);
+      while (!remaining.isEmpty()) {
+        ClusterStatus before = ClusterStatus.queryCluster(config);
         Set<ServerId> lockedOut = RestartOrder.lockedOut(before);
-        left.forEach(member -> lockedOut.remove(member.id()));
-        if (!lockedOut.isEmpty() || (before.answers().isEmpty() && !before.strangers().isEmpty())) {
-          SilentServers.causes(config, left, before).forEach(cause -> say(cause.sentence()));
+        remaining.forEach(member -> lockedOut.remove(member.id()));
+        if (!lockedOut.isEmpty()
+            || (before.responses().isEmpty() && !before.mismatched().isEmpty())) {
+          UnreachableServers.causes(config, remaining, before)
+              .forEach(cause -> printLine(cause.sentence()));
           return ExitStatus.FAILED;
         }
-        Optional<Member> next = next(config, left);
+        Optional<Member> next = next(config, remaining);
         if (next.isEmpty()) {
-          say(
+          printLine(
               "not restarted: the cluster cannot tolerate stopping another server now; see `status`");
           return ExitStatus.FAILED;
         }
-        left.remove(next.get());
+        remaining.remove(next.get());
         int status = restart(config, next.get());
         if (status != 0) {
           return status;
@@ -91,15 +93,15 @@ final class RestartCommand extends ConfiguredCommand {
 
   private List<Member> running(ServerConfig config) throws ConfigException, IOException {
     List<Member> running = new ArrayList<>();
-    for (Member member : LocalAddresses.wanted(config, ids)) {
+    for (Member member : LocalAddresses.selected(config, ids)) {
       PidFile file = PidFile.of(config, member.id());
       Optional<LockHolder> other = file.startedElsewhere();
       if (file.running().isPresent()) {
         running.add(member);
       } else if (other.isPresent()) {
-        say(
+        printLine(
             "server %s is skipped: %s was not started by up; %s"
-                .formatted(member.id(), other.get(), Systemd.way("restart", other.get())));
+                .formatted(member.id(), other.get(), Systemd.instructions("restart", other.get())));
       }
     }
     return running;
@@ -107,22 +109,22 @@ final class RestartCommand extends ConfiguredCommand {
 
   /// Waits until one of `remaining` can be stopped safely, and prints the reason if that takes a
   /// while.
-  private Optional<Member> next(ServerConfig config, List<Member> left)
+  private Optional<Member> next(ServerConfig config, List<Member> remaining)
       throws InterruptedException {
-    long silentUntil = System.nanoTime() + SILENT_MAX.toNanos();
-    AtomicReference<String> said = new AtomicReference<>("");
+    long reportAfter = System.nanoTime() + REASON_DELAY.toNanos();
+    AtomicReference<String> lastReason = new AtomicReference<>("");
     return Poll.until(
-        SYNC_MAX,
+        SYNC_TIMEOUT,
         () -> {
-          ClusterStatus status = ClusterStatus.askCluster(config);
-          Optional<Member> next = RestartOrder.next(left, config.servers(), status);
+          ClusterStatus status = ClusterStatus.queryCluster(config);
+          Optional<Member> next = RestartOrder.next(remaining, config.servers(), status);
           String reason = RestartOrder.reason(status);
           if (next.isEmpty()
-              && System.nanoTime() - silentUntil >= 0
-              && !said.getAndSet(reason).equals(reason)) {
-            say(
+              && System.nanoTime() - reportAfter >= 0
+              && !lastReason.getAndSet(reason).equals(reason)) {
+            printLine(
                 "waiting up to %d s before the next restart: %s"
-                    .formatted(SYNC_MAX.toSeconds(), reason));
+                    .formatted(SYNC_TIMEOUT.toSeconds(), reason));
           }
           return next;
         });
@@ -130,17 +132,18 @@ final class RestartCommand extends ConfiguredCommand {
 
   private int restart(ServerConfig config, Member member) throws Exception {
     Optional<ProcessHandle> process = PidFile.of(config, member.id()).running();
-    StartWatch watch =
-        new StartWatch(config, this::say, status -> StatusCommand.text(spec, config, status), 0);
+    StartupMonitor watch =
+        new StartupMonitor(
+            config, this::printLine, status -> StatusCommand.text(spec, config, status), 0);
     String interrupted =
         "interrupted while server %s was stopped. Start it: %s"
             .formatted(member.id(), PrintedCommand.of(spec, "up " + member.id()));
-    try (var _ = ProcessEnd.onShutdown("interruption", () -> say(interrupted))) {
+    try (var _ = ProcessEnd.onShutdown("interruption", () -> printLine(interrupted))) {
       if (process.isPresent()) {
-        BackgroundProcess.stop(config, Map.of(member.id(), process.get()), this::say);
+        BackgroundProcess.stop(config, Map.of(member.id(), process.get()), this::printLine);
       }
       watch.add(member, Optional.of(BackgroundProcess.start(config, member.id(), options.sets())));
     }
-    return watch.await(SYNC_MAX);
+    return watch.await(SYNC_TIMEOUT);
   }
 }

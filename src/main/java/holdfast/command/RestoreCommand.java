@@ -73,7 +73,7 @@ final class RestoreCommand extends ConfiguredCommand {
       paramLabel = "DIR",
       description =
           "Directory with the backup's attached files (default: FILE.files, or `files` next to FILE).")
-  private Optional<Path> filesFolder = Optional.empty();
+  private Optional<Path> filesDirectory = Optional.empty();
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
@@ -96,7 +96,7 @@ final class RestoreCommand extends ConfiguredCommand {
     if (!Salvage.isNeeded(file)) {
       return fromBackup(config, StateFile.verified(file), false);
     }
-    say(
+    printLine(
         "%s is corrupt: salvaging the readable rows. The file itself is not changed"
             .formatted(file));
     Path saved = config.dataDir().resolve(SALVAGED);
@@ -104,9 +104,9 @@ final class RestoreCommand extends ConfiguredCommand {
       List<String> losses = new ArrayList<>(Salvage.run(file, saved));
       StateFile state = StateFile.verified(saved);
       laterEntries(file.toAbsolutePath().getParent(), state).ifPresent(losses::add);
-      losses.forEach(loss -> say("missing: " + loss));
+      losses.forEach(loss -> printLine("missing: " + loss));
       if (losses.isEmpty()) {
-        say("every row could be read");
+        printLine("every row could be read");
       }
       return fromBackup(config, state, true);
     } finally {
@@ -134,18 +134,19 @@ final class RestoreCommand extends ConfiguredCommand {
 
   private int fromBackup(ServerConfig config, StateFile backup, boolean isSalvaged)
       throws Exception {
-    say(summary(backup));
+    printLine(summary(backup));
     if (backup.time() > System.currentTimeMillis()) {
-      say("the newest entries have timestamps in the future: they are set to the current time");
+      printLine(
+          "the newest entries have timestamps in the future: they are set to the current time");
     }
-    List<Member> here = LocalAddresses.here(config, List.of());
-    if ((sayLosses(config, here, backup) || isSalvaged)
+    List<Member> here = LocalAddresses.localServers(config, List.of());
+    if ((printLosses(config, here, backup) || isSalvaged)
         && !yes
         && !isConfirmed("replace this data")) {
       return ExitStatus.FAILED;
     }
-    BackgroundProcess.stop(config, here, this::say);
-    report(config, NewCluster.here(config).begin(_ -> backup, Instant.now()));
+    BackgroundProcess.stop(config, here, this::printLine);
+    report(config, NewCluster.onThisMachine(config).create(_ -> backup, Instant.now()));
     return 0;
   }
 
@@ -162,18 +163,18 @@ final class RestoreCommand extends ConfiguredCommand {
   /// Prints what this machine's data contains that the backup does not. Returns true if the data
   /// may be valuable. A cluster without accounts, such as the one that the package bootstraps, was
   /// never used.
-  private boolean sayLosses(ServerConfig config, List<Member> here, StateFile backup) {
+  private boolean printLosses(ServerConfig config, List<Member> here, StateFile backup) {
     boolean isUsed = false;
     for (Member member : here) {
       Path directory = config.directory(member.id());
       try {
         if (DirectorySummary.inspect(directory).filter(found -> found.accounts() > 0).isPresent()) {
           isUsed = true;
-          say(loss(directory, DirectorySummary.messagesAfter(directory, backup.time())));
+          printLine(loss(directory, DirectorySummary.messagesAfter(directory, backup.time())));
         }
       } catch (StoreException e) {
         isUsed = true;
-        say(
+        printLine(
             "%s cannot be compared with the backup: it is corrupt or from another version"
                 .formatted(directory));
       }
@@ -193,19 +194,19 @@ final class RestoreCommand extends ConfiguredCommand {
   }
 
   private int fromDirectories(ServerConfig config) throws Exception {
-    NewCluster cluster = NewCluster.here(config);
-    Recovery recovery = Recovery.look(sources);
-    recovery.survivors().forEach(survivor -> say(describe(recovery, survivor)));
+    NewCluster cluster = NewCluster.onThisMachine(config);
+    Recovery recovery = Recovery.analyze(sources);
+    recovery.survivors().forEach(survivor -> printLine(describe(recovery, survivor)));
     if (recovery.isQuorum()) {
-      say(
+      printLine(
           "not done: these servers are a majority of the voters, and nothing is lost. Simply start them, each with its directory at data.dir/server-N");
       return ExitStatus.FAILED;
     }
-    sayPossibleLosses(recovery, config.survivorTakeover().isPresent());
+    printPossibleLosses(recovery, config.survivorTakeover().isPresent());
     if (!yes && !isConfirmed("create a new cluster")) {
       return ExitStatus.FAILED;
     }
-    report(config, recovery.begin(config, cluster, Instant.now()));
+    report(config, recovery.createCluster(config, cluster, Instant.now()));
     return 0;
   }
 
@@ -224,10 +225,10 @@ final class RestoreCommand extends ConfiguredCommand {
             survivor.equals(recovery.chosen()) ? "  <- most up to date, will be used" : "");
   }
 
-  private void sayPossibleLosses(Recovery recovery, boolean survives) {
-    say("missing: " + named(recovery.votersMissing()));
+  private void printPossibleLosses(Recovery recovery, boolean survives) {
+    printLine("missing: " + serverList(recovery.votersMissing()));
     if (recovery.mayHaveLost(survives)) {
-      say(
+      printLine(
           "possible loss: writes acknowledged after log index %d (last applied command: %s). %s, so their number is unknown"
               .formatted(
                   recovery.chosen().last().index(),
@@ -236,46 +237,46 @@ final class RestoreCommand extends ConfiguredCommand {
                       ? "Servers that are missing, or whose last log record is corrupt, form a majority"
                       : "A missing server may have continued alone (survivor.takeover)"));
     } else {
-      say("no acknowledged write is lost: the missing servers alone are not a majority");
+      printLine("no acknowledged write is lost: the missing servers alone are not a majority");
     }
     if (recovery.unconfirmed() > 0) {
-      say(
+      printLine(
           "kept: the last %d entries of this log; it is unknown whether they were acknowledged"
               .formatted(recovery.unconfirmed()));
     }
   }
 
   /// Prints where the old data is, and how to start the new cluster.
-  private void report(ServerConfig config, NewCluster.Made made) throws IOException {
-    made.putAside().forEach(aside -> say("renamed: " + aside));
-    restoreFiles(config, made);
-    Set<Path> left = new LinkedHashSet<>(made.putAside());
+  private void report(ServerConfig config, NewCluster.Created created) throws IOException {
+    created.renamed().forEach(renamed -> printLine("renamed: " + renamed));
+    restoreFiles(config, created);
+    Set<Path> left = new LinkedHashSet<>(created.renamed());
     sources.stream().filter(Files::isDirectory).forEach(left::add);
     for (Path directory : left) {
       long waiting = SqliteRescuedWrites.waitingIn(directory);
       if (waiting > 0) {
-        say(
+        printLine(
             "not in the new cluster: %d writes from a split of the cluster that had not been replayed yet; they remain in %s"
                 .formatted(waiting, directory));
       }
     }
-    if (!made.elsewhere().isEmpty()) {
-      say(
+    if (!created.elsewhere().isEmpty()) {
+      printLine(
           "then start %s on the other machines with empty data directories, to copy the database from here. A server that still has data from the old cluster is rejected, and `status` shows how much it has"
-              .formatted(named(made.elsewhere())));
+              .formatted(serverList(created.elsewhere())));
     }
-    say(
+    printLine(
         "new cluster %s. Start %s on this machine: %s"
             .formatted(
-                made.clusterId(),
-                named(made.seeded()),
-                Systemd.toStart(config, made.seeded().stream().map(Member::id).toList())));
+                created.clusterId(),
+                serverList(created.seeded()),
+                Systemd.startCommand(config, created.seeded().stream().map(Member::id).toList())));
   }
 
   /// Collects the attached files from the backup and from all old data directories.
-  private void restoreFiles(ServerConfig config, NewCluster.Made made) throws IOException {
+  private void restoreFiles(ServerConfig config, NewCluster.Created created) throws IOException {
     List<FileDirectory> from =
-        new ArrayList<>(filesFolder.map(FileDirectory::new).stream().toList());
+        new ArrayList<>(filesDirectory.map(FileDirectory::new).stream().toList());
     for (Path source : sources) {
       if (Files.isDirectory(source)) {
         from.add(FileDirectory.in(source));
@@ -283,25 +284,25 @@ final class RestoreCommand extends ConfiguredCommand {
         from.addAll(BackupFiles.directoriesOf(source));
       }
     }
-    made.putAside().forEach(old -> from.add(FileDirectory.in(old)));
-    Path first = config.directory(made.seeded().getFirst().id());
+    created.renamed().forEach(old -> from.add(FileDirectory.in(old)));
+    Path first = config.directory(created.seeded().getFirst().id());
     List<StoredFile> named = BackupFiles.referencedBy(first.resolve("holdfast.db"));
     int missing = 0;
-    for (Member member : made.seeded()) {
+    for (Member member : created.seeded()) {
       FileDirectory target = FileDirectory.in(config.directory(member.id()));
       missing = BackupFiles.collect(named, from, target, SpareSpace.RESERVE_BYTES).size();
       from.addFirst(target);
     }
     if (missing > 0) {
-      say(
+      printLine(
           "not in the backup: %d of %d files. Their messages are kept; to add the files, restore again with --files DIR"
               .formatted(missing, named.size()));
     } else if (!named.isEmpty()) {
-      say("restored: %d files".formatted(named.size()));
+      printLine("restored: %d files".formatted(named.size()));
     }
   }
 
-  private static String named(List<Member> members) {
+  private static String serverList(List<Member> members) {
     return members.stream()
         .map(member -> "server " + member.id())
         .collect(Collectors.joining(", "));

@@ -73,11 +73,11 @@ final class ServerCommand extends ConfiguredCommand {
   ///   be down at boot.
   private static ServerId onThisMachine(ServerConfig config)
       throws ConfigException, StartException {
-    List<Member> here = LocalAddresses.here(config);
+    List<Member> here = LocalAddresses.localServers(config);
     if (here.isEmpty()) {
       throw new StartException(
           ExitStatus.IN_USE,
-          config.file() + ": " + LocalAddresses.whyNotHere(config, config.servers()));
+          config.file() + ": " + LocalAddresses.whyNotLocal(config, config.servers()));
     }
     if (here.size() > 1) {
       throw new ConfigException(
@@ -100,12 +100,12 @@ final class ServerCommand extends ConfiguredCommand {
     // terminal also blocks its carrier thread.
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
         log.error("uncaught exception in thread {}", thread.getName(), failure));
-    try (EndOnSignal _ = new EndOnSignal(() -> running.get().ifPresent(Server::stop))) {
+    try (ShutdownOnSignal _ = new ShutdownOnSignal(() -> running.get().ifPresent(Server::stop))) {
       int status = Server.RESTART;
       while (status == Server.RESTART) {
         status = runOnce(start);
       }
-      return status == Server.REMOVED ? ExitStatus.REFUSED : status;
+      return status == Server.REMOVED ? ExitStatus.REJECTED : status;
     } catch (Error e) {
       log.error("this server failed", e);
       throw e;
@@ -118,7 +118,7 @@ final class ServerCommand extends ConfiguredCommand {
   private int runOnce(Start start) throws StartException, InterruptedException {
     try (Server server = start.start()) {
       running.set(Optional.of(server));
-      Systemd.whenServing(server);
+      Systemd.notifyWhenReady(server);
       int status = server.awaitExit();
       if (status == Server.RESTART || status == Server.REMOVED) {
         server.stop();

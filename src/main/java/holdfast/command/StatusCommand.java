@@ -2,7 +2,7 @@ package holdfast.command;
 
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
-import holdfast.operate.SilentServers;
+import holdfast.operate.UnreachableServers;
 import holdfast.util.StandardOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -48,7 +48,7 @@ final class StatusCommand extends ConfiguredCommand {
     if (watch) {
       return watch(config);
     }
-    ClusterStatus status = ClusterStatus.askCluster(config);
+    ClusterStatus status = ClusterStatus.queryCluster(config);
     PrintWriter out = spec.commandLine().getOut();
     out.print(text(config, status));
     if (!json) {
@@ -65,10 +65,10 @@ final class StatusCommand extends ConfiguredCommand {
   private int watch(ServerConfig config) throws IOException, InterruptedException {
     StandardOutput.exitOnFailure();
     try (RefreshingOutput screen = RefreshingOutput.open(spec.commandLine().getOut(), json)) {
-      StatusStory story = new StatusStory();
+      StatusChangeLog changes = new StatusChangeLog();
       while (true) {
-        ClusterStatus status = ClusterStatus.askCluster(config);
-        String below = json ? "" : story.after(status, Instant.now());
+        ClusterStatus status = ClusterStatus.queryCluster(config);
+        String below = json ? "" : changes.update(status, Instant.now());
         if (!screen.show(text(config, status) + below)) {
           return exitStatus(status);
         }
@@ -82,7 +82,7 @@ final class StatusCommand extends ConfiguredCommand {
     }
     return status
             .view()
-            .map(ClusterStatus.Answer::json)
+            .map(ClusterStatus.Response::json)
             .orElse("{\"servers\":[],\"primary\":null,\"why\":\"no server answers\"}")
         + System.lineSeparator();
   }
@@ -90,11 +90,12 @@ final class StatusCommand extends ConfiguredCommand {
   /// Returns the table, followed by the summary, warnings, and any known reasons why servers are
   /// unreachable.
   static String text(CommandSpec spec, ServerConfig config, ClusterStatus status) {
-    List<SilentServers.Cause> causes = SilentServers.causes(config, config.servers(), status);
-    List<String> sentences = new ArrayList<>(StatusTable.sentences(config, status, causes));
+    List<UnreachableServers.Cause> causes =
+        UnreachableServers.causes(config, config.servers(), status);
+    List<String> sentences = new ArrayList<>(StatusTable.messages(config, status, causes));
     causes.forEach(cause -> sentences.add(cause.sentence()));
-    SilentServers.withOldSecret(status).ifPresent(sentences::add);
-    if (status.answers().isEmpty() && causes.isEmpty()) {
+    UnreachableServers.withOldSecret(status).ifPresent(sentences::add);
+    if (status.responses().isEmpty() && causes.isEmpty()) {
       sentences.add(
           "start the servers on their machines (`up`), or check the network connection to them");
     }

@@ -8,7 +8,7 @@ import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.node.status.WarningText;
 import holdfast.operate.ClusterStatus;
-import holdfast.operate.SilentServers;
+import holdfast.operate.UnreachableServers;
 import holdfast.replication.log.Member;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,19 +45,22 @@ final class StatusTable {
   /// @param causes why servers are unreachable
   /// @param nowMs current time, in milliseconds since the epoch
   static String of(
-      ServerConfig config, ClusterStatus status, List<SilentServers.Cause> causes, long nowMs) {
+      ServerConfig config,
+      ClusterStatus status,
+      List<UnreachableServers.Cause> causes,
+      long nowMs) {
     StringBuilder text = new StringBuilder();
     text.append(row("id", "address", "role", "up", "applied", "lag", "clients", "free"));
-    Optional<ClusterStatus.Answer> view = status.view();
+    Optional<ClusterStatus.Response> view = status.view();
     if (view.isEmpty()) {
       for (Member member : config.servers()) {
-        String state = status.strangers().contains(member.id()) ? "NO LINK" : "DOWN";
-        text.append(absent(member.id().toString(), member.host(), member.clientPort(), state));
+        String state = status.mismatched().contains(member.id()) ? "NO LINK" : "DOWN";
+        text.append(downRow(member.id().toString(), member.host(), member.clientPort(), state));
       }
       return text.toString();
     }
     for (ServerStatus server : rows(view.get(), status)) {
-      text.append(server.up() ? present(server, nowMs) : absent(server, status, causes));
+      text.append(server.up() ? upRow(server, nowMs) : downRow(server, status, causes));
     }
     return text.toString();
   }
@@ -65,21 +68,21 @@ final class StatusTable {
   /// Returns the messages shown below the table.
   ///
   /// @param causes why servers are unreachable; the caller prints these itself
-  static List<String> sentences(
-      ServerConfig config, ClusterStatus status, List<SilentServers.Cause> causes) {
-    Optional<ClusterStatus.Answer> view = status.view();
+  static List<String> messages(
+      ServerConfig config, ClusterStatus status, List<UnreachableServers.Cause> causes) {
+    Optional<ClusterStatus.Response> view = status.view();
     if (view.isEmpty()) {
-      return status.strangers().isEmpty() ? List.of("no server answers") : List.of();
+      return status.mismatched().isEmpty() ? List.of("no server answers") : List.of();
     }
     List<String> lines = new ArrayList<>();
     lines.add(summary(view.get().status()));
     if (status.primary().isPresent()) {
       addDown(lines, view.get().status(), status, causes);
-      addOutside(lines, view.get(), status);
+      addNonMembers(lines, view.get(), status);
     }
-    page(config, view.get().status()).ifPresent(lines::add);
-    irc(view.get().status()).ifPresent(lines::add);
-    distances(view.get().status()).ifPresent(lines::add);
+    webUrlLine(config, view.get().status()).ifPresent(lines::add);
+    ircLine(view.get().status()).ifPresent(lines::add);
+    roundTripLine(view.get().status()).ifPresent(lines::add);
     BackupSummary.lines(config, view.get().status(), Instant.now()).forEach(lines::add);
     warnings(view.get().status()).forEach(warning -> lines.add("warning: " + warning));
     if (status.primary().isPresent()) {
@@ -131,7 +134,7 @@ final class StatusTable {
 
   /// Returns a line with the web client's URL: the shared URL if there is one, or else that of any
   /// running server.
-  static Optional<String> page(ServerConfig config, OkPayload.Status view) {
+  static Optional<String> webUrlLine(ServerConfig config, OkPayload.Status view) {
     return view.servers().stream()
         .filter(server -> server.up() && server.web().isPresent())
         .findFirst()
@@ -144,7 +147,7 @@ final class StatusTable {
   }
 
   /// Returns a line with the IRC address of every running server.
-  private static Optional<String> irc(OkPayload.Status view) {
+  private static Optional<String> ircLine(OkPayload.Status view) {
     String addresses =
         view.servers().stream()
             .filter(ServerStatus::up)
@@ -155,7 +158,7 @@ final class StatusTable {
     return Optional.of("chat by IRC: " + addresses).filter(_ -> !addresses.isEmpty());
   }
 
-  private static String present(ServerStatus server, long nowMs) {
+  private static String upRow(ServerStatus server, long nowMs) {
     return row(
         server.serverId(),
         address(server.host(), server.clientPort()),
@@ -169,27 +172,27 @@ final class StatusTable {
 
   /// Formats the row of a server that is down or disconnected. Its last known values are stale, so
   /// they are omitted.
-  private static String absent(
-      ServerStatus server, ClusterStatus status, List<SilentServers.Cause> causes) {
+  private static String downRow(
+      ServerStatus server, ClusterStatus status, List<UnreachableServers.Cause> causes) {
     boolean runs =
         status.of(server.member()).isPresent()
-            || cause(server, causes).filter(SilentServers.Cause::runs).isPresent()
+            || cause(server, causes).filter(UnreachableServers.Cause::runs).isPresent()
             || server.why().map(why -> !why.equals(ServerStatus.DOWN)).orElse(false);
-    return absent(
+    return downRow(
         server.serverId(),
         server.host(),
         server.clientPort(),
         !server.voter() ? "LEARNER" : runs ? "NO LINK" : "DOWN");
   }
 
-  private static Optional<SilentServers.Cause> cause(
-      ServerStatus server, List<SilentServers.Cause> causes) {
+  private static Optional<UnreachableServers.Cause> cause(
+      ServerStatus server, List<UnreachableServers.Cause> causes) {
     return causes.stream()
         .filter(cause -> cause.servers().contains(server.member().id()))
         .findFirst();
   }
 
-  private static String absent(String id, String host, int port, String state) {
+  private static String downRow(String id, String host, int port, String state) {
     return row(id, address(host, port), state, "-", "-", "-", "-", "-");
   }
 
@@ -198,7 +201,7 @@ final class StatusTable {
       List<String> lines,
       OkPayload.Status view,
       ClusterStatus status,
-      List<SilentServers.Cause> causes) {
+      List<UnreachableServers.Cause> causes) {
     for (ServerStatus server : view.servers()) {
       if (!server.up() && cause(server, causes).isEmpty()) {
         lines.add(
@@ -213,11 +216,11 @@ final class StatusTable {
   /// Explains why a server is not up although the primary reports no connection problem: it is
   /// connected, or has not been tried yet.
   private static String whyNotUp(ServerStatus server, OkPayload.Status view, ClusterStatus status) {
-    Optional<ClusterStatus.Answer> answer = status.of(server.member());
-    if (answer.isEmpty()) {
+    Optional<ClusterStatus.Response> response = status.of(server.member());
+    if (response.isEmpty()) {
       return ServerStatus.DOWN;
     }
-    OkPayload.Status own = answer.get().status();
+    OkPayload.Status own = response.get().status();
     List<String> reasons = own.why().map(List::of).orElseGet(() -> warnings(own));
     String known = view.warning().orElse("");
     String unknown =
@@ -229,18 +232,18 @@ final class StatusTable {
   }
 
   /// Adds a line for each server that responds but is not a member of the cluster.
-  private static void addOutside(
-      List<String> lines, ClusterStatus.Answer view, ClusterStatus status) {
-    for (ClusterStatus.Answer answer : status.answers()) {
-      if (view.row(answer.member()).isEmpty()) {
-        answer.status().why().ifPresent(lines::add);
+  private static void addNonMembers(
+      List<String> lines, ClusterStatus.Response view, ClusterStatus status) {
+    for (ClusterStatus.Response response : status.responses()) {
+      if (view.row(response.member()).isEmpty()) {
+        response.status().why().ifPresent(lines::add);
       }
     }
   }
 
   /// Returns a line with the round-trip times to distant servers and the resulting election
   /// timeout.
-  private static Optional<String> distances(OkPayload.Status view) {
+  private static Optional<String> roundTripLine(OkPayload.Status view) {
     List<String> trips = new ArrayList<>();
     long timeoutMs = 0;
     for (ServerStatus server : view.servers()) {
@@ -282,15 +285,15 @@ final class StatusTable {
 
   /// Returns the rows to show. Without a primary, servers know only their own state, so each row
   /// comes from that server's own response.
-  private static List<ServerStatus> rows(ClusterStatus.Answer view, ClusterStatus status) {
+  private static List<ServerStatus> rows(ClusterStatus.Response view, ClusterStatus status) {
     if (status.primary().isPresent()) {
       return view.status().servers();
     }
     List<ServerStatus> rows = new ArrayList<>();
     for (ServerStatus known : view.status().servers()) {
       rows.add(
-          status.answers().stream()
-              .flatMap(answer -> answer.own().stream())
+          status.responses().stream()
+              .flatMap(response -> response.own().stream())
               .filter(own -> own.serverId().equals(known.serverId()))
               .findFirst()
               .orElse(known));

@@ -52,8 +52,8 @@ final class SuperviseCommand extends ConfiguredCommand {
           "--replace-after cannot be used with survivor.takeover: the disk of a failed server may hold the only copy of a message. Use `replace` if the disk is lost");
     }
     Supervisor supervisor = new Supervisor(config, options.sets(), replaceAfter);
-    try (EndOnSignal _ = new EndOnSignal(() -> stop(supervisor))) {
-      return supervisor.run(LocalAddresses.wanted(config, ids)) ? 0 : ExitStatus.FAILED;
+    try (ShutdownOnSignal _ = new ShutdownOnSignal(() -> stop(supervisor))) {
+      return supervisor.run(LocalAddresses.selected(config, ids)) ? 0 : ExitStatus.FAILED;
     } finally {
       LogQueue.flush();
     }

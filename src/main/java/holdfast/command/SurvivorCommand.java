@@ -37,7 +37,7 @@ import picocli.CommandLine.Unmatched;
 final class SurvivorCommand extends ConfiguredCommand {
 
   /// Longer than the server needs to reject the request.
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   @Unmatched private List<String> arguments = new ArrayList<>();
 
@@ -71,8 +71,8 @@ final class SurvivorCommand extends ConfiguredCommand {
           link.ask(
               new ServerAdmin.Survive(RequestHeader.PLAIN),
               OkPayload.PrimaryMoved.class,
-              ANSWER_MAX);
-      say(
+              RESPONSE_TIMEOUT);
+      printLine(
           "server %s continues alone in term %s. Restart the other servers with their existing data: until then, new writes are on one disk only"
               .formatted(moved.primary(), Timeline.termText(moved.term())));
       return 0;
@@ -81,17 +81,18 @@ final class SurvivorCommand extends ConfiguredCommand {
 
   private void printPossibleLosses(ServerConfig config, ServerId survivor)
       throws InterruptedException {
-    ClusterStatus status = ClusterStatus.askCluster(config);
+    ClusterStatus status = ClusterStatus.queryCluster(config);
     String silent =
         config.servers().stream()
             .filter(member -> status.of(member).isEmpty())
             .map(member -> "server " + member.id())
             .collect(Collectors.joining(", "));
-    say(
+    printLine(
         "no answer from: "
             + (silent.isEmpty() ? "none; all configured servers are reachable" : silent));
-    say("If one of them can be started, do that instead: a majority continues without any loss.");
-    say(
+    printLine(
+        "If one of them can be started, do that instead: a majority continues without any loss.");
+    printLine(
         "Writes acknowledged without server %s are not visible until the others are back. If their disks are lost, these writes are lost."
             .formatted(survivor));
   }
@@ -122,7 +123,7 @@ final class SurvivorCommand extends ConfiguredCommand {
         return ExitStatus.FAILED;
       }
       OkPayload.Unreplayables left = ask(link, last, Optional.of(last));
-      say("server %s: deleted; %d writes remain".formatted(server, left.count()));
+      printLine("server %s: deleted; %d writes remain".formatted(server, left.count()));
       return 0;
     }
   }
@@ -157,6 +158,6 @@ final class SurvivorCommand extends ConfiguredCommand {
     return link.ask(
         new ServerAdmin.Unreplayable(RequestHeader.PLAIN, Optional.of(after), forget),
         OkPayload.Unreplayables.class,
-        ANSWER_MAX);
+        RESPONSE_TIMEOUT);
   }
 }

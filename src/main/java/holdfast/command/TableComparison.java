@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 /// Compares the results of table checks on several servers.
 final class TableComparison {
   /// Timeout for one server's check, which is throttled so that it does not disturb clients.
-  private static final Duration WALK_MAX = Duration.ofHours(6);
+  private static final Duration CHECK_TIMEOUT = Duration.ofHours(6);
 
-  private final Map<ServerId, OkPayload.Checked> found = new TreeMap<>();
+  private final Map<ServerId, OkPayload.Checked> results = new TreeMap<>();
 
   /// Asks the server behind `link` to check its tables up to `logIndex`. Returns the result as
   /// printable lines.
@@ -28,12 +28,12 @@ final class TableComparison {
         link.ask(
             new ServerAdmin.Check(RequestHeader.PLAIN, Optional.of(logIndex)),
             OkPayload.Checked.class,
-            WALK_MAX);
+            CHECK_TIMEOUT);
     return add(id, checked);
   }
 
   List<String> add(ServerId id, OkPayload.Checked checked) {
-    found.put(id, checked);
+    results.put(id, checked);
     long rows = checked.tables().stream().mapToLong(OkPayload.TableCheck::rows).sum();
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -49,17 +49,17 @@ final class TableComparison {
 
   /// Returns the number of errors that servers found in their own tables.
   int faults() {
-    return found.values().stream().mapToInt(checked -> checked.faults().size()).sum();
+    return results.values().stream().mapToInt(checked -> checked.faults().size()).sum();
   }
 
   boolean includes(ServerId id) {
-    return found.containsKey(id);
+    return results.containsKey(id);
   }
 
   /// Returns the tables that differ, or that changed while the servers were checked.
   List<String> unprovenTables() {
     List<OkPayload.TableCheck> versions =
-        found.values().stream().flatMap(checked -> checked.tables().stream()).toList();
+        results.values().stream().flatMap(checked -> checked.tables().stream()).toList();
     return versions.stream()
         .map(OkPayload.TableCheck::table)
         .distinct()
@@ -77,7 +77,7 @@ final class TableComparison {
   List<String> differences() {
     List<String> differences = new ArrayList<>();
     Map<String, Map<String, List<ServerId>>> byPlace = new TreeMap<>();
-    found.forEach((id, checked) -> {
+    results.forEach((id, checked) -> {
       checked
           .digest()
           .ifPresent(digest ->

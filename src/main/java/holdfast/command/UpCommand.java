@@ -49,22 +49,25 @@ final class UpCommand extends ConfiguredCommand {
   private int waitSeconds = 60;
 
   /// Exit status so far, from servers that failed to start.
-  private int worst;
+  private int exitStatus;
 
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
-    List<Member> members = LocalAddresses.here(config, ids);
+    List<Member> members = LocalAddresses.localServers(config, ids);
     Map<Member, Optional<BackgroundProcess.Started>> servers;
     try (OperatorLock _ = OperatorLock.take(config.dataDir())) {
       servers = start(config, members);
     }
     if (waitSeconds == 0 || servers.isEmpty()) {
-      return worst;
+      return exitStatus;
     }
-    StartWatch watch =
-        new StartWatch(
-            config, this::say, status -> StatusCommand.text(spec, config, status), worst);
+    StartupMonitor watch =
+        new StartupMonitor(
+            config,
+            this::printLine,
+            status -> StatusCommand.text(spec, config, status),
+            exitStatus);
     servers.forEach(watch::add);
     return watch.await(Duration.ofSeconds(waitSeconds));
   }
@@ -82,8 +85,8 @@ final class UpCommand extends ConfiguredCommand {
           start(config, member).ifPresent(started -> servers.put(member, Optional.of(started)));
         }
       } catch (IOException e) {
-        complain("server " + member.id() + " failed to start: " + FileOwner.describe(e));
-        worst = ExitStatus.FAILED;
+        printError("server " + member.id() + " failed to start: " + FileOwner.describe(e));
+        exitStatus = ExitStatus.FAILED;
       }
     }
     return servers;
@@ -93,12 +96,12 @@ final class UpCommand extends ConfiguredCommand {
     PidFile file = PidFile.of(config, member.id());
     Optional<ProcessHandle> running = file.running();
     if (running.isPresent()) {
-      say("server " + member.id() + " is already running (pid " + running.get().pid() + ")");
+      printLine("server " + member.id() + " is already running (pid " + running.get().pid() + ")");
       return true;
     }
     Optional<LockHolder> other = file.startedElsewhere();
     if (other.isPresent()) {
-      say(
+      printLine(
           "server %s is already running: %s was not started by up"
               .formatted(member.id(), other.get()));
     }
@@ -111,12 +114,12 @@ final class UpCommand extends ConfiguredCommand {
     try {
       BackgroundProcess.checkPorts(config.listening(member));
     } catch (BindException e) {
-      say("server %s was not started: %s".formatted(member.id(), e.getMessage()));
-      worst = Math.max(worst, ExitStatus.IN_USE);
+      printLine("server %s was not started: %s".formatted(member.id(), e.getMessage()));
+      exitStatus = Math.max(exitStatus, ExitStatus.IN_USE);
       return Optional.empty();
     }
     BackgroundProcess.Started server = BackgroundProcess.start(config, member.id(), options.sets());
-    say(
+    printLine(
         String.format(
             "server %s started: pid %d, clients on %s port %d, log %s",
             member.id(), server.process().pid(), member.host(), member.clientPort(), server.log()));

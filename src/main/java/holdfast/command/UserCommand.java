@@ -63,12 +63,12 @@ final class UserCommand extends ConfiguredCommand {
 
   private int change(UserAdmin.Change request, String done) throws Exception {
     ask(request, OkPayload.Written.class);
-    say(done);
+    printLine(done);
     return 0;
   }
 
   private static RequestHeader header() {
-    return OperatorClient.repeatable();
+    return OperatorClient.idempotentHeader();
   }
 
   static String account(String name) {
@@ -149,7 +149,7 @@ final class UserCommand extends ConfiguredCommand {
       })
   int claim(@Parameters(paramLabel = "NAME") String name) throws Exception {
     try (OperatorClient client = client()) {
-      say(new ClaimLinks(new Cluster(client)).issue(account(name)));
+      printLine(new ClaimLinks(new Cluster(client)).issue(account(name)));
     }
     return 0;
   }
@@ -375,7 +375,7 @@ final class UserCommand extends ConfiguredCommand {
           first,
           delete ? files -> remove(client, files) : files -> FileSelection.print(files, out));
     }
-    say(delete ? "deleted " + total : total);
+    printLine(delete ? "deleted " + total : total);
     return 0;
   }
 
@@ -500,9 +500,9 @@ final class UserCommand extends ConfiguredCommand {
     @Override
     public Integer call() throws Exception {
       ask(
-          new UserAdmin.SetRegistration(OperatorClient.repeatable(), registration),
+          new UserAdmin.SetRegistration(OperatorClient.idempotentHeader(), registration),
           OkPayload.Written.class);
-      say(Registration.of(registration).orElseThrow().description());
+      printLine(Registration.of(registration).orElseThrow().description());
       return 0;
     }
   }

@@ -31,16 +31,16 @@ import java.util.concurrent.Future;
 /// measurement anyway.
 final class WriteLoad {
   private static final int CONNECTIONS_PER_SERVER = 4;
-  private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /// Servers respond within 5 s by default.
-  private static final Duration REPLY_MAX = Duration.ofSeconds(30);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
   /// Back-off after a rejected message, unless the server asks for a longer one.
   private static final Duration BACKOFF = Duration.ofMillis(20);
 
   /// How long a rejected registration or login is retried.
-  private static final Duration SIGN_IN_MAX = Duration.ofMinutes(1);
+  private static final Duration SIGN_IN_TIMEOUT = Duration.ofMinutes(1);
 
   /// Constant, so that repeated runs reuse one set of accounts.
   private static final String PASSWORD = "measure twice, cut once";
@@ -81,7 +81,7 @@ final class WriteLoad {
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (int i = 0; i < connections; i++) {
         Member server = servers.get(i % servers.size());
-        sockets.add(DirectClient.open(server.host(), server.clientPort(), CONNECT_MAX));
+        sockets.add(DirectClient.open(server.host(), server.clientPort(), CONNECT_TIMEOUT));
         signIn(sockets.get(i), "bench-sender-" + i);
       }
       register(sockets.getFirst(), RECEIVER);
@@ -112,7 +112,7 @@ final class WriteLoad {
     socket.askWithRetries(
         ClientRequest.Login.byPassword(RequestHeader.PLAIN, name, PASSWORD),
         OkPayload.LoggedIn.class,
-        SIGN_IN_MAX);
+        SIGN_IN_TIMEOUT);
   }
 
   private static void register(DirectClient socket, String name)
@@ -122,7 +122,7 @@ final class WriteLoad {
       socket.askWithRetries(
           new ClientRequest.Register(header, name, PASSWORD, Optional.empty()),
           OkPayload.Registered.class,
-          SIGN_IN_MAX);
+          SIGN_IN_TIMEOUT);
     } catch (ChatException.Rejected e) {
       // An earlier run may have taken the name.
       if (e.code() != ErrorCode.USERNAME_TAKEN) {
@@ -135,16 +135,16 @@ final class WriteLoad {
   private enum Line {
     OK,
     /// A temporary rejection. The back-off has already elapsed.
-    REFUSED,
+    REJECTED,
     EVENT
   }
 
   private static Line receive(DirectClient socket) throws IOException, InterruptedException {
-    byte[] line = socket.receive(REPLY_MAX);
-    if (begins(line, OK)) {
+    byte[] line = socket.receive(RESPONSE_TIMEOUT);
+    if (startsWith(line, OK)) {
       return Line.OK;
     }
-    if (begins(line, MESSAGE)) {
+    if (startsWith(line, MESSAGE)) {
       return Line.EVENT;
     }
     return switch (DirectClient.parse(line)) {
@@ -155,13 +155,13 @@ final class WriteLoad {
               "a server rejected a message: " + error.name() + ": " + error.message());
         }
         Thread.sleep(error.retryDelay(BACKOFF));
-        yield Line.REFUSED;
+        yield Line.REJECTED;
       }
       case ServerFrame.Pushed _, ServerFrame.Unknown _ -> Line.EVENT;
     };
   }
 
-  private static boolean begins(byte[] line, byte[] with) {
+  private static boolean startsWith(byte[] line, byte[] with) {
     return line.length > with.length && Arrays.equals(line, 0, with.length, with, 0, with.length);
   }
 

@@ -33,7 +33,7 @@ public final class ClusterSecret {
 
   public static final int LENGTH_MAX = 1024;
 
-  private static final String BEFORE = "old:";
+  private static final String PREVIOUS_PREFIX = "old:";
   private static final int STRETCHING_ROUNDS = 100_000;
   private static final int STRETCHED_BITS = 256;
 
@@ -72,7 +72,7 @@ public final class ClusterSecret {
   private static final int SALTS_MAX = 16;
 
   private final String text;
-  private final Optional<ClusterSecret> before;
+  private final Optional<ClusterSecret> previous;
 
   /// LRU cache of root keys by salt. Guarded by its own monitor.
   private final Map<String, Root> roots = new LinkedHashMap<>(16, 0.75f, true);
@@ -99,10 +99,10 @@ public final class ClusterSecret {
   }
 
   /// @param previous the secret that this one replaces, which stays valid during a rotation
-  ClusterSecret(String text, Optional<ClusterSecret> before) {
-    Check.that(fits(text), "a secret of %d characters", text.length());
+  ClusterSecret(String text, Optional<ClusterSecret> previous) {
+    Check.that(hasValidLength(text), "a secret of %d characters", text.length());
     this.text = text;
-    this.before = before;
+    this.previous = previous;
   }
 
   /// Reads the secret from the first line of a file. A later line that starts with `old:` holds the
@@ -111,24 +111,24 @@ public final class ClusterSecret {
   static Optional<ClusterSecret> ofFile(Path file) throws IOException {
     List<String> lines = TextFile.lines(file);
     String first = lines.stream().findFirst().orElse("");
-    Optional<String> before =
+    Optional<String> previous =
         lines.stream()
             .skip(1)
-            .filter(line -> line.startsWith(BEFORE))
-            .map(line -> line.substring(BEFORE.length()).strip())
+            .filter(line -> line.startsWith(PREVIOUS_PREFIX))
+            .map(line -> line.substring(PREVIOUS_PREFIX.length()).strip())
             .findFirst();
-    return fits(first) && before.map(ClusterSecret::fits).orElse(true)
-        ? Optional.of(new ClusterSecret(first, before.map(ClusterSecret::new)))
+    return hasValidLength(first) && previous.map(ClusterSecret::hasValidLength).orElse(true)
+        ? Optional.of(new ClusterSecret(first, previous.map(ClusterSecret::new)))
         : Optional.empty();
   }
 
-  static boolean fits(String text) {
+  static boolean hasValidLength(String text) {
     return text.length() >= LENGTH_MIN && text.length() <= LENGTH_MAX;
   }
 
   /// Returns this secret, followed by the previous one if that is still valid.
   public List<ClusterSecret> valid() {
-    return Stream.concat(Stream.of(this), before.stream()).toList();
+    return Stream.concat(Stream.of(this), previous.stream()).toList();
   }
 
   /// Returns the secret in clear text, for enrolling another machine.

@@ -84,15 +84,15 @@ enum ConfigKey {
 
   private final String key;
   private final Kind kind;
-  private final String byDefault;
+  private final String defaultValue;
   private final long min;
   private final long max;
 
   /// `min` and `max` are in characters, milliseconds, bytes or a count, depending on the kind.
-  ConfigKey(String key, Kind kind, String byDefault, long min, long max) {
+  ConfigKey(String key, Kind kind, String defaultValue, long min, long max) {
     this.key = key;
     this.kind = kind;
-    this.byDefault = byDefault;
+    this.defaultValue = defaultValue;
     this.min = min;
     this.max = max;
   }
@@ -111,8 +111,8 @@ enum ConfigKey {
   }
 
   /// Returns the default value, or an empty string if there is none.
-  String byDefault() {
-    return byDefault;
+  String defaultValue() {
+    return defaultValue;
   }
 
   long min() {

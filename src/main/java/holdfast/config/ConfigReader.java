@@ -88,22 +88,22 @@ final class ConfigReader {
         throw new ConfigException(where + ": expected key=value: " + line);
       }
       ConfigValue value =
-          known(
+          requireKnown(
               new ConfigValue(
                   line.substring(0, equals).strip(), line.substring(equals + 1).strip(), where));
       if (ConfigKey.isLocal(value.key()) != isLocal) {
-        throw value.refusedWithoutValue(
+        throw value.invalidWithoutValue(
             isLocal
                 ? "only local.server and local.address belong here; move it to the file that all machines share"
                 : "this file is the same on all machines; move the line to " + localFile(file));
       }
       if (value.value().endsWith("\\")) {
-        throw value.refusedWithoutValue(
+        throw value.invalidWithoutValue(
             "a value must be on one line; it cannot be continued with '\\'");
       }
       ConfigValue before = given.putIfAbsent(value.key(), value);
       if (before != null) {
-        throw value.refusedWithoutValue(
+        throw value.invalidWithoutValue(
             "set twice, first in line " + before.where().substring(file.toString().length() + 1));
       }
     }
@@ -134,7 +134,7 @@ final class ConfigReader {
     String where = "environment variable " + name;
     Matcher server = SERVER_VARIABLE.matcher(name);
     if (server.matches()) {
-      return Optional.of(known(new ConfigValue("server." + server.group(1), value, where)));
+      return Optional.of(requireKnown(new ConfigValue("server." + server.group(1), value, where)));
     }
     Optional<String> setting =
         Arrays.stream(ConfigKey.values())
@@ -158,27 +158,27 @@ final class ConfigReader {
     if (equals < 1) {
       throw new ConfigException("--set " + set + ": must be --set key=value");
     }
-    return known(
+    return requireKnown(
         new ConfigValue(
             set.substring(0, equals).strip(), set.substring(equals + 1).strip(), "--set"));
   }
 
-  private static ConfigValue known(ConfigValue entry) throws ConfigException {
+  private static ConfigValue requireKnown(ConfigValue entry) throws ConfigException {
     String key = entry.key();
     if (ConfigKey.named(key).isPresent() || SERVER_KEY.matcher(key).matches()) {
       return entry;
     }
     if (key.equals("registration") || key.equals("guests")) {
-      throw entry.refusedWithoutValue(
+      throw entry.invalidWithoutValue(
           "no such key: the sign-up and guest policy is stored in the cluster, not in this file;"
               + " change it with `registration`, which needs no restart");
     }
     if (key.startsWith("server")) {
-      throw entry.refusedWithoutValue(
+      throw entry.invalidWithoutValue(
           "no such key; declare a server as server.N=HOST:CLIENT_PORT:PEER_PORT with N from 1 to 4095"
               + " without leading zeros");
     }
-    throw entry.refusedWithoutValue(
+    throw entry.invalidWithoutValue(
         ConfigKey.nearest(key)
             .map(nearest -> "no such key; did you mean " + nearest + "?")
             .orElse(

@@ -4,12 +4,12 @@ package holdfast.config;
 /// default`.
 public record ConfigValue(String key, String value, String where) {
   /// Returns an exception that rejects this value.
-  ConfigException refused(String why) {
+  ConfigException invalid(String why) {
     return new ConfigException(where + ": " + key + "=" + value + ": " + why);
   }
 
   /// Returns an exception that rejects this value without revealing it.
-  ConfigException refusedWithoutValue(String why) {
+  ConfigException invalidWithoutValue(String why) {
     return new ConfigException(where + ": " + key + ": " + why);
   }
 }

@@ -10,13 +10,13 @@ import java.util.regex.Pattern;
 /// @param port the port, where 0 means any free port. If empty, the port is derived from the client
 ///   port, so that several servers on one machine can share the setting.
 /// @param portOffset the offset from the client port, used if no port is given
-public record HttpAddress(String host, OptionalInt port, int above) {
-  static final int METRICS_ABOVE = 1_000;
-  static final int WEB_ABOVE = 100;
+public record HttpAddress(String host, OptionalInt port, int portOffset) {
+  static final int METRICS_PORT_OFFSET = 1_000;
+  static final int WEB_PORT_OFFSET = 100;
 
   private static final Pattern FORM = Pattern.compile("(\\[[^\\]]*]|[^:\\[\\]]*)(?::(\\d{1,5}))?");
 
-  static Optional<HttpAddress> parse(String text, int above) {
+  static Optional<HttpAddress> parse(String text, int portOffset) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
       return Optional.empty();
@@ -27,7 +27,7 @@ public record HttpAddress(String host, OptionalInt port, int above) {
             : OptionalInt.of(Integer.parseInt(parts.group(2)));
     return MemberReader.hostName(parts.group(1))
         .filter(_ -> port.orElse(0) <= ConfigParsers.PORT_MAX)
-        .map(host -> new HttpAddress(host, port, above));
+        .map(host -> new HttpAddress(host, port, portOffset));
   }
 
   /// Returns the HTTP port of the server with this client port.
@@ -40,14 +40,14 @@ public record HttpAddress(String host, OptionalInt port, int above) {
   /// @param isShared whether several servers share the configured port. The result is then the
   ///   server's individual port.
   public int portFor(int clientPort, boolean isShared) {
-    int higher = clientPort + above;
-    int own = higher <= ConfigParsers.PORT_MAX ? higher : clientPort - above;
+    int higher = clientPort + portOffset;
+    int own = higher <= ConfigParsers.PORT_MAX ? higher : clientPort - portOffset;
     return isShared ? own : port.orElse(own);
   }
 
   /// Returns the URL of `port` on the server at `serverHost`.
   public String url(String serverHost, int port) {
-    String shown = MemberReader.isAny(host) ? serverHost : host;
+    String shown = MemberReader.isWildcard(host) ? serverHost : host;
     return "%s://%s:%d"
         .formatted(
             MemberReader.isLoopback(shown) ? "http" : "https",

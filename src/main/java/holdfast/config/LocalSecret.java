@@ -40,7 +40,7 @@ public final class LocalSecret {
     // A file that this user cannot see also appears to be missing. Creating it then fails with a
     // permission error.
     if (!Files.exists(file)) {
-      make(file);
+      create(file);
     }
     return read(file);
   }
@@ -75,17 +75,17 @@ public final class LocalSecret {
   /// @param file see `ServerConfig.secretFile`
   public static void write(Path file, ClusterSecret secret) throws IOException {
     Path directory = OwnerOnly.createDirectories(file.toAbsolutePath().getParent());
-    Path draft = draft(directory, secret.text());
+    Path draft = writeTemporary(directory, secret.text());
     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-    sync(directory);
+    fsync(directory);
   }
 
   /// Writes and fsyncs a temporary file that only the owner of `directory` can read.
-  private static Path draft(Path directory, String secret) throws IOException {
+  private static Path writeTemporary(Path directory, String secret) throws IOException {
     Path draft = Files.createTempFile(directory, FILE, ".new");
     Files.writeString(draft, secret + "\n");
     FileOwner.inherit(draft);
-    sync(draft);
+    fsync(draft);
     return draft;
   }
 
@@ -102,14 +102,14 @@ public final class LocalSecret {
 
   /// Creates the file atomically and durably. If another process creates it concurrently, the first
   /// one wins.
-  private static void make(Path file) throws IOException {
+  private static void create(Path file) throws IOException {
     Path directory = OwnerOnly.createDirectories(file.toAbsolutePath().getParent());
     byte[] random = new byte[RANDOM_BYTES];
     new SecureRandom().nextBytes(random);
-    Path draft = draft(directory, ClusterSecret.generate(random));
+    Path draft = writeTemporary(directory, ClusterSecret.generate(random));
     try {
       publish(draft, file);
-      sync(directory);
+      fsync(directory);
     } finally {
       Files.deleteIfExists(draft);
     }
@@ -128,7 +128,7 @@ public final class LocalSecret {
     }
   }
 
-  private static void sync(Path path) throws IOException {
+  private static void fsync(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }

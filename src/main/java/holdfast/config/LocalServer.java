@@ -26,13 +26,13 @@ public record LocalServer(ServerId id, Optional<String> host, Optional<Ports> po
     ConfigValue address = all.get(ConfigKey.LOCAL_ADDRESS.key());
     if (number == null) {
       if (address != null) {
-        throw address.refused("also needs local.server, the number of this machine's server");
+        throw address.invalid("also needs local.server, the number of this machine's server");
       }
       return Optional.empty();
     }
     int value = ConfigParsers.count(number.value()).orElse(0);
     if (value < 1 || value > ServerId.MAX) {
-      throw number.refused("must be " + ConfigKey.LOCAL_SERVER.allowed());
+      throw number.invalid("must be " + ConfigKey.LOCAL_SERVER.allowed());
     }
     ServerId id = new ServerId(value);
     if (address == null) {
@@ -50,7 +50,7 @@ public record LocalServer(ServerId id, Optional<String> host, Optional<Ports> po
     }
     Member full = MemberReader.parse(address, id, "must be " + ConfigKey.LOCAL_ADDRESS.allowed());
     if (full.clientPort() == full.peerPort()) {
-      throw address.refused("client port and peer port are both " + full.peerPort());
+      throw address.invalid("client port and peer port are both " + full.peerPort());
     }
     return new LocalServer(
         id, Optional.of(full.host()), Optional.of(new Ports(full.clientPort(), full.peerPort())));

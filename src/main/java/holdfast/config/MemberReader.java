@@ -54,7 +54,7 @@ public final class MemberReader {
     Member member = member(entry, id.value()).withVote(false);
     requireSecret(entry, member.host(), hasSecret);
     if (member.clientPort() == member.peerPort()) {
-      throw entry.refused("client port and peer port are both " + member.peerPort());
+      throw entry.invalid("client port and peer port are both " + member.peerPort());
     }
     return member;
   }
@@ -70,7 +70,7 @@ public final class MemberReader {
   static void requireSecret(ConfigValue entry, String host, boolean hasSecret)
       throws ConfigException {
     if (!hasSecret && !isLoopback(host)) {
-      throw entry.refused(
+      throw entry.invalid(
           "not a loopback address, and there is no file cluster.secret next to this one: servers on a"
               + " network authenticate each other with a secret that is the same on every machine. Create one"
               + " (openssl rand -hex 32 > cluster.secret), or use 127.0.0.1");
@@ -79,12 +79,12 @@ public final class MemberReader {
 
   private static Member member(ConfigValue entry, int id) throws ConfigException {
     if (id > ServerId.MAX) {
-      throw entry.refused("server numbers range from 1 to " + ServerId.MAX);
+      throw entry.invalid("server numbers range from 1 to " + ServerId.MAX);
     }
     Member member = parse(entry, new ServerId(id), FORM);
-    if (isAny(member.host())) {
+    if (isWildcard(member.host())) {
       String host = member.host().contains(":") ? "[" + member.host() + "]" : member.host();
-      throw entry.refused(
+      throw entry.invalid(
           "other servers cannot connect to "
               + host
               + "; use the address at which they can reach this machine");
@@ -98,14 +98,14 @@ public final class MemberReader {
   static Member parse(ConfigValue entry, ServerId id, String form) throws ConfigException {
     Matcher parts = ADDRESS.matcher(entry.value());
     if (!parts.matches()) {
-      throw entry.refused(form);
+      throw entry.invalid(form);
     }
     String text = parts.group(1);
     return new Member(
         id,
         hostName(text)
             .orElseThrow(
-                () -> entry.refused("'" + text + "' is not a host name or address; " + form)),
+                () -> entry.invalid("'" + text + "' is not a host name or address; " + form)),
         port(entry, "client port", parts.group(2)),
         port(entry, "peer port", parts.group(3)),
         true,
@@ -129,7 +129,7 @@ public final class MemberReader {
   private static int port(ConfigValue entry, String what, String text) throws ConfigException {
     OptionalInt port = ConfigParsers.port(text);
     if (port.isEmpty()) {
-      throw entry.refused("the " + what + " '" + text + "' is not a number from 1 to 65535");
+      throw entry.invalid("the " + what + " '" + text + "' is not a number from 1 to 65535");
     }
     return port.getAsInt();
   }
@@ -137,9 +137,9 @@ public final class MemberReader {
   private static void claim(ConfigValue entry, Member member, int port, Map<String, Integer> taken)
       throws ConfigException {
     Integer other =
-        taken.putIfAbsent(sameForEqual(member.host()) + " " + port, member.id().value());
+        taken.putIfAbsent(canonicalHost(member.host()) + " " + port, member.id().value());
     if (other != null) {
-      throw entry.refused(
+      throw entry.invalid(
           other == member.id().value()
               ? "client port and peer port are both " + port
               : "port "
@@ -151,7 +151,7 @@ public final class MemberReader {
     }
   }
 
-  private static String sameForEqual(String host) {
+  private static String canonicalHost(String host) {
     String name = host.toLowerCase(Locale.ROOT);
     return name.equals("localhost")
         ? "127.0.0.1"
@@ -165,7 +165,7 @@ public final class MemberReader {
   }
 
   /// Returns true if `host` is the wildcard address.
-  public static boolean isAny(String host) {
+  public static boolean isWildcard(String host) {
     return literal(host).map(InetAddress::isAnyLocalAddress).orElse(false);
   }
 

@@ -146,7 +146,7 @@ public record ServerConfig(
   /// address may not work, because many routers do not support NAT loopback.
   public Member dialed(Member server) {
     Member bound = listening(server);
-    return MemberReader.isAny(bound.host())
+    return MemberReader.isWildcard(bound.host())
         ? bound.movedTo("127.0.0.1", bound.clientPort(), bound.peerPort())
         : bound;
   }
@@ -176,7 +176,7 @@ public record ServerConfig(
 
   /// Returns the URL of the web client on `server`. The result is the same on all machines. It is
   /// empty if there is no usable URL, or if only the server itself knows the port.
-  public Optional<String> page(Member server) {
+  public Optional<String> webUrl(Member server) {
     if (web.address().isEmpty()) {
       return Optional.empty();
     }
@@ -238,13 +238,14 @@ public record ServerConfig(
       }
       Duration[] election = range(ConfigKey.ELECTION_TIMEOUT);
       if (election[0].compareTo(HEARTBEAT.multipliedBy(2)) <= 0) {
-        throw given(ConfigKey.ELECTION_TIMEOUT)
-            .refused(
+        throw valueOf(ConfigKey.ELECTION_TIMEOUT)
+            .invalid(
                 "the shorter time must be more than %s, two heartbeats, or one late heartbeat starts an election"
                     .formatted(ConfigParsers.durationText(2 * HEARTBEAT.toMillis())));
       }
       WebConfig web =
-          new WebConfig(address(ConfigKey.WEB_ADDRESS, HttpAddress.WEB_ABOVE), url(), urlOfEach());
+          new WebConfig(
+              address(ConfigKey.WEB_ADDRESS, HttpAddress.WEB_PORT_OFFSET), url(), urlOfEach());
       return new ServerConfig(
           file,
           name(),
@@ -253,7 +254,7 @@ public record ServerConfig(
           encryption(hasSecret || web.isOpen()),
           servers,
           LocalServer.read(all, hasSecret || !needsSecret),
-          path(given(ConfigKey.DATA_DIR)),
+          path(valueOf(ConfigKey.DATA_DIR)),
           backups(),
           metrics(hasSecret),
           web,
@@ -272,46 +273,48 @@ public record ServerConfig(
           isOneOf(ConfigKey.LOG_FORMAT, "json", "text"));
     }
 
-    private ConfigValue given(ConfigKey setting) {
+    private ConfigValue valueOf(ConfigKey setting) {
       return all.getOrDefault(
-          setting.key(), new ConfigValue(setting.key(), setting.byDefault(), "by default"));
+          setting.key(), new ConfigValue(setting.key(), setting.defaultValue(), "by default"));
     }
 
     private static ConfigException notAllowed(ConfigValue entry, ConfigKey setting) {
-      return entry.refused("must be " + setting.allowed());
+      return entry.invalid("must be " + setting.allowed());
     }
 
     private Optional<BackupConfig> backups() throws ConfigException {
-      ConfigValue folder = given(ConfigKey.BACKUP_DIR);
+      ConfigValue directory = valueOf(ConfigKey.BACKUP_DIR);
       int hour = count(ConfigKey.BACKUP_HOUR);
       int keep = count(ConfigKey.BACKUP_KEEP);
-      return all.containsKey(folder.key())
-          ? Optional.of(new BackupConfig(path(folder), hour, keep))
+      return all.containsKey(directory.key())
+          ? Optional.of(new BackupConfig(path(directory), hour, keep))
           : Optional.empty();
     }
 
-    private Optional<HttpAddress> address(ConfigKey setting, int above) throws ConfigException {
-      ConfigValue entry = given(setting);
+    private Optional<HttpAddress> address(ConfigKey setting, int portOffset)
+        throws ConfigException {
+      ConfigValue entry = valueOf(setting);
       return entry.value().equals("off")
           ? Optional.empty()
           : Optional.of(
-              HttpAddress.parse(entry.value(), above)
+              HttpAddress.parse(entry.value(), portOffset)
                   .orElseThrow(() -> notAllowed(entry, setting)));
     }
 
     private Optional<HttpAddress> metrics(boolean hasSecret) throws ConfigException {
-      Optional<HttpAddress> address = address(ConfigKey.HTTP_ADDRESS, HttpAddress.METRICS_ABOVE);
+      Optional<HttpAddress> address =
+          address(ConfigKey.HTTP_ADDRESS, HttpAddress.METRICS_PORT_OFFSET);
       if (!hasSecret
           && address.filter(given -> !MemberReader.isLoopback(given.host())).isPresent()) {
-        throw given(ConfigKey.HTTP_ADDRESS)
-            .refused(
+        throw valueOf(ConfigKey.HTTP_ADDRESS)
+            .invalid(
                 "not a loopback address, and there is no cluster.secret: without one, servers may be reachable only from their own machine");
       }
       return address;
     }
 
     private Optional<String> urlOfEach() throws ConfigException {
-      ConfigValue entry = given(ConfigKey.WEB_SERVERS);
+      ConfigValue entry = valueOf(ConfigKey.WEB_SERVERS);
       if (!all.containsKey(entry.key())) {
         return Optional.empty();
       }
@@ -323,7 +326,7 @@ public record ServerConfig(
     }
 
     private Optional<String> url() throws ConfigException {
-      ConfigValue entry = given(ConfigKey.WEB_URL);
+      ConfigValue entry = valueOf(ConfigKey.WEB_URL);
       if (!all.containsKey(entry.key())) {
         return Optional.empty();
       }
@@ -344,20 +347,20 @@ public record ServerConfig(
           List.of(ConfigKey.OIDC_ISSUER, ConfigKey.OIDC_CLIENT, ConfigKey.OIDC_ALLOW)) {
         if (!all.containsKey(required.key())) {
           throw all.get(anyKey.get())
-              .refused(
+              .invalid(
                   "single sign-on also needs %s: %s".formatted(required.key(), required.allowed()));
         }
       }
-      ConfigValue issuer = given(ConfigKey.OIDC_ISSUER);
+      ConfigValue issuer = valueOf(ConfigKey.OIDC_ISSUER);
       if (!OidcConfig.isSecureUrl(issuer.value())) {
         throw notAllowed(issuer, ConfigKey.OIDC_ISSUER);
       }
-      ConfigValue client = given(ConfigKey.OIDC_CLIENT);
+      ConfigValue client = valueOf(ConfigKey.OIDC_CLIENT);
       if (!isAllowed(ConfigKey.OIDC_CLIENT, client.value().length())) {
         throw notAllowed(client, ConfigKey.OIDC_CLIENT);
       }
-      ConfigValue secret = given(ConfigKey.OIDC_SECRET_FILE);
-      ConfigValue allow = given(ConfigKey.OIDC_ALLOW);
+      ConfigValue secret = valueOf(ConfigKey.OIDC_SECRET_FILE);
+      ConfigValue allow = valueOf(ConfigKey.OIDC_ALLOW);
       return Optional.of(
           new OidcConfig(
               issuer.value(),
@@ -368,13 +371,13 @@ public record ServerConfig(
     }
 
     private OptionalInt ircPort() throws ConfigException {
-      return given(ConfigKey.IRC_PORT).value().equals("off")
+      return valueOf(ConfigKey.IRC_PORT).value().equals("off")
           ? OptionalInt.empty()
           : OptionalInt.of(count(ConfigKey.IRC_PORT));
     }
 
     private PrimaryPreference preference() throws ConfigException {
-      ConfigValue entry = given(ConfigKey.PRIMARY_PREFERENCE);
+      ConfigValue entry = valueOf(ConfigKey.PRIMARY_PREFERENCE);
       switch (entry.value()) {
         case "off" -> {
           return PrimaryPreference.NONE;
@@ -400,14 +403,14 @@ public record ServerConfig(
     /// Parses `survivor.takeover`. It must be long enough for two servers that can reach each other
     /// to elect a primary first.
     private Optional<Duration> takeover(Duration electionMax) throws ConfigException {
-      ConfigValue entry = given(ConfigKey.SURVIVOR_TAKEOVER);
+      ConfigValue entry = valueOf(ConfigKey.SURVIVOR_TAKEOVER);
       if (entry.value().equals("off")) {
         return Optional.empty();
       }
       Duration takeover = duration(ConfigKey.SURVIVOR_TAKEOVER);
       Duration min = electionMax.multipliedBy(TAKEOVER_ELECTIONS_MIN);
       if (takeover.compareTo(min) < 0) {
-        throw entry.refused(
+        throw entry.invalid(
             "must be at least %d times the longer election.timeout, %s, so that two servers that can reach each other elect one of them first"
                 .formatted(TAKEOVER_ELECTIONS_MIN, ConfigParsers.durationText(min.toMillis())));
       }
@@ -415,7 +418,7 @@ public record ServerConfig(
     }
 
     private String name() throws ConfigException {
-      ConfigValue entry = given(ConfigKey.CLUSTER_NAME);
+      ConfigValue entry = valueOf(ConfigKey.CLUSTER_NAME);
       if (!entry.value().matches("[A-Za-z0-9._-]{1," + ConfigKey.CLUSTER_NAME.max() + "}")) {
         throw notAllowed(entry, ConfigKey.CLUSTER_NAME);
       }
@@ -432,7 +435,7 @@ public record ServerConfig(
 
     /// Returns true if the value is `one`, and false if it is `other`. Rejects any other value.
     private boolean isOneOf(ConfigKey setting, String one, String other) throws ConfigException {
-      ConfigValue entry = given(setting);
+      ConfigValue entry = valueOf(setting);
       if (!entry.value().equals(one) && !entry.value().equals(other)) {
         throw notAllowed(entry, setting);
       }
@@ -441,18 +444,18 @@ public record ServerConfig(
 
     private Optional<EncryptionConfig.CertificateFiles> certificate(boolean hasSecret)
         throws ConfigException {
-      ConfigValue certificate = given(ConfigKey.TLS_CERTIFICATE);
-      ConfigValue key = given(ConfigKey.TLS_KEY);
+      ConfigValue certificate = valueOf(ConfigKey.TLS_CERTIFICATE);
+      ConfigValue key = valueOf(ConfigKey.TLS_KEY);
       boolean hasCertificate = all.containsKey(certificate.key());
       if (hasCertificate != all.containsKey(key.key())) {
         throw (hasCertificate ? certificate : key)
-            .refused("also needs " + (hasCertificate ? key : certificate).key());
+            .invalid("also needs " + (hasCertificate ? key : certificate).key());
       }
       if (!hasCertificate) {
         return Optional.empty();
       }
       if (!hasSecret) {
-        throw certificate.refused("needs a cluster.secret: without one nothing is encrypted");
+        throw certificate.invalid("needs a cluster.secret: without one nothing is encrypted");
       }
       return Optional.of(new EncryptionConfig.CertificateFiles(path(certificate), path(key)));
     }
@@ -460,8 +463,8 @@ public record ServerConfig(
     /// Returns the path of the secret file. If the config file is a symbolic link, the default
     /// location is next to the link's target.
     private Path secretFile() throws ConfigException {
-      ConfigValue named = given(ConfigKey.CLUSTER_SECRET_FILE);
-      boolean isBeside = named.value().equals(ConfigKey.CLUSTER_SECRET_FILE.byDefault());
+      ConfigValue named = valueOf(ConfigKey.CLUSTER_SECRET_FILE);
+      boolean isBeside = named.value().equals(ConfigKey.CLUSTER_SECRET_FILE.defaultValue());
       if (!isBeside || !Files.isSymbolicLink(file)) {
         return path(named);
       }
@@ -473,11 +476,11 @@ public record ServerConfig(
     }
 
     private Optional<ClusterSecret> secret(Path path) throws ConfigException {
-      ConfigValue text = given(ConfigKey.CLUSTER_SECRET);
-      ConfigValue named = given(ConfigKey.CLUSTER_SECRET_FILE);
+      ConfigValue text = valueOf(ConfigKey.CLUSTER_SECRET);
+      ConfigValue named = valueOf(ConfigKey.CLUSTER_SECRET_FILE);
       if (all.containsKey(text.key())) {
         if (all.containsKey(named.key())) {
-          throw named.refused(
+          throw named.invalid(
               "cluster.secret is also set (" + text.where() + "); remove one of them");
         }
         if (text.where().startsWith(file.toString())) {
@@ -492,7 +495,7 @@ public record ServerConfig(
       try {
         Optional<ClusterSecret> secret = ClusterSecret.ofFile(path);
         if (secret.isEmpty()) {
-          throw named.refusedWithoutValue(
+          throw named.invalidWithoutValue(
               "the secret in the first line, and any secret after `old:`, must have "
                   + SECRET_ALLOWED);
         }
@@ -511,7 +514,7 @@ public record ServerConfig(
     }
 
     private static ConfigException cannotBeRead(ConfigValue entry, IOException e) {
-      return entry.refused(
+      return entry.invalid(
           e instanceof TextFile.NotTextException
               ? e.getMessage()
               : "cannot be read: " + FileOwner.describe(e));
@@ -519,8 +522,8 @@ public record ServerConfig(
 
     /// Validates a secret. The exception's message never contains the secret.
     private static ClusterSecret secret(ConfigValue entry, String text) throws ConfigException {
-      if (!ClusterSecret.fits(text)) {
-        throw entry.refusedWithoutValue(
+      if (!ClusterSecret.hasValidLength(text)) {
+        throw entry.invalidWithoutValue(
             "the secret has " + text.length() + " characters; it must have " + SECRET_ALLOWED);
       }
       return new ClusterSecret(text);
@@ -532,16 +535,16 @@ public record ServerConfig(
     private Path path(ConfigValue entry) throws ConfigException {
       String value = entry.value();
       if (value.isEmpty()) {
-        throw entry.refused("must be " + ConfigKey.DATA_DIR.allowed());
+        throw entry.invalid("must be " + ConfigKey.DATA_DIR.allowed());
       }
       if (SHELL_PREFIX.matcher(value).lookingAt()) {
-        throw entry.refused(
+        throw entry.invalid(
             ", $ and quotes~only a shell expands ~, $ and quotes~, $ and quotes; write the full path, or ./"
                 + value
                 + " if the name really starts that way");
       }
       if (COMMENT.matcher(value).find()) {
-        throw entry.refused("a comment needs a line of its own");
+        throw entry.invalid("a comment needs a line of its own");
       }
       return resolve(entry, value);
     }
@@ -550,12 +553,12 @@ public record ServerConfig(
       try {
         return file.toAbsolutePath().resolveSibling(value).normalize();
       } catch (InvalidPathException e) {
-        throw entry.refused(TextFile.invalidPathMessage(e));
+        throw entry.invalid(TextFile.invalidPathMessage(e));
       }
     }
 
     private Duration duration(ConfigKey setting) throws ConfigException {
-      ConfigValue entry = given(setting);
+      ConfigValue entry = valueOf(setting);
       return ConfigParsers.duration(entry.value())
           .filter(duration -> isAllowed(setting, duration.toMillis()))
           .orElseThrow(() -> notAllowed(entry, setting));
@@ -563,7 +566,7 @@ public record ServerConfig(
 
     /// Parses a range, and returns its minimum and maximum.
     private Duration[] range(ConfigKey setting) throws ConfigException {
-      ConfigValue entry = given(setting);
+      ConfigValue entry = valueOf(setting);
       String[] parts = entry.value().split("-", -1);
       if (parts.length > 2) {
         throw notAllowed(entry, setting);
@@ -579,14 +582,14 @@ public record ServerConfig(
         throw notAllowed(entry, setting);
       }
       if (min.compareTo(max) >= 0) {
-        throw entry.refused(
+        throw entry.invalid(
             "the first time must be shorter than the second: servers with equal timeouts split the vote");
       }
       return new Duration[] {min, max};
     }
 
     private long size(ConfigKey setting) throws ConfigException {
-      ConfigValue entry = given(setting);
+      ConfigValue entry = valueOf(setting);
       OptionalLong size = ConfigParsers.size(entry.value());
       if (size.isEmpty() || !isAllowed(setting, size.getAsLong())) {
         throw notAllowed(entry, setting);
@@ -595,7 +598,7 @@ public record ServerConfig(
     }
 
     private int count(ConfigKey setting) throws ConfigException {
-      ConfigValue entry = given(setting);
+      ConfigValue entry = valueOf(setting);
       OptionalInt count = ConfigParsers.count(entry.value());
       if (count.isEmpty() || !isAllowed(setting, count.getAsInt())) {
         throw notAllowed(entry, setting);
@@ -613,7 +616,7 @@ public record ServerConfig(
   /// @param directory where backups are written
   /// @param hour the hour of the day, in UTC
   /// @param keep the number of backups to keep
-  public record BackupConfig(Path folder, int hour, int keep) {}
+  public record BackupConfig(Path directory, int hour, int keep) {}
 
   /// The TLS settings. TLS is on whenever there is a `cluster.secret`.
   ///

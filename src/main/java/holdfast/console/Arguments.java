@@ -21,17 +21,17 @@ final class Arguments {
   private Arguments() {}
 
   /// Thrown if the arguments do not match the command's usage.
-  static final class MisusedException extends RuntimeException {
+  static final class UsageException extends RuntimeException {
     static final long serialVersionUID = 1L;
   }
 
   static void check(boolean fits) {
     if (!fits) {
-      throw new MisusedException();
+      throw new UsageException();
     }
   }
 
-  static String given(String rest) {
+  static String required(String rest) {
     check(!rest.isEmpty());
     return rest;
   }
@@ -54,16 +54,16 @@ final class Arguments {
   }
 
   static String account(String word) {
-    return NameSyntax.account(given(word).startsWith("@") ? word.substring(1) : word)
+    return NameSyntax.account(required(word).startsWith("@") ? word.substring(1) : word)
         .orElseThrow(() -> notAName(word));
   }
 
   /// Returns the open conversation.
-  static String here(Chat chat) {
-    if (chat.present().isEmpty()) {
+  static String openConversation(Chat chat) {
+    if (chat.current().isEmpty()) {
       throw new BadLineException("No conversation is open. /room #ROOM or /query NAME opens one.");
     }
-    return chat.present();
+    return chat.current();
   }
 
   /// Returns the room with this name or title, or the open room if `word` is empty.
@@ -72,7 +72,7 @@ final class Arguments {
       List<String> matches = RoomTitles.resolve(word, chat.ownRoomTitles());
       return matches.isEmpty() ? room(word) : NameLookups.only(chat, matches);
     }
-    String name = chat.present();
+    String name = chat.current();
     if (!name.startsWith("#")) {
       throw new BadLineException(
           (name.isEmpty() ? "No room is open." : name + " is a person, not a room.")
@@ -121,13 +121,13 @@ final class Arguments {
         end++;
       }
       String rest = stripped.substring(Math.min(end + 1, stripped.length()));
-      return new Words(stripped.substring(0, end), said(rest));
+      return new Words(stripped.substring(0, end), stripMessage(rest));
     }
   }
 
   /// Strips the white space around a message. The first line of a multi-line message keeps its
   /// indentation, because it may be code.
-  static String said(String text) {
+  static String stripMessage(String text) {
     String ended = text.stripTrailing();
     int lines = ended.length() - ended.stripLeading().length();
     String from = ended.substring(ended.lastIndexOf('\n', lines) + 1);

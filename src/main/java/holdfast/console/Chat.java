@@ -56,7 +56,7 @@ final class Chat {
 
   /// On a terminal, a command without a message number considers only this many recent messages.
   /// Older ones have scrolled off the screen, so the user is unlikely to mean them.
-  private static final int NEWEST = 20;
+  private static final int RECENT_MESSAGES = 20;
 
   /// A text with more lines or characters than this needs a second Enter, because it may have been
   /// pasted by mistake.
@@ -86,7 +86,7 @@ final class Chat {
   private static final long WATCHING_MS = 60_000;
 
   /// Minimum interval between outgoing typing indicators, and how long an incoming one is shown.
-  private static final long TYPING_EVERY_MS = 3_000;
+  private static final long TYPING_INTERVAL_MS = 3_000;
 
   private static final long TYPING_MS = 6_000;
 
@@ -96,15 +96,15 @@ final class Chat {
 
   /// How long quitting waits for unacknowledged messages. The shorter timeout applies if they are
   /// saved for the next start.
-  private static final long LEAVE_MS = 10_000;
+  private static final long QUIT_TIMEOUT_MS = 10_000;
 
-  private static final long LEAVE_KEPT_MS = 3_000;
+  private static final long QUIT_TIMEOUT_SAVED_MS = 3_000;
 
   /// How long quitting waits for the last read marks to be acknowledged.
-  private static final long MARKS_MS = 2_000;
+  private static final long MARKS_TIMEOUT_MS = 2_000;
 
   /// How long the next line waits for a name lookup.
-  private static final long LOOKUP_MS = 5_000;
+  private static final long LOOKUP_TIMEOUT_MS = 5_000;
 
   /// Why a console ended.
   enum End {
@@ -142,9 +142,9 @@ final class Chat {
   private final Map<String, List<String>> preferences = new HashMap<>();
 
   /// The open conversation and the previous one. Each is an empty string if there is none.
-  private volatile String present = "";
+  private volatile String current = "";
 
-  private String before = "";
+  private String previous = "";
 
   /// The conversation that `/more` continues, or an empty string for the open one.
   private String paged = "";
@@ -161,7 +161,7 @@ final class Chat {
 
   /// The command that awaits confirmation by the next line, and the command that the current line
   /// confirms if it repeats it.
-  private String question = "";
+  private String awaitingConfirmation = "";
 
   private String confirmed = "";
 
@@ -169,7 +169,7 @@ final class Chat {
   private String pasted = "";
 
   private volatile Optional<End> end = Optional.empty();
-  private volatile boolean over;
+  private volatile boolean isFinished;
 
   /// The user's newest message in the open conversation, for editing.
   private volatile Optional<HistoryMessage> newestOwn = Optional.empty();
@@ -216,8 +216,9 @@ final class Chat {
   /// @param follows whether to keep printing events after the end of the input
   End read(boolean follows) {
     terminal.ifPresent(full ->
-        full.assist(new Completion(people, realNames, rooms, titles), this::offer, this::onInput));
-    Thread ticks = Thread.ofVirtual().name("console-ticks").start(this::ticks);
+        full.configure(
+            new Completion(people, realNames, rooms, titles), this::editCommand, this::onInput));
+    Thread ticks = Thread.ofVirtual().name("console-ticks").start(this::runPeriodicTasks);
     while (end.isEmpty()) {
       Optional<String> line =
           terminal.isPresent() ? typed(terminal.get()) : screen.readLine(prompt());
@@ -227,7 +228,7 @@ final class Chat {
         end(End.QUIT);
       } else {
         onInput();
-        carryOut(line.get());
+        execute(line.get());
       }
       if (terminal.isEmpty()) {
         await(() -> open == 0 && (screen.echoes() || outbox.sending() == 0));
@@ -257,17 +258,17 @@ final class Chat {
   }
 
   private String prompt() {
-    return (terminal.isPresent() ? present : (me + " " + present).strip()) + "> ";
+    return (terminal.isPresent() ? current : (me + " " + current).strip()) + "> ";
   }
 
   /// Reads a line from the terminal. If a shortcut key interrupts the typing, the partial line is
   /// kept as the conversation's draft.
   private Optional<String> typed(TerminalScreen full) {
-    String at = present;
+    String at = current;
     String begun = draft(at);
     draft(at, "");
     Optional<TerminalScreen.Entered> entered = full.readLine(prompt(), begun);
-    draft(at, entered.map(TerminalScreen.Entered::begun).orElse(""));
+    draft(at, entered.map(TerminalScreen.Entered::draft).orElse(""));
     String line = entered.map(TerminalScreen.Entered::line).orElse("");
     String held = pasted;
     pasted = "";
@@ -299,12 +300,12 @@ final class Chat {
   }
 
   /// Executes a line. Requests are sent in the order of the lines.
-  private void carryOut(String line) {
+  private void execute(String line) {
     if (line.isEmpty()) {
       return;
     }
-    confirmed = question;
-    question = "";
+    confirmed = awaitingConfirmation;
+    awaitingConfirmation = "";
     attempt(() -> Commands.run(this, screen.echoes() ? TerminalSanitizer.typed(line) : line));
   }
 
@@ -324,7 +325,7 @@ final class Chat {
   }
 
   void confirm(String command, String why) {
-    question = command;
+    awaitingConfirmation = command;
     out.info(why);
   }
 
@@ -352,22 +353,22 @@ final class Chat {
   }
 
   <T> void ask(
-      CompletableFuture<T> reply, Consumer<? super T> done, Consumer<ChatException> refused) {
-    var _ = handle(reply, done, refused);
+      CompletableFuture<T> reply, Consumer<? super T> done, Consumer<ChatException> onFailure) {
+    var _ = handle(reply, done, onFailure);
   }
 
   /// Returns a future that completes after the response was handled.
   private <T> CompletableFuture<T> handle(
-      CompletableFuture<T> reply, Consumer<? super T> done, Consumer<ChatException> refused) {
+      CompletableFuture<T> reply, Consumer<? super T> done, Consumer<ChatException> onFailure) {
     synchronized (this) {
       open++;
     }
-    return reply.whenComplete((answer, failure) -> {
+    return reply.whenComplete((response, failure) -> {
       try {
         if (failure == null) {
-          attempt(() -> done.accept(answer));
+          attempt(() -> done.accept(response));
         } else if (cause(failure) instanceof ChatException known) {
-          refused.accept(known);
+          onFailure.accept(known);
         } else {
           out.error(failure.toString());
         }
@@ -386,10 +387,10 @@ final class Chat {
 
   /// Sends a write, and prints `confirmation` when it succeeds. Pass an empty string if an event
   /// reports the change.
-  void change(ClientRequest.Write request, String said) {
+  void change(ClientRequest.Write request, String text) {
     ask(
         client.ask(request, OkPayload.Written.class),
-        said.isEmpty() ? _ -> {} : _ -> out.info(said));
+        text.isEmpty() ? _ -> {} : _ -> out.info(text));
   }
 
   /// Sends a background request, whose failure is not reported to the user.
@@ -423,12 +424,12 @@ final class Chat {
 
   /// Handles the acknowledgement of a message sent from this console.
   void onSent(Unsent message, OkPayload.Sent done) {
-    out.answer("SEND", done);
+    out.response("SEND", done);
     Conversation to = conversation(message.conversation());
     // On a terminal, the message is printed when its event arrives, because events come in
     // conversation order.
     if (terminal.isEmpty()) {
-      HistoryMessage said =
+      HistoryMessage text =
           new HistoryMessage(
               done.seq(),
               me,
@@ -438,8 +439,8 @@ final class Chat {
               Map.of(),
               Optional.empty(),
               false);
-      if (to.add(said) && !screen.echoes()) {
-        print(message.conversation(), said, present, false);
+      if (to.add(text) && !screen.echoes()) {
+        print(message.conversation(), text, current, false);
       }
     }
     to.read(done.seq());
@@ -452,8 +453,8 @@ final class Chat {
     return Graphemes.cut(TerminalSanitizer.line(text), QUOTED_COLUMNS);
   }
 
-  String present() {
-    return present;
+  String current() {
+    return current;
   }
 
   synchronized Conversation conversation(String name) {
@@ -539,7 +540,8 @@ final class Chat {
       return;
     }
     try {
-      handled.get(isLostSince(now() - LOOKUP_MS) ? 0 : LOOKUP_MS, TimeUnit.MILLISECONDS);
+      handled.get(
+          isLostSince(now() - LOOKUP_TIMEOUT_MS) ? 0 : LOOKUP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       out.info("Waiting for a server to check the name: " + quoted(what));
     } catch (InterruptedException e) {
@@ -552,12 +554,12 @@ final class Chat {
     var _ = markRead();
     synchronized (this) {
       conversation(name);
-      if (!name.equals(present)) {
-        before = present;
-        present = name;
+      if (!name.equals(current)) {
+        previous = current;
+        current = name;
         paged = "";
-        if (forgetIfEmpty(before)) {
-          before = "";
+        if (forgetIfEmpty(previous)) {
+          previous = "";
         }
       }
     }
@@ -592,7 +594,7 @@ final class Chat {
     ask(
         client.history(name, limit),
         page -> print(name, page, false),
-        why -> notOpened(name, ConsoleTexts.failure(why)));
+        why -> onOpenFailed(name, ConsoleTexts.failure(why)));
   }
 
   private void clearUnreadFlag(String name) {
@@ -616,12 +618,13 @@ final class Chat {
 
   /// Returns the newest message of the open conversation by the user, or by others.
   synchronized Optional<HistoryMessage> newest(boolean others) {
-    return conversation(present).newest(me, others, isTerminal() ? NEWEST : Integer.MAX_VALUE);
+    return conversation(current)
+        .newest(me, others, isTerminal() ? RECENT_MESSAGES : Integer.MAX_VALUE);
   }
 
   /// Handles the failure to open a conversation. No conversation is open afterwards, so that the
   /// next line does not go to the previous one by mistake.
-  synchronized void notOpened(String name, String why) {
+  synchronized void onOpenFailed(String name, String why) {
     Conversation gone = conversation(name);
     gone.loading = false;
     boolean unsent = !outbox.failedIn(name).isEmpty();
@@ -629,9 +632,9 @@ final class Chat {
       out.error(why);
     } // Otherwise the reason is shown with the unsent message.
     if (!gone.loaded && gone.messages.isEmpty() && !unsent) {
-      boolean shown = present.equals(name);
+      boolean shown = current.equals(name);
       remove(name);
-      present = shown ? "" : present;
+      current = shown ? "" : current;
       refresh();
     }
   }
@@ -653,25 +656,25 @@ final class Chat {
   /// where the user may be typing.
   synchronized void remove(String name) {
     conversations.remove(name);
-    if (present.equals(name)) {
-      present = isTerminal() || !conversations.containsKey(before) ? "" : before;
-      before = "";
-    } else if (before.equals(name)) {
-      before = "";
+    if (current.equals(name)) {
+      current = isTerminal() || !conversations.containsKey(previous) ? "" : previous;
+      previous = "";
+    } else if (previous.equals(name)) {
+      previous = "";
     }
     refresh();
   }
 
   /// Returns the conversation that was open before the current one.
   synchronized Optional<String> previousConversation() {
-    return Optional.of(before).filter(name -> !name.isEmpty());
+    return Optional.of(previous).filter(name -> !name.isEmpty());
   }
 
   /// Returns the next conversation with unread messages: mentions first, then direct messages, then
   /// rooms, then muted conversations.
   synchronized Optional<String> nextUnread() {
     return conversations.entrySet().stream()
-        .filter(entry -> !entry.getKey().isEmpty() && !entry.getKey().equals(present))
+        .filter(entry -> !entry.getKey().isEmpty() && !entry.getKey().equals(current))
         .filter(entry -> entry.getValue().unread() > 0)
         .max(
             Comparator.comparingInt(entry -> {
@@ -695,16 +698,16 @@ final class Chat {
             header -> new ClientRequest.History(header, name, upTo, Optional.empty(), limit),
             OkPayload.History.class),
         page -> print(name, page, oldest > 0),
-        why -> notOpened(name, ConsoleTexts.failure(why)));
+        why -> onOpenFailed(name, ConsoleTexts.failure(why)));
   }
 
   /// Returns the conversation that `/more` continues.
   synchronized String paged() {
-    return paged.isEmpty() ? present : paged;
+    return paged.isEmpty() ? current : paged;
   }
 
   private synchronized void print(String name, OkPayload.History page, boolean older) {
-    out.answer("HISTORY", page);
+    out.response("HISTORY", page);
     Conversation from = conversation(name);
     List<HistoryMessage> messages = page.messages();
     messages.stream().flatMap(message -> message.requestId().stream()).forEach(outbox::confirm);
@@ -735,7 +738,7 @@ final class Chat {
 
   /// Prints messages that a command has fetched, from any conversation.
   synchronized void print(String name, List<HistoryMessage> found) {
-    found.forEach(message -> print(name, message, present, true));
+    found.forEach(message -> print(name, message, current, true));
   }
 
   void print(String name, HistoryMessage message, String here, boolean asked) {
@@ -748,7 +751,7 @@ final class Chat {
     if (ignores(message.sender())) {
       return;
     }
-    if (message.sender().equals(me) && name.equals(present)) {
+    if (message.sender().equals(me) && name.equals(current)) {
       newestOwn = newest(false);
     }
     Function<String, PrintedMessage> printed =
@@ -781,7 +784,7 @@ final class Chat {
   void printExcerpt(String name, HistoryMessage message) {
     String text = Graphemes.cut(TerminalSanitizer.line(message.text()), EXCERPT_COLUMNS);
     out.message(
-        new PrintedMessage(name, message.sender(), text, message.time()), me, present, false);
+        new PrintedMessage(name, message.sender(), text, message.time()), me, current, false);
   }
 
   /// Returns the words of a preference, such as `ignore`.
@@ -807,11 +810,11 @@ final class Chat {
 
   // ---- events
 
-  boolean isOver() {
-    return over;
+  boolean isFinished() {
+    return isFinished;
   }
 
-  synchronized void typing(String name, String who) {
+  synchronized void onTyping(String name, String who) {
     Conversation in = conversation(name);
     in.typist = who;
     in.typingUntil = now() + TYPING_MS;
@@ -832,7 +835,7 @@ final class Chat {
     return entered;
   }
 
-  synchronized void joined(String room) {
+  synchronized void onJoined(String room) {
     entered.complete(room);
     if (isTerminal()) {
       loadConversations();
@@ -840,13 +843,13 @@ final class Chat {
   }
 
   /// Records that the client has connected to a server.
-  synchronized void connected(String serverId) {
+  synchronized void onConnected(String serverId) {
     server = serverId;
     lostAt = 0;
   }
 
   /// Records that the client has been disconnected for `searchingMs`.
-  synchronized void lost(long searchingMs) {
+  synchronized void onDisconnected(long searchingMs) {
     server = "";
     lostAt = lostAt > 0 ? lostAt : clock.millis() - searchingMs;
   }
@@ -855,8 +858,8 @@ final class Chat {
   void reload() {
     if (isTerminal()) {
       loadConversations();
-      if (!present.isEmpty()) {
-        enter(present);
+      if (!current.isEmpty()) {
+        enter(current);
       }
     }
   }
@@ -865,7 +868,7 @@ final class Chat {
 
   /// Prints the welcome message and restores the saved session. On a terminal, also loads the data
   /// for the status line and for completion.
-  void begin(String welcome, Optional<OkPayload.Conversations> all, Saved saved, String opened) {
+  void start(String welcome, Optional<OkPayload.Conversations> all, Saved saved, String opened) {
     out.info(welcome);
     if (isTerminal()) {
       all.ifPresent(this::learn);
@@ -873,7 +876,8 @@ final class Chat {
       askQuietly(
           new ClientRequest.Preferences(PLAIN),
           OkPayload.Preferences.class,
-          came -> came.preferences().forEach((name, value) -> prefer(name, value)));
+          response ->
+              response.preferences().forEach((name, value) -> applyPreference(name, value)));
       askQuietly(
           new ClientRequest.Users(PLAIN, "*", Optional.empty(), Commands.ROWS),
           OkPayload.Users.class,
@@ -889,7 +893,7 @@ final class Chat {
     }
   }
 
-  private synchronized void prefer(String name, String value) {
+  private synchronized void applyPreference(String name, String value) {
     if (name.startsWith(Commands.MUTE)) {
       conversation(name.substring(Commands.MUTE.length())).muted = true;
     } else {
@@ -916,23 +920,23 @@ final class Chat {
       out.error(
           "Some lines were not executed: they were still waiting for a server to check a name.");
     }
-    outbox.await(saver.keeps() ? LEAVE_KEPT_MS : LEAVE_MS);
+    outbox.await(saver.keeps() ? QUIT_TIMEOUT_SAVED_MS : QUIT_TIMEOUT_MS);
     save();
     try {
-      CompletableFuture.allOf(markRead(), markSeen()).get(MARKS_MS, TimeUnit.MILLISECONDS);
+      CompletableFuture.allOf(markRead(), markSeen()).get(MARKS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       // The unread count stays too high until the messages are shown again.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     out.flush();
-    over = true;
+    isFinished = true;
     terminal.ifPresent(full -> full.status(""));
   }
 
   /// Prints the error of a user's request, unless the console has ended.
   void error(String text) {
-    if (!over) {
+    if (!isFinished) {
       out.error(text);
     }
   }
@@ -950,15 +954,15 @@ final class Chat {
       terminal
           .map(TerminalScreen::typed)
           .filter(typed -> !typed.isEmpty())
-          .ifPresent(typed -> drafts.put(present, typed));
+          .ifPresent(typed -> drafts.put(current, typed));
     }
     drafts.entrySet().removeIf(entry -> entry.getKey().isEmpty() || entry.getValue().isBlank());
-    saver.save(present, drafts, outbox.all());
+    saver.save(current, drafts, outbox.all());
   }
 
   // ---- every second
 
-  private void ticks() {
+  private void runPeriodicTasks() {
     try {
       while (end.isEmpty()) {
         Thread.sleep(TICK_MS);
@@ -990,7 +994,7 @@ final class Chat {
     String name;
     long seq;
     synchronized (this) {
-      name = present;
+      name = current;
       Conversation here = conversation(name);
       seq = isWatched() ? here.lastSeq : isScript() ? here.loadedSeq : 0;
       if (name.isEmpty() || seq <= here.readSeq || here.loading) {
@@ -1028,12 +1032,12 @@ final class Chat {
             && !typed.isBlank()
             && !typed.startsWith("/")
             && !typed.equals(lastTyped)
-            && !present.isEmpty();
+            && !current.isEmpty();
     lastTyped = typed;
-    if (writes && clock.millis() - typingSentAt >= TYPING_EVERY_MS) {
+    if (writes && clock.millis() - typingSentAt >= TYPING_INTERVAL_MS) {
       typingSentAt = clock.millis();
       var _ =
-          client.ask(header -> new ClientRequest.Typing(header, present), OkPayload.Empty.class);
+          client.ask(header -> new ClientRequest.Typing(header, current), OkPayload.Empty.class);
     }
   }
 
@@ -1050,7 +1054,7 @@ final class Chat {
   /// and unread counts.
   private String status() {
     StringBuilder line = new StringBuilder(" ");
-    line.append(present.isEmpty() ? me : label(present));
+    line.append(current.isEmpty() ? me : label(current));
     if (server.isEmpty()) {
       long seconds = TimeUnit.MILLISECONDS.toSeconds(clock.millis() - lostAt);
       line.append(": no server").append(seconds < 1 ? "" : " for " + seconds + " s");
@@ -1060,13 +1064,13 @@ final class Chat {
     if (outbox.sending() > 0) {
       line.append(" · ").append(outbox.sending()).append(" unsent");
     }
-    Conversation here = conversation(present);
+    Conversation here = conversation(current);
     if (here.typingUntil > clock.millis()) {
       line.append(" · ").append(here.typist).append(" is typing");
     }
     String unread =
         conversations.entrySet().stream()
-            .filter(entry -> !entry.getKey().equals(present) && entry.getValue().unread() > 0)
+            .filter(entry -> !entry.getKey().equals(current) && entry.getValue().unread() > 0)
             .filter(entry -> !entry.getValue().muted)
             .map(entry -> label(entry.getKey()) + " " + entry.getValue().unreadText())
             .collect(Collectors.joining(", "));
@@ -1078,7 +1082,7 @@ final class Chat {
 
   /// Returns an `/edit` command for the user's newest message if `last` is the line that sent it,
   /// and otherwise an empty string.
-  private String offer(String last) {
+  private String editCommand(String last) {
     return newestOwn
         .filter(message -> !last.isEmpty() && Emoji.expand(last).endsWith(message.text()))
         .map(message -> "/edit " + message.seq() + " " + message.text())

@@ -12,10 +12,10 @@ final class CommandHelp {
   private static final int DISTANCE_MAX = 2;
 
   /// Maximum number of characters of an unknown command that an error message repeats.
-  private static final int BEGIN_MAX = 20;
+  private static final int ECHOED_CHARACTERS_MAX = 20;
 
   /// Hints for commands that other chat clients have, but that are not available here.
-  private static final Map<String, String> ELSEWHERE =
+  private static final Map<String, String> FOREIGN_COMMAND_HINTS =
       Map.of(
           "nick",
           "Accounts cannot be renamed. To create another one, use /logout, then /register NAME.",
@@ -58,13 +58,13 @@ final class CommandHelp {
     if (word.isEmpty()) {
       return best;
     }
-    int fewest = 2 * (DISTANCE_MAX + 1);
+    int bestScore = 2 * (DISTANCE_MAX + 1);
     for (String name : names) {
-      int slips = name.startsWith(word) ? 0 : editDistance(word, name);
+      int distance = name.startsWith(word) ? 0 : editDistance(word, name);
       // Prefer names with the same first letter, which is rarely mistyped.
-      int worse = 2 * slips + (name.charAt(0) == word.charAt(0) ? 0 : 1);
-      if (worse < fewest && slips < name.length() - 1) {
-        fewest = worse;
+      int score = 2 * distance + (name.charAt(0) == word.charAt(0) ? 0 : 1);
+      if (score < bestScore && distance < name.length() - 1) {
+        bestScore = score;
         best = Optional.of(name);
       }
     }
@@ -99,8 +99,8 @@ final class CommandHelp {
     List<String> lines = new ArrayList<>();
     lines.add(entry.get().usage() + "  " + entry.get().summary());
     lines.addAll(entry.get().details());
-    if (!entry.get().others().isEmpty()) {
-      lines.add("Also: /" + String.join(", /", entry.get().others()));
+    if (!entry.get().aliases().isEmpty()) {
+      lines.add("Also: /" + String.join(", /", entry.get().aliases()));
     }
     return lines;
   }
@@ -111,15 +111,18 @@ final class CommandHelp {
     if (word.isEmpty()) {
       return "Command missing after /. /help lists all commands.";
     }
-    String begin = word.length() > BEGIN_MAX ? word.substring(0, BEGIN_MAX) + "..." : word;
-    return ELSEWHERE.containsKey(word) || closest(word).isPresent()
+    String begin =
+        word.length() > ECHOED_CHARACTERS_MAX
+            ? word.substring(0, ECHOED_CHARACTERS_MAX) + "..."
+            : word;
+    return FOREIGN_COMMAND_HINTS.containsKey(word) || closest(word).isPresent()
         ? unknown(word)
         : "There is no /" + begin + ". /help lists the commands; //" + begin + " sends it as text.";
   }
 
   static String unknown(String word) {
-    if (ELSEWHERE.containsKey(word)) {
-      return ELSEWHERE.get(word);
+    if (FOREIGN_COMMAND_HINTS.containsKey(word)) {
+      return FOREIGN_COMMAND_HINTS.get(word);
     }
     return closest(word)
         .map(entry -> "There is no /" + word + ". Did you mean /" + entry.name() + "?")

@@ -3,24 +3,24 @@ package holdfast.console;
 import static holdfast.console.Arguments.account;
 import static holdfast.console.Arguments.check;
 import static holdfast.console.Arguments.conversation;
-import static holdfast.console.Arguments.given;
-import static holdfast.console.Arguments.here;
 import static holdfast.console.Arguments.isNumber;
 import static holdfast.console.Arguments.isOn;
 import static holdfast.console.Arguments.notAName;
 import static holdfast.console.Arguments.number;
 import static holdfast.console.Arguments.numbers;
+import static holdfast.console.Arguments.openConversation;
 import static holdfast.console.Arguments.pattern;
 import static holdfast.console.Arguments.prefixed;
+import static holdfast.console.Arguments.required;
 import static holdfast.console.Arguments.roomOr;
-import static holdfast.console.Arguments.said;
+import static holdfast.console.Arguments.stripMessage;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.console.Arguments.BadLineException;
-import holdfast.console.Arguments.MisusedException;
+import holdfast.console.Arguments.UsageException;
 import holdfast.console.Arguments.Words;
 import holdfast.util.Emoji;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ final class Commands {
   static final String HIGHLIGHT = "highlight";
 
   /// Prefix of an action message, such as `/me waves`.
-  static final String DEED = "/me ";
+  static final String ACTION_PREFIX = "/me ";
 
   /// Maps shortcut keys to commands.
   static final Map<String, String> KEYS =
@@ -76,12 +76,12 @@ final class Commands {
   /// @param details further lines for `/help NAME`, such as examples
   record Entry(
       String name,
-      List<String> others,
+      List<String> aliases,
       Action action,
       String usage,
       String summary,
       List<String> details) {
-    Entry alsoKnownAs(String... names) {
+    Entry withAliases(String... names) {
       return new Entry(name, List.of(names), action, usage, summary, details);
     }
 
@@ -91,7 +91,7 @@ final class Commands {
     }
 
     boolean isCalled(String word) {
-      return name.equals(word) || others.contains(word);
+      return name.equals(word) || aliases.contains(word);
     }
   }
 
@@ -109,23 +109,23 @@ final class Commands {
       List.of(
           entry(
                   "/msg NAME TEXT",
-                  (chat, rest) -> message(chat, given(rest)),
+                  (chat, rest) -> message(chat, required(rest)),
                   "sends a message without opening the conversation",
                   "Example: /msg bob lunch at noon?",
                   "Alt-Enter adds a line to the same message.")
-              .alsoKnownAs("m", "dm", "w"),
+              .withAliases("m", "dm", "w"),
           entry(
               "/query NAME",
-              opening((chat, rest) -> query(chat, prefixed(given(rest), '@'))),
+              opening((chat, rest) -> query(chat, prefixed(required(rest), '@'))),
               "opens the conversation with a person",
               "NAME is the account's name or the full real name. Tab completes either.",
               "If no conversation is open, @bob hello opens it and sends hello."),
           entry(
                   "/room #ROOM",
-                  opening((chat, rest) -> openRoom(chat, given(rest))),
+                  opening((chat, rest) -> openRoom(chat, required(rest))),
                   "opens a room by its name or title",
                   "The prompt shows which conversation is open.")
-              .alsoKnownAs("open"),
+              .withAliases("open"),
           entry(
               "/next",
               (chat, _) -> open(chat, chat.nextUnread(), "Nothing is unread."),
@@ -139,10 +139,11 @@ final class Commands {
           entry(
               "/reply [NUMBER] TEXT",
               (chat, rest) -> {
-                Words words = Words.of(given(rest));
+                Words words = Words.of(required(rest));
                 boolean numbered = isNumber(words.first());
-                String text = given(numbered ? words.rest() : rest);
-                chat.outbox.send(here(chat), text, numbered ? number(words.first()) : newest(chat));
+                String text = required(numbered ? words.rest() : rest);
+                chat.outbox.send(
+                    openConversation(chat), text, numbered ? number(words.first()) : newest(chat));
               },
               "replies to the newest message, or the one with that number",
               "Alt-N lists message numbers. Example: /reply 17 Yes, at noon."),
@@ -159,14 +160,14 @@ final class Commands {
           entry(
               "/edit [NUMBER] TEXT",
               (chat, rest) -> {
-                Words words = Words.of(given(rest));
+                Words words = Words.of(required(rest));
                 boolean numbered = isNumber(words.first());
-                String text = chat.outbox.sendable(given(numbered ? words.rest() : rest));
-                if (!numbered && removeUnsent(chat, here(chat))) {
-                  chat.outbox.send(here(chat), text, 0);
+                String text = chat.outbox.sendable(required(numbered ? words.rest() : rest));
+                if (!numbered && removeUnsent(chat, openConversation(chat))) {
+                  chat.outbox.send(openConversation(chat), text, 0);
                 } else {
                   long seq = numbered ? number(words.first()) : newestOwn(chat);
-                  chat.change(new ClientRequest.Edit(PLAIN, here(chat), seq, text), "");
+                  chat.change(new ClientRequest.Edit(PLAIN, openConversation(chat), seq, text), "");
                 }
               },
               "changes your newest message, or the one with that number",
@@ -181,8 +182,9 @@ final class Commands {
               "/hide NUMBER …",
               (chat, rest) -> {
                 List<Long> seqs = new ArrayList<>();
-                check(numbers(given(rest), seqs).isEmpty());
-                chat.change(new ClientRequest.Delete(PLAIN, here(chat), seqs, true), "");
+                check(numbers(required(rest), seqs).isEmpty());
+                chat.change(
+                    new ClientRequest.Delete(PLAIN, openConversation(chat), seqs, true), "");
               },
               "hides messages from you only"),
           entry(
@@ -205,14 +207,14 @@ final class Commands {
               "resends the messages that were not sent"),
           entry(
               "/me TEXT",
-              (chat, rest) -> say(chat, DEED + given(rest)),
+              (chat, rest) -> sendText(chat, ACTION_PREFIX + required(rest)),
               "describes an action",
               "Example: /me waves"),
           entry(
               "/numbers",
               (chat, _) ->
                   chat.ask(
-                      chat.client.history(here(chat), HISTORY_DEFAULT),
+                      chat.client.history(openConversation(chat), HISTORY_DEFAULT),
                       page ->
                           table(
                               chat,
@@ -222,7 +224,7 @@ final class Commands {
           entry(
               "/search [NAME] WORDS",
               (chat, rest) -> {
-                Words words = Words.of(given(rest));
+                Words words = Words.of(required(rest));
                 Optional<String> in =
                     NameSyntax.conversation(words.first()).filter(_ -> !words.rest().isEmpty());
                 chat.search = new Search(chat, in, in.isPresent() ? words.rest() : rest);
@@ -250,7 +252,7 @@ final class Commands {
                 if (chat.search.hasMore()) {
                   chat.search.more(Search.RESULTS);
                 } else {
-                  String name = chat.paged().isEmpty() ? here(chat) : chat.paged();
+                  String name = chat.paged().isEmpty() ? openConversation(chat) : chat.paged();
                   chat.history(name, HISTORY_DEFAULT, true);
                 }
               },
@@ -261,13 +263,15 @@ final class Commands {
                   chat.ask(
                       header -> new ClientRequest.Conversations(header, Optional.empty(), ROWS),
                       OkPayload.Conversations.class,
-                      came -> listed(chat, "CONVERSATIONS", came, TextTable.conversations(came))),
+                      response ->
+                          printList(
+                              chat, "CONVERSATIONS", response, TextTable.conversations(response))),
               "lists conversations with their unread counts"),
           entry(
                   "/rooms [PATTERN]",
                   (chat, rest) -> rooms(chat, pattern(rest, '#')),
                   "lists rooms; PATTERN is like te*")
-              .alsoKnownAs("list"),
+              .withAliases("list"),
           entry(
               "/create #ROOM [TOPIC]",
               opening(RoomCommands::create),
@@ -278,16 +282,16 @@ final class Commands {
                   "/join #ROOM",
                   opening((chat, rest) ->
                       NameLookups.withRoom(
-                          chat, given(rest), room -> RoomCommands.join(chat, room))),
+                          chat, required(rest), room -> RoomCommands.join(chat, room))),
                   "joins a room by its name or title")
-              .alsoKnownAs("j"),
+              .withAliases("j"),
           entry(
                   "/leave [#ROOM]",
                   RoomCommands::leave,
                   "leaves a room",
                   "Asks first if you are the last member, since that closes the room, or its only"
                       + " owner.")
-              .alsoKnownAs("part"),
+              .withAliases("part"),
           entry(
               "/topic [#ROOM] [TEXT]",
               (chat, rest) -> {
@@ -325,18 +329,20 @@ final class Commands {
                     chat.ask(
                         header -> new ClientRequest.Members(header, in, Optional.empty(), ROWS),
                         OkPayload.Members.class,
-                        came -> {
+                        response -> {
                           chat.members(
                               in,
-                              came.members().stream().map(OkPayload.MemberInfo::username).toList());
-                          listed(chat, "MEMBERS", came, TextTable.members(came));
+                              response.members().stream()
+                                  .map(OkPayload.MemberInfo::username)
+                                  .toList());
+                          printList(chat, "MEMBERS", response, TextTable.members(response));
                         });
                   },
                   "lists a room's members")
-              .alsoKnownAs("who", "names"),
+              .withAliases("who", "names"),
           entry(
               "/invite NAME [#ROOM]",
-              inRoom(ClientRequest.Invite::new, "%s was invited to %s."),
+              memberAction(ClientRequest.Invite::new, "%s was invited to %s."),
               "invites a user to a room"),
           entry(
               "/code [USES]",
@@ -352,10 +358,10 @@ final class Commands {
                     chat.client.ask(
                         new ClientRequest.InviteCodes(PLAIN, in, Optional.empty(), ROWS),
                         OkPayload.InviteCodes.class),
-                    came ->
+                    response ->
                         chat.rows(
                             TextTable.codes(
-                                came,
+                                response,
                                 "There is no invite code for " + in + ". /code creates one.",
                                 chat.dates()::dayAndTime)));
               },
@@ -374,21 +380,21 @@ final class Commands {
                 ClientRequest.Kick kick =
                     new ClientRequest.Kick(
                         PLAIN, in, who, Optional.of(reason).filter(text -> !text.isEmpty()));
-                NameLookups.unlessMisread(
+                NameLookups.unlessAmbiguous(
                     chat, rest, () -> chat.change(kick, who + " was removed from " + in + "."));
               },
               "removes a user from a room",
               "Everyone in the room sees the reason."),
           entry(
               "/ban NAME [#ROOM]",
-              inRoom(
+              memberAction(
                   ClientRequest.Ban::new, "%1$s is banned from %2$s. /unban %1$s lifts the ban."),
               "removes a user from a room permanently",
               "The user cannot join again or be invited. For moderators and owners of the room.",
               "/unban NAME lifts the ban, /bans lists the bans."),
           entry(
               "/unban NAME [#ROOM]",
-              inRoom(ClientRequest.Unban::new, "%s may join %s again."),
+              memberAction(ClientRequest.Unban::new, "%s may join %s again."),
               "lets a banned user join again"),
           entry(
               "/bans [#ROOM]",
@@ -398,10 +404,10 @@ final class Commands {
                     chat.client.ask(
                         new ClientRequest.Bans(PLAIN, in, Optional.empty(), ROWS),
                         OkPayload.Bans.class),
-                    came ->
+                    response ->
                         chat.rows(
                             TextTable.bans(
-                                came,
+                                response,
                                 "Nobody is banned from " + in + ".",
                                 chat.dates()::dayAndTime)));
               },
@@ -423,7 +429,7 @@ final class Commands {
               "/pin [N]",
               (chat, rest) -> {
                 check(rest.isEmpty() || isNumber(rest));
-                String in = pinsOf(chat);
+                String in = roomWithPins(chat);
                 long seq = rest.isEmpty() ? newest(chat) : number(rest);
                 chat.change(new ClientRequest.Pin(PLAIN, in, seq), "");
               },
@@ -433,7 +439,7 @@ final class Commands {
               "/unpin N",
               (chat, rest) -> {
                 check(isNumber(rest));
-                chat.change(new ClientRequest.Unpin(PLAIN, pinsOf(chat), number(rest)), "");
+                chat.change(new ClientRequest.Unpin(PLAIN, roomWithPins(chat), number(rest)), "");
               },
               "unpins a message"),
           entry(
@@ -453,7 +459,7 @@ final class Commands {
               "adds message N, or the newest one, to your saved messages"),
           entry(
               "/unsave N",
-              (chat, rest) -> save(chat, number(given(rest)), true),
+              (chat, rest) -> save(chat, number(required(rest)), true),
               "removes a message of the open conversation from your saved ones"),
           entry(
               "/saved",
@@ -473,10 +479,13 @@ final class Commands {
                           new ClientRequest.Users(
                               header, pattern(rest, '@'), Optional.empty(), ROWS),
                       OkPayload.Users.class,
-                      came -> {
-                        chat.learn(came);
-                        listed(
-                            chat, "USERS", came, TextTable.users(came, chat.dates()::dayAndTime));
+                      response -> {
+                        chat.learn(response);
+                        printList(
+                            chat,
+                            "USERS",
+                            response,
+                            TextTable.users(response, chat.dates()::dayAndTime));
                       }),
               "lists accounts; PATTERN is like al*"),
           entry(
@@ -489,23 +498,24 @@ final class Commands {
               "shows or sets your real name; /realname - removes it"),
           entry(
               "/block NAME",
-              about(
+              accountAction(
                   ClientRequest.Block::new,
                   "%1$s is blocked and cannot write to you. /unblock %1$s removes the block."),
               "blocks direct messages from a user",
               "Messages in rooms are not affected. /unblock NAME removes the block."),
           entry(
               "/unblock NAME",
-              about(ClientRequest.Unblock::new, "%s is unblocked and can write to you again."),
+              accountAction(
+                  ClientRequest.Unblock::new, "%s is unblocked and can write to you again."),
               "accepts direct messages from a user again"),
           entry(
               "/ignore [NAME]",
               (chat, rest) -> {
                 if (rest.isEmpty()) {
-                  list(chat, IGNORE, "You ignore ", "You ignore nobody.");
+                  printWordList(chat, IGNORE, "You ignore ", "You ignore nobody.");
                 } else {
                   String who = account(rest);
-                  prefer(
+                  updateWordList(
                       chat,
                       IGNORE,
                       who,
@@ -518,12 +528,13 @@ final class Commands {
           entry(
               "/unignore NAME",
               (chat, rest) ->
-                  prefer(chat, IGNORE, account(rest), false, "Messages of %s are shown."),
+                  updateWordList(chat, IGNORE, account(rest), false, "Messages of %s are shown."),
               "shows the messages of a user again"),
           entry(
               "/mute [NAME]",
               (chat, rest) -> {
-                String name = rest.isEmpty() ? here(chat) : conversation(prefixed(rest, '@'));
+                String name =
+                    rest.isEmpty() ? openConversation(chat) : conversation(prefixed(rest, '@'));
                 boolean muted = !chat.conversation(name).muted;
                 chat.conversation(name).muted = muted;
                 chat.change(
@@ -549,10 +560,12 @@ final class Commands {
               "/highlight [WORD]",
               (chat, rest) -> {
                 if (rest.isEmpty()) {
-                  list(chat, HIGHLIGHT, "Highlight words: ", "You have no highlight words.");
+                  printWordList(
+                      chat, HIGHLIGHT, "Highlight words: ", "You have no highlight words.");
                 } else {
                   String word = rest.toLowerCase(Locale.ROOT);
-                  prefer(chat, HIGHLIGHT, word, true, "Messages with \"%s\" ring the bell.");
+                  updateWordList(
+                      chat, HIGHLIGHT, word, true, "Messages with \"%s\" ring the bell.");
                 }
               },
               "rings the bell for messages with a word, or lists your words",
@@ -560,10 +573,10 @@ final class Commands {
           entry(
               "/unhighlight WORD",
               (chat, rest) ->
-                  prefer(
+                  updateWordList(
                       chat,
                       HIGHLIGHT,
-                      given(rest).toLowerCase(Locale.ROOT),
+                      required(rest).toLowerCase(Locale.ROOT),
                       false,
                       "\"%s\" is no longer a highlight word."),
               "removes a highlight word"),
@@ -574,10 +587,10 @@ final class Commands {
                   chat.ask(
                       ClientRequest.Sessions::new,
                       OkPayload.Sessions.class,
-                      came ->
+                      response ->
                           chat.rows(
                               TextTable.sessions(
-                                  came,
+                                  response,
                                   "No session is listed yet; try again in a moment.",
                                   chat.dates()::dayAndTime)));
                 } else {
@@ -595,7 +608,7 @@ final class Commands {
                   chat.ask(
                       ClientRequest.Status::new,
                       OkPayload.Status.class,
-                      came -> listed(chat, "STATUS", came, TextTable.status(came))),
+                      response -> printList(chat, "STATUS", response, TextTable.status(response))),
               "shows the servers and how many more may fail"),
           entry(
               "/server",
@@ -611,7 +624,7 @@ final class Commands {
                   (chat, rest) -> chat.rows(CommandHelp.help(Words.of(rest).first())),
                   "lists the commands, or explains one",
                   "Example: /help create. /help keys lists the keys.")
-              .alsoKnownAs("h", "?"),
+              .withAliases("h", "?"),
           entry(
               "/logout",
               (chat, _) -> chat.end(Chat.End.SIGNED_OUT),
@@ -621,7 +634,7 @@ final class Commands {
                   (chat, _) -> chat.end(Chat.End.QUIT),
                   "quits, like Ctrl-D",
                   "/q NAME opens a conversation, like /query.")
-              .alsoKnownAs("exit", "q"));
+              .withAliases("exit", "q"));
 
   /// A group of related commands in the help overview.
   record Group(String title, String commands) {}
@@ -659,7 +672,7 @@ final class Commands {
   ///
   /// @throws BadLineException if the line cannot be executed
   static void run(Chat chat, String line) {
-    String text = said(line);
+    String text = stripMessage(line);
     if (text.startsWith("/") && !text.startsWith("//")) {
       command(chat, text.substring(1));
       return;
@@ -671,7 +684,7 @@ final class Commands {
         indented
             ? line.stripTrailing()
             : text.startsWith("//") && !comment ? text.substring(1) : text;
-    boolean addressed = chat.isScript() || chat.present().isEmpty();
+    boolean addressed = chat.isScript() || chat.current().isEmpty();
     if (text.isEmpty()) {
       return;
     }
@@ -680,7 +693,7 @@ final class Commands {
       opening(Commands::goTo)
           .run(chat, words.first().replaceFirst("[,:]$", "") + " " + words.rest());
     } else {
-      say(chat, message);
+      sendText(chat, message);
     }
   }
 
@@ -694,18 +707,18 @@ final class Commands {
             .orElseThrow(() -> new BadLineException(CommandHelp.notACommand(name)));
     try {
       entry.action().run(chat, words.rest());
-    } catch (MisusedException e) {
+    } catch (UsageException e) {
       throw new BadLineException("Usage: " + entry.usage());
     }
   }
 
-  private static void say(Chat chat, String text) {
-    if (chat.present().isEmpty()) {
+  private static void sendText(Chat chat, String text) {
+    if (chat.current().isEmpty()) {
       throw new BadLineException(
           "No recipient: write /msg NAME TEXT or /msg #ROOM TEXT."
               + (chat.isTerminal() ? " Press Up to restore the text." : ""));
     }
-    chat.outbox.send(chat.present(), text, 0);
+    chat.outbox.send(chat.current(), text, 0);
   }
 
   // ---- messages
@@ -717,7 +730,7 @@ final class Commands {
     } else {
       String to = conversation(prefixed(words.first(), '@'));
       var _ = chat.outbox.sendable(words.rest());
-      NameLookups.unlessMisread(
+      NameLookups.unlessAmbiguous(
           chat,
           text,
           () -> {
@@ -733,7 +746,7 @@ final class Commands {
     return (chat, rest) -> {
       try {
         action.run(chat, rest);
-      } catch (BadLineException | MisusedException e) {
+      } catch (BadLineException | UsageException e) {
         chat.open("");
         throw e;
       }
@@ -776,13 +789,13 @@ final class Commands {
       chat.enter(name);
     } else {
       var _ = chat.outbox.sendable(words.rest());
-      NameLookups.unlessMisread(
+      NameLookups.unlessAmbiguous(
           chat,
           text,
           () -> {
             if (!chat.isTerminal()) {
               chat.open(name);
-            } else if (chat.present().isEmpty()) {
+            } else if (chat.current().isEmpty()) {
               chat.enter(name);
             }
             chat.outbox.send(name, words.rest(), 0);
@@ -796,12 +809,12 @@ final class Commands {
 
   /// Returns the newest message of the open conversation, preferably from another account.
   private static long newest(Chat chat) {
-    var _ = here(chat);
+    var _ = openConversation(chat);
     return chat.newest(true).or(() -> chat.newest(false)).orElseThrow(Commands::noMessage).seq();
   }
 
   private static long newestOwn(Chat chat) {
-    var _ = here(chat);
+    var _ = openConversation(chat);
     return chat.newest(false).orElseThrow(Commands::noMessage).seq();
   }
 
@@ -820,7 +833,7 @@ final class Commands {
     List<Long> seqs = new ArrayList<>();
     String reason = numbers(rest, seqs);
     check(reason.isEmpty() || !seqs.isEmpty());
-    String name = reason.isEmpty() ? here(chat) : roomOr(chat, "");
+    String name = reason.isEmpty() ? openConversation(chat) : roomOr(chat, "");
     if (seqs.isEmpty()) {
       if (removeUnsent(chat, name)) {
         return;
@@ -836,7 +849,7 @@ final class Commands {
   private static void react(Chat chat, String rest, boolean remove) {
     Words words = Words.of(rest);
     boolean numbered = isNumber(words.first());
-    String typed = given(numbered ? words.rest() : rest);
+    String typed = required(numbered ? words.rest() : rest);
     String known = typed.replace(":", "");
     String emoji = Emoji.expand(":" + known + ":");
     boolean isKnown = !emoji.startsWith(":");
@@ -848,7 +861,7 @@ final class Commands {
                   .map(like -> ". Did you mean :" + like + ":?")
                   .orElse(". Tab completes names, such as :he."));
     }
-    String name = here(chat);
+    String name = openConversation(chat);
     long seq = numbered ? number(words.first()) : newest(chat);
     chat.change(new ClientRequest.React(PLAIN, name, seq, isKnown ? emoji : typed, remove), "");
   }
@@ -864,7 +877,7 @@ final class Commands {
     }
     String name =
         countOnly || words.first().isEmpty()
-            ? here(chat)
+            ? openConversation(chat)
             : NameSyntax.conversation(prefixed(words.first(), '@'))
                 .orElseThrow(() -> notAName(words.first()));
     chat.search.leave();
@@ -896,8 +909,8 @@ final class Commands {
 
   // ---- rooms and people
 
-  private static void listed(Chat chat, String request, OkPayload answer, List<String> rows) {
-    chat.out.answer(request, answer);
+  private static void printList(Chat chat, String request, OkPayload response, List<String> rows) {
+    chat.out.response(request, response);
     chat.rows(rows);
   }
 
@@ -905,16 +918,16 @@ final class Commands {
     chat.ask(
         header -> new ClientRequest.Rooms(header, pattern, Optional.empty(), ROWS),
         OkPayload.Rooms.class,
-        came -> {
-          chat.learn(came);
-          listed(chat, "ROOMS", came, TextTable.rooms(came));
+        response -> {
+          chat.learn(response);
+          printList(chat, "ROOMS", response, TextTable.rooms(response));
         });
   }
 
   /// Returns an action that sends a request about an account.
   ///
   /// @param done the confirmation, a format string that takes the account name
-  private static Action about(
+  private static Action accountAction(
       BiFunction<RequestHeader, String, ClientRequest.Write> request, String done) {
     return (chat, rest) -> {
       String who = account(rest);
@@ -922,14 +935,14 @@ final class Commands {
     };
   }
 
-  private interface AboutMember {
+  private interface MemberRequestFactory {
     ClientRequest.Write of(RequestHeader header, String room, String who);
   }
 
   /// Returns an action that sends a request about an account in a room.
   ///
   /// @param done the confirmation, a format string that takes the account name and the room
-  private static Action inRoom(AboutMember request, String done) {
+  private static Action memberAction(MemberRequestFactory request, String done) {
     return (chat, rest) -> {
       Words words = Words.of(rest);
       check(words.rest().isEmpty() || words.rest().startsWith("#"));
@@ -941,26 +954,26 @@ final class Commands {
 
   private static void save(Chat chat, long seq, boolean remove) {
     chat.change(
-        new ClientRequest.Save(PLAIN, here(chat), seq, remove),
+        new ClientRequest.Save(PLAIN, openConversation(chat), seq, remove),
         remove ? "Removed." : "Saved. /saved lists it.");
   }
 
-  private static String pinsOf(Chat chat) {
-    if (!here(chat).startsWith("#")) {
+  private static String roomWithPins(Chat chat) {
+    if (!openConversation(chat).startsWith("#")) {
       throw new BadLineException("Only rooms have pinned messages.");
     }
-    return chat.present();
+    return chat.current();
   }
 
   // ---- preferences
 
-  private static void list(Chat chat, String preference, String head, String ifNone) {
+  private static void printWordList(Chat chat, String preference, String head, String ifNone) {
     List<String> words = chat.words(preference);
     chat.out.info(words.isEmpty() ? ifNone : head + String.join(", ", words) + ".");
   }
 
   /// Adds a word to a preference of the account, or removes it.
-  private static void prefer(
+  private static void updateWordList(
       Chat chat, String preference, String word, boolean added, String done) {
     List<String> words = new ArrayList<>(chat.words(preference));
     words.remove(word);

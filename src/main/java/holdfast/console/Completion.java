@@ -32,20 +32,20 @@ record Completion(
   static final List<String> ROLES = List.of("owner", "moderator", "member");
 
   /// Maximum number of candidates.
-  private static final int OFFERED_MAX = 24;
+  private static final int CANDIDATES_MAX = 24;
 
   /// Maximum number of command candidates that are shown with a description.
   private static final int DESCRIBED_MAX = 6;
 
   @Override
   public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {
-    candidates.addAll(offered(line.words().getFirst(), line.wordIndex() == 0, line.word()));
+    candidates.addAll(candidates(line.words().getFirst(), line.wordIndex() == 0, line.word()));
   }
 
   /// Returns the candidates for `word`.
   ///
   /// @param first the text before `word`, or `word` itself if it is the first word
-  List<Candidate> offered(String first, boolean isFirst, String word) {
+  List<Candidate> candidates(String first, boolean isFirst, String word) {
     String sought = NameSyntax.foldForSearch(word);
     if (isFirst && word.startsWith("/")) {
       return commands(word.toLowerCase(Locale.ROOT));
@@ -85,7 +85,7 @@ record Completion(
   private static List<Candidate> emoji(String word) {
     return Emoji.all().entrySet().stream()
         .filter(entry -> (":" + entry.getKey() + ":").startsWith(word))
-        .limit(OFFERED_MAX)
+        .limit(CANDIDATES_MAX)
         .map(entry -> {
           String value = ":" + entry.getKey() + ":";
           return new Candidate(value, value + " " + entry.getValue(), null, null, null, null, true);
@@ -114,7 +114,7 @@ record Completion(
                 || NameSyntax.foldForSearch(" " + titles.getOrDefault(room, ""))
                     .contains(" " + sought))
         .sorted()
-        .limit(OFFERED_MAX)
+        .limit(CANDIDATES_MAX)
         .map(room ->
             candidate(
                 room, titles.containsKey(room) ? TerminalSanitizer.line(titles.get(room)) : null))
@@ -136,11 +136,11 @@ record Completion(
         "");
   }
 
-  private static List<Candidate> choices(Stream<String> choices, String begin) {
+  private static List<Candidate> choices(Stream<String> choices, String start) {
     return choices
-        .filter(choice -> choice.startsWith(begin))
+        .filter(choice -> choice.startsWith(start))
         .sorted()
-        .limit(OFFERED_MAX)
+        .limit(CANDIDATES_MAX)
         .map(choice -> candidate(choice, null))
         .toList();
   }

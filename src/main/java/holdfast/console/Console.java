@@ -40,7 +40,7 @@ public final class Console {
   public static final int LINES_FAILED = 4;
 
   /// Maximum number of conversations suggested at the first start.
-  private static final int NAMED_MAX = 5;
+  private static final int SUGGESTED_MAX = 5;
 
   /// How often the session list is polled. A new session appears in it about a second after
   /// sign-in.
@@ -49,13 +49,13 @@ public final class Console {
   /// The room that every user is in.
   private static final String GENERAL = "#general";
 
-  private static final Duration SESSION_PAUSE = Duration.ofMillis(500);
+  private static final Duration SESSION_POLL_INTERVAL = Duration.ofMillis(500);
 
   private final Screen screen;
   private final Output output;
   private final ZoneId zone;
   private final ClientSettings settings;
-  private final Duration connectPatience;
+  private final Duration connectTimeout;
   private final InstantSource clock;
   private final Optional<SavedSessions> sessions;
   private boolean hasLoggedIn;
@@ -66,14 +66,14 @@ public final class Console {
       Screen screen,
       ZoneId zone,
       ClientSettings settings,
-      Duration connectPatience,
+      Duration connectTimeout,
       InstantSource clock,
       Optional<SavedSessions> sessions) {
     this.screen = screen;
     this.output = new Output.Lines(screen, new LineRenderer(zone, clock, screen::columns));
     this.zone = zone;
     this.settings = settings;
-    this.connectPatience = connectPatience;
+    this.connectTimeout = connectTimeout;
     this.clock = clock;
     this.sessions = sessions;
   }
@@ -89,9 +89,9 @@ public final class Console {
     Optional<Integer> status = Optional.empty();
     while (status.isEmpty()) {
       // Each sign-in gets a new client, so that no state leaks from one account to the next.
-      Events listening = new Events(output);
-      try (ChatClient client = ChatClient.open(settings, listening)) {
-        status = runLogin(client, listening, name, given);
+      Events events = new Events(output);
+      try (ChatClient client = ChatClient.open(settings, events)) {
+        status = runLogin(client, events, name, given);
       }
       name = "";
       given = Optional.empty();
@@ -102,8 +102,8 @@ public final class Console {
   /// Signs in and runs the chat. Returns the exit status, or empty if the sign-in dialog should be
   /// shown again.
   private Optional<Integer> runLogin(
-      ChatClient client, Events listening, String name, Optional<String> password) {
-    Optional<ServerAddress> server = listening.firstServer(connectPatience);
+      ChatClient client, Events events, String name, Optional<String> password) {
+    Optional<ServerAddress> server = events.firstServer(connectTimeout);
     if (server.isEmpty()) {
       output.error(noServer(settings));
       return Optional.of(NOT_CONNECTED);
@@ -118,16 +118,16 @@ public final class Console {
     Optional<OkPayload.LoggedIn> resumed = saved.flatMap(session -> resume(client, session));
     if (resumed.isPresent()) {
       hasLoggedIn = true;
-      return runSession(client, listening, resumed.get(), false);
+      return runSession(client, events, resumed.get(), false);
     }
     String known = saved.map(SavedSessions.Saved::username).orElse(name);
     return switch (new LoginDialog(screen, output, client, known, password).run()) {
-      case LoginDialog.Result.Left() -> Optional.of(SUCCESS);
+      case LoginDialog.Result.Quit() -> Optional.of(SUCCESS);
       case LoginDialog.Result.NoInput() ->
           Optional.of(!hasLoggedIn && !screen.echoes() ? USAGE_ERROR : SUCCESS);
-      case LoginDialog.Result.In(var login, var isNew) -> {
+      case LoginDialog.Result.SignedIn(var login, var isNew) -> {
         hasLoggedIn = true;
-        yield runSession(client, listening, login, isNew);
+        yield runSession(client, events, login, isNew);
       }
     };
   }
@@ -161,24 +161,24 @@ public final class Console {
   }
 
   private Optional<Integer> runSession(
-      ChatClient client, Events listening, OkPayload.LoggedIn login, boolean isNew) {
+      ChatClient client, Events events, OkPayload.LoggedIn login, boolean isNew) {
     Optional<SavedSessions> kept = login.guest() ? Optional.empty() : sessions;
     SavedSessions.Saved saved =
         kept.flatMap(s -> s.find(login.username()))
-            .orElse(SavedSessions.Saved.nothing(login.username()));
+            .orElse(SavedSessions.Saved.empty(login.username()));
     SessionSaver saver = new SessionSaver(kept, () -> client.token().orElse(login.token()), saved);
     Chat chat = new Chat(client, login.username(), screen, output, saver, clock, zone);
     greet(chat, login, isNew, saved);
-    listening.setChat(chat);
+    events.setChat(chat);
     login.announcements().stream()
         .flatMap(List::stream)
-        .forEach(a -> listening.onEvent(new ServerEvent.Announcement(a.text(), a.time(), "")));
+        .forEach(a -> events.onEvent(new ServerEvent.Announcement(a.text(), a.time(), "")));
     // The terminal may be closed or the process stopped at any moment.
     Chat.End end;
     try (var _ = ProcessEnd.onShutdown("console-last-save", chat::save)) {
       end = chat.read(false);
     }
-    chat.outbox.named(saver.keeps() && end == Chat.End.QUIT).forEach(output::info);
+    chat.outbox.describeUnconfirmed(saver.keeps() && end == Chat.End.QUIT).forEach(output::info);
     return switch (end) {
       case QUIT -> {
         if (login.guest()) {
@@ -187,9 +187,9 @@ public final class Console {
         yield Optional.of(SUCCESS);
       }
       case SIGNED_OUT -> {
-        if (listening.logoutReason().isEmpty() && login.guest()) {
+        if (events.logoutReason().isEmpty() && login.guest()) {
           leaveOrStay(client, login.username());
-        } else if (listening.logoutReason().isEmpty()) {
+        } else if (events.logoutReason().isEmpty()) {
           signOut(client, login.username());
         }
         yield Optional.empty();
@@ -215,7 +215,7 @@ public final class Console {
     }
     List<String> names =
         all.stream()
-            .flatMap(came -> came.conversations().stream())
+            .flatMap(response -> response.conversations().stream())
             .map(OkPayload.Conversation::conversation)
             .toList();
     if (isNew) {
@@ -232,16 +232,16 @@ public final class Console {
           "Welcome, %s.%s%s\n/msg NAME TEXT writes to a person, /msg #ROOM TEXT to a room. /help lists all commands."
               .formatted(
                   login.username(), room.isEmpty() ? "" : " You are in " + room + ".", guest);
-      chat.begin(welcome, all, saved, room);
+      chat.start(welcome, all, saved, room);
       return;
     }
     String welcome =
         "Welcome, "
             + login.username()
             + ". "
-            + all.map(came -> TextTable.unread(login, came)).orElse(failure);
+            + all.map(response -> TextTable.unread(login, response)).orElse(failure);
     boolean isEmpty = chat.isTerminal() && saved.conversation().isEmpty();
-    chat.begin(
+    chat.start(
         isEmpty ? welcome + "\n" + firstStep(names) : welcome, all, saved, saved.conversation());
   }
 
@@ -250,7 +250,7 @@ public final class Console {
     return (names.isEmpty()
             ? "/rooms lists the rooms, and /join #ROOM enters one."
             : "/room #ROOM or /query NAME opens a conversation: "
-                + names.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+                + names.stream().limit(SUGGESTED_MAX).collect(Collectors.joining(", "))
                 + ".")
         + "\n/msg NAME TEXT writes to a person. /help lists all commands.";
   }
@@ -300,7 +300,7 @@ public final class Console {
     Optional<OkPayload.SessionInfo> current = Optional.empty();
     for (int i = 0; i < SESSION_TRIES && current.isEmpty(); i++) {
       if (i > 0) {
-        LockSupport.parkNanos(SESSION_PAUSE.toNanos());
+        LockSupport.parkNanos(SESSION_POLL_INTERVAL.toNanos());
       }
       current =
           ChatClient.await(client.ask(ClientRequest.Sessions::new, OkPayload.Sessions.class))

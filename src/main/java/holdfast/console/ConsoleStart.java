@@ -23,7 +23,7 @@ import org.jline.terminal.TerminalBuilder;
 /// or a script.
 public final class ConsoleStart {
   /// How long to wait for the first server.
-  private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String NO_PASSWORD = "Cannot read the password: ";
 
@@ -56,7 +56,7 @@ public final class ConsoleStart {
               screen,
               ZoneId.systemDefault(),
               settings,
-              CONNECT_PATIENCE,
+              CONNECT_TIMEOUT,
               InstantSource.system(),
               sessions)
           .run(options.user(), password);
@@ -93,7 +93,7 @@ public final class ConsoleStart {
     }
     PrintWriter out = TerminalWriter.of(new PrintWriter(System.out, false, StandardCharsets.UTF_8));
     StandardOutput.exitOnFailure();
-    return new Script(settings, CONNECT_PATIENCE, in, out, err, options.json(), !options.batch())
+    return new Script(settings, CONNECT_TIMEOUT, in, out, err, options.json(), !options.batch())
         .run(options.user(), password.get());
   }
 

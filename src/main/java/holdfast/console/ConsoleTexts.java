@@ -25,11 +25,11 @@ public final class ConsoleTexts {
         why.outcomeUnknown() && error.code() != ErrorCode.TIMEOUT
             ? " The request may still have taken effect."
             : "";
-    return refusal(error.code(), error.getMessage(), error.retryAfter()) + unknown;
+    return rejection(error.code(), error.getMessage(), error.retryAfter()) + unknown;
   }
 
   /// Returns the message for a server error, with a hint at a command that helps.
-  public static String refusal(ErrorCode code, String message, Duration wait) {
+  public static String rejection(ErrorCode code, String message, Duration wait) {
     String hint =
         switch (code) {
           case NO_SUCH_USER -> " /users lists all accounts.";

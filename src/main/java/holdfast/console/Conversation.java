@@ -170,8 +170,8 @@ final class Conversation {
   static String decoratedText(
       HistoryMessage message, Optional<HistoryMessage> parent, boolean inThread) {
     String text = text(message);
-    if (text.startsWith(Commands.DEED)) {
-      text = "*" + text.substring(Commands.DEED.length()) + "*";
+    if (text.startsWith(Commands.ACTION_PREFIX)) {
+      text = "*" + text.substring(Commands.ACTION_PREFIX.length()) + "*";
     }
     if (quotedSeq(message, inThread).isPresent()) {
       String quote =

@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 final class Events implements ChatClient.Listener {
   private final Output output;
   private final CompletableFuture<ServerAddress> connected = new CompletableFuture<>();
-  private final CompletableFuture<Chat> listening = new CompletableFuture<>();
+  private final CompletableFuture<Chat> chatFuture = new CompletableFuture<>();
   private volatile Optional<String> logoutReason = Optional.empty();
 
   Events(Output output) {
@@ -30,9 +30,9 @@ final class Events implements ChatClient.Listener {
   }
 
   /// Waits for the first server that the client connects to.
-  Optional<ServerAddress> firstServer(Duration patience) {
+  Optional<ServerAddress> firstServer(Duration timeout) {
     try {
-      return Optional.of(connected.get(patience.toMillis(), TimeUnit.MILLISECONDS));
+      return Optional.of(connected.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
     } catch (TimeoutException | ExecutionException e) {
       return Optional.empty();
     } catch (InterruptedException e) {
@@ -47,7 +47,7 @@ final class Events implements ChatClient.Listener {
   }
 
   void setChat(Chat chat) {
-    listening.complete(chat);
+    chatFuture.complete(chat);
   }
 
   @Override
@@ -57,15 +57,15 @@ final class Events implements ChatClient.Listener {
     } else if (notice instanceof Notice.LoggedOut(var why)) {
       logoutReason = Optional.of(why);
     }
-    if (listening.isDone()) {
-      onNotice(listening.join(), notice);
+    if (chatFuture.isDone()) {
+      onNotice(chatFuture.join(), notice);
     } else {
       ConsoleTexts.notice(notice).ifPresent(output::info);
     }
   }
 
   private static void onNotice(Chat chat, Notice notice) {
-    if (chat.isOver()) {
+    if (chat.isFinished()) {
       return;
     }
     // At a terminal the status line shows how long the connection has been lost.
@@ -73,9 +73,9 @@ final class Events implements ChatClient.Listener {
       ConsoleTexts.notice(notice).ifPresent(chat.out::info);
     }
     switch (notice) {
-      case Notice.Connected(var found) -> chat.connected(found.serverId());
-      case Notice.Lost _ -> chat.lost(0);
-      case Notice.Connecting(var searching) -> chat.lost(searching.toMillis());
+      case Notice.Connected(var found) -> chat.onConnected(found.serverId());
+      case Notice.Lost _ -> chat.onDisconnected(0);
+      case Notice.Connecting(var searching) -> chat.onDisconnected(searching.toMillis());
       case Notice.Reset() -> chat.reload();
       case Notice.LoggedOut _ -> chat.end(Chat.End.SIGNED_OUT);
       case Notice.FailedOver _, Notice.SlowConsumer _, Notice.Untrusted _ -> {}
@@ -84,7 +84,7 @@ final class Events implements ChatClient.Listener {
 
   @Override
   public void onEvent(ServerEvent event) {
-    Chat chat = listening.join();
+    Chat chat = chatFuture.join();
     chat.out.event(event);
     switch (event) {
       case ServerEvent.Message message -> onMessage(chat, message);
@@ -99,7 +99,7 @@ final class Events implements ChatClient.Listener {
               .forEach(
                   seq -> onChange(chat, e.conversation(), seq, m -> with(m, "", m.edited(), true)));
       case ServerEvent.Reaction e -> onReaction(chat, e);
-      case ServerEvent.Typing(var name, var who) -> chat.typing(name, who);
+      case ServerEvent.Typing(var name, var who) -> chat.onTyping(name, who);
       case ServerEvent.Read(var name, var who, var seq, _) -> {
         if (who.equals(chat.me)) {
           chat.read(name, seq);
@@ -151,10 +151,10 @@ final class Events implements ChatClient.Listener {
       if (event.sender().equals(in.typist)) {
         in.typingUntil = 0;
       }
-      boolean here = name.equals(chat.present());
+      boolean here = name.equals(chat.current());
       boolean shown = chat.isTerminal() ? here || sentHere : !sentHere || chat.isScript();
       if (isNew && shown && !(here && in.loading)) {
-        chat.print(name, message, chat.present(), false);
+        chat.print(name, message, chat.current(), false);
       }
       if (event.sender().equals(chat.me)) {
         in.read(event.seq());
@@ -223,8 +223,8 @@ final class Events implements ChatClient.Listener {
       chat.conversation(name).parents.remove(seq);
       HistoryMessage now =
           chat.conversation(name).messages.computeIfPresent(seq, (_, one) -> change.apply(one));
-      if (now != null && (!chat.isTerminal() || name.equals(chat.present()))) {
-        chat.print(name, now, chat.present(), false);
+      if (now != null && (!chat.isTerminal() || name.equals(chat.current()))) {
+        chat.print(name, now, chat.current(), false);
       }
     }
   }
@@ -233,7 +233,7 @@ final class Events implements ChatClient.Listener {
     String name = event.conversation();
     if (!chat.isTerminal()) {
       onChange(chat, name, event.seq(), message -> message);
-    } else if (name.equals(chat.present()) && !event.removed()) {
+    } else if (name.equals(chat.current()) && !event.removed()) {
       synchronized (chat) {
         Optional.ofNullable(chat.conversation(name).messages.get(event.seq()))
             .ifPresent(message ->
@@ -250,7 +250,7 @@ final class Events implements ChatClient.Listener {
     if (isGone) {
       chat.remove(room);
     } else if (aboutMe && event.change().equals("joined")) {
-      chat.joined(room);
+      chat.onJoined(room);
     }
     event.title().ifPresent(title -> chat.learnTitle(room, title));
     if (chat.isTerminal() && aboutMe && event.change().equals("invited")) {
@@ -264,7 +264,7 @@ final class Events implements ChatClient.Listener {
     boolean isShown =
         isGone
             ? event.change().equals("kicked")
-            : !chat.isTerminal() || room.equals(chat.present());
+            : !chat.isTerminal() || room.equals(chat.current());
     if (isShown) {
       ConsoleTexts.room(event, chat.me).ifPresent(chat.out::info);
     }

@@ -21,12 +21,12 @@ import java.util.stream.Stream;
 /// Sends files, and prints links to received files.
 final class FileCommands {
   /// How long output waits for the links. After that, the files are listed without them.
-  private static final Duration LINKS_MAX = Duration.ofSeconds(5);
+  private static final Duration LINKS_TIMEOUT = Duration.ofSeconds(5);
 
   private FileCommands() {}
 
   static void send(Chat chat, String rest) {
-    chat.outbox.sendFile(Arguments.here(chat), file(Arguments.given(rest)));
+    chat.outbox.sendFile(Arguments.openConversation(chat), file(Arguments.required(rest)));
   }
 
   /// Finds a file by its path as typed, or as a terminal quotes it when the file is dropped there.
@@ -69,17 +69,18 @@ final class FileCommands {
         CompletableFuture.completedFuture(request)
             .thenComposeAsync(
                 links -> chat.client.ask(links, OkPayload.Links.class), Thread::startVirtualThread)
-            .thenApply(answer -> lines(chat, prefix, files, answer))
-            .orTimeout(LINKS_MAX.toMillis(), TimeUnit.MILLISECONDS)
+            .thenApply(response -> lines(chat, prefix, files, response))
+            .orTimeout(LINKS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .exceptionally(_ -> withoutLinks);
     chat.ask(chat.out.reserve(kind, lines), _ -> {});
   }
 
   private static List<String> lines(
-      Chat chat, String prefix, List<FileInfo> files, OkPayload.Links answer) {
+      Chat chat, String prefix, List<FileInfo> files, OkPayload.Links response) {
     Optional<String> web = chat.client.server().flatMap(ServerAddress::web);
     return IntStream.range(0, files.size())
-        .mapToObj(i -> prefix + files.get(i).line(web.map(at -> at + answer.links().get(i).path())))
+        .mapToObj(
+            i -> prefix + files.get(i).line(web.map(at -> at + response.links().get(i).path())))
         .toList();
   }
 }

@@ -55,23 +55,23 @@ final class LineRenderer {
   }
 
   /// Formats time, conversation (unless it is the open one), sender and text.
-  List<AttributedString> message(PrintedMessage said, String me, String present) {
+  List<AttributedString> message(PrintedMessage message, String me, String current) {
     AttributedStringBuilder head = new AttributedStringBuilder();
-    head.styled(DIM, time(said.time())).append(" ");
-    String sender = TerminalSanitizer.line(said.sender());
-    if (said.conversation().equals(present)) {
+    head.styled(DIM, time(message.time())).append(" ");
+    String sender = TerminalSanitizer.line(message.sender());
+    if (message.conversation().equals(current)) {
       head.styled(colour(sender), sender);
-    } else if (said.conversation().startsWith("#")) {
-      head.styled(DIM, TerminalSanitizer.line(said.conversation()))
+    } else if (message.conversation().startsWith("#")) {
+      head.styled(DIM, TerminalSanitizer.line(message.conversation()))
           .append(" ")
           .styled(colour(sender), sender);
-    } else if (said.sender().equals(me)) {
-      head.append("to ").styled(colour(sender), TerminalSanitizer.line(said.conversation()));
+    } else if (message.sender().equals(me)) {
+      head.append("to ").styled(colour(sender), TerminalSanitizer.line(message.conversation()));
     } else {
       head.styled(colour(sender), "@" + sender);
     }
     head.append(": ");
-    return beside(head.toAttributedString(), TerminalSanitizer.text(said.text()));
+    return beside(head.toAttributedString(), TerminalSanitizer.text(message.text()));
   }
 
   /// Puts the text beside its header and indents the following lines.
@@ -154,11 +154,11 @@ final class LineRenderer {
     /// Formats the time of day; adds the date unless it is today.
     public String dayAndTime(long millis) {
       ZonedDateTime then = at(millis);
-      ZonedDateTime present = at(now);
-      if (then.toLocalDate().equals(present.toLocalDate())) {
+      ZonedDateTime current = at(now);
+      if (then.toLocalDate().equals(current.toLocalDate())) {
         return then.format(TIME);
       }
-      return then.format(then.getYear() == present.getYear() ? DAY_AND_TIME : YEAR_AND_TIME);
+      return then.format(then.getYear() == current.getYear() ? DAY_AND_TIME : YEAR_AND_TIME);
     }
   }
 }

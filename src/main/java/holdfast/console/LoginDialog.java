@@ -23,10 +23,10 @@ final class LoginDialog {
 
   /// Outcome of the dialog.
   sealed interface Result {
-    record In(OkPayload.LoggedIn login, boolean isNew) implements Result {}
+    record SignedIn(OkPayload.LoggedIn login, boolean isNew) implements Result {}
 
     /// The user quit.
-    record Left() implements Result {}
+    record Quit() implements Result {}
 
     /// The input ended.
     record NoInput() implements Result {}
@@ -41,11 +41,11 @@ final class LoginDialog {
   private String name;
 
   /// The password from the command line, until it has been tried.
-  private Optional<String> given;
+  private Optional<String> initialPassword;
 
   LoginDialog(
       Screen screen, Output output, ChatClient client, String name, Optional<String> given) {
-    this.given = given;
+    this.initialPassword = given;
     this.screen = screen;
     this.output = output;
     this.client = client;
@@ -69,7 +69,7 @@ final class LoginDialog {
         typed = line.get().strip();
       }
       nameGiven = false;
-      Optional<Result> result = typed.startsWith("/") ? command(typed) : named(typed);
+      Optional<Result> result = typed.startsWith("/") ? command(typed) : onName(typed);
       if (result.isPresent()) {
         return result.get();
       }
@@ -81,7 +81,7 @@ final class LoginDialog {
     Arguments.Words words = Arguments.Words.of(line.substring(1));
     switch (words.first().toLowerCase(Locale.ROOT)) {
       case "quit", "exit" -> {
-        return Optional.of(new Result.Left());
+        return Optional.of(new Result.Quit());
       }
       case "register" -> {
         return register(words.rest());
@@ -116,7 +116,7 @@ final class LoginDialog {
     }
     try {
       return Optional.of(
-          new Result.In(
+          new Result.SignedIn(
               ChatClient.await(
                   client.ask(
                       header -> ClientRequest.Login.asGuest(header, account.get()),
@@ -151,7 +151,7 @@ final class LoginDialog {
     }
   }
 
-  private Optional<Result> named(String typed) {
+  private Optional<Result> onName(String typed) {
     String chosen = typed.isEmpty() ? name : typed;
     Optional<String> account = account(chosen);
     if (account.isEmpty()) {
@@ -170,8 +170,9 @@ final class LoginDialog {
   /// @param then receives the correct password
   private Optional<Result> signIn(String prompt, Consumer<String> then) {
     while (true) {
-      Optional<String> password = given.isPresent() ? given : screen.readSecret(prompt);
-      given = Optional.empty();
+      Optional<String> password =
+          initialPassword.isPresent() ? initialPassword : screen.readSecret(prompt);
+      initialPassword = Optional.empty();
       if (password.isEmpty()) {
         return Optional.of(new Result.NoInput());
       }
@@ -197,7 +198,8 @@ final class LoginDialog {
 
   private Optional<Result> login(String password, boolean isNew) {
     try {
-      return Optional.of(new Result.In(ChatClient.await(client.login(name, password)), isNew));
+      return Optional.of(
+          new Result.SignedIn(ChatClient.await(client.login(name, password)), isNew));
     } catch (ChatException.Rejected e) {
       if (e.code() == ErrorCode.BAD_CREDENTIALS) {
         output.error(
@@ -373,7 +375,7 @@ final class LoginDialog {
     }
   }
 
-  /// @param given a name, optionally followed by an invite code
+  /// @param initialPassword a name, optionally followed by an invite code
   private Optional<Result> register(String given) {
     Arguments.Words words = Arguments.Words.of(given);
     Optional<String> code = words.rest().isEmpty() ? Optional.empty() : Optional.of(words.rest());

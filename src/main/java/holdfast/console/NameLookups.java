@@ -39,7 +39,7 @@ final class NameLookups {
   /// Runs an action for `NAME TEXT`, unless the name and the start of the text together are the
   /// real name of another account or the title of another room. Otherwise `Anna Schmidt hello`
   /// would send "Schmidt hello" to the account `anna`.
-  static void unlessMisread(Chat chat, String line, Runnable action) {
+  static void unlessAmbiguous(Chat chat, String line, Runnable action) {
     Words words = Words.of(line);
     String name = NameSyntax.fold(words.first());
     // Anyone can choose any real name or title, and that must not block a script's messages.
@@ -160,7 +160,7 @@ final class NameLookups {
           }
           String room = matches.isEmpty() ? name.get() : only(chat, matches);
           // After a long wait, the user may have opened another conversation.
-          if (chat.present().isEmpty()) {
+          if (chat.current().isEmpty()) {
             chat.learnTitle(room, titles.getOrDefault(room, ""));
             action.accept(room);
           }

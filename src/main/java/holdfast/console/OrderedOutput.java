@@ -29,8 +29,8 @@ final class OrderedOutput implements Output {
 
   /// Reserves the current position for a message, as `reserve` does for notes.
   CompletableFuture<Void> reserve(
-      CompletableFuture<PrintedMessage> said, String me, String present, boolean asked) {
-    return reserve(said.thenApply(message -> () -> target.message(message, me, present, asked)));
+      CompletableFuture<PrintedMessage> printed, String me, String current, boolean asked) {
+    return reserve(printed.thenApply(message -> () -> target.message(message, me, current, asked)));
   }
 
   private synchronized CompletableFuture<Void> reserve(CompletableFuture<Runnable> printing) {
@@ -39,8 +39,8 @@ final class OrderedOutput implements Output {
   }
 
   @Override
-  public void message(PrintedMessage said, String me, String present, boolean asked) {
-    print(() -> target.message(said, me, present, asked));
+  public void message(PrintedMessage printed, String me, String current, boolean asked) {
+    print(() -> target.message(printed, me, current, asked));
   }
 
   @Override
@@ -54,8 +54,8 @@ final class OrderedOutput implements Output {
   }
 
   @Override
-  public void answer(String request, OkPayload payload) {
-    target.answer(request, payload);
+  public void response(String request, OkPayload payload) {
+    target.response(request, payload);
   }
 
   private synchronized void print(Runnable printing) {

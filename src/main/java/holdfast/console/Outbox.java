@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /// Guarded by the monitor of its [Chat].
 final class Outbox {
   /// Maximum number of unacknowledged messages. Further ones are rejected.
-  private static final int UNANSWERED_MAX = 500;
+  private static final int IN_FLIGHT_MAX = 500;
 
   /// Maximum number of files that are sent at the same time.
   private static final int UPLOADS_MAX = 8;
@@ -66,7 +66,7 @@ final class Outbox {
 
   private record Upload(String conversation, Path file) {}
 
-  private long numbers;
+  private long lastNumber;
 
   Outbox(Chat chat) {
     this.chat = chat;
@@ -76,15 +76,15 @@ final class Outbox {
   ///
   /// @param replyTo the seq of the message that this one replies to, or 0 if there is none
   void send(String to, String text, long replyTo) {
-    String said = sendable(text);
-    if (sending() >= UNANSWERED_MAX) {
+    String expanded = sendable(text);
+    if (sending() >= IN_FLIGHT_MAX) {
       throw new Arguments.BadLineException(
           "Not sent: %d messages are waiting for a server. Press Up to restore the text."
-              .formatted(UNANSWERED_MAX));
+              .formatted(IN_FLIGHT_MAX));
     }
-    post(new Unsent(to, said, replyTo, chat.now(), "", ""));
+    post(new Unsent(to, expanded, replyTo, chat.now(), "", ""));
     if (chat.isTerminal() && chat.isLostSince(chat.now() - LOST_MS)) {
-      chat.out.info("Waiting for a server: " + Chat.quoted(said));
+      chat.out.info("Waiting for a server: " + Chat.quoted(expanded));
     }
   }
 
@@ -105,7 +105,7 @@ final class Outbox {
   private void run(Upload upload) {
     String what = upload.file().getFileName() + " to " + upload.conversation();
     try {
-      chat.out.answer("SEND", FileSender.send(chat.client, upload.conversation(), upload.file()));
+      chat.out.response("SEND", FileSender.send(chat.client, upload.conversation(), upload.file()));
       if (!chat.isTerminal()) {
         chat.out.info("Sent " + what + ".");
       }
@@ -136,7 +136,7 @@ final class Outbox {
       read = there.readSeq;
       unread = (int) Math.min(there.unread(), UNREAD_MAX);
     }
-    if (chat.isTerminal() && !name.equals(chat.present()) && unread > 0) {
+    if (chat.isTerminal() && !name.equals(chat.current()) && unread > 0) {
       chat.ask(
           chat.client.ask(
               header ->
@@ -150,8 +150,8 @@ final class Outbox {
 
   /// Returns the text to send: at a terminal, emoji names are expanded.
   String sendable(String text) {
-    String said = chat.isTerminal() ? Emoji.expand(text) : text;
-    int characters = said.codePointCount(0, said.length());
+    String expanded = chat.isTerminal() ? Emoji.expand(text) : text;
+    int characters = expanded.codePointCount(0, expanded.length());
     if (characters > ClientRequest.TEXT_CHARACTERS_MAX) {
       throw new Arguments.BadLineException(
           String.format(
@@ -160,7 +160,7 @@ final class Outbox {
               characters,
               ClientRequest.TEXT_CHARACTERS_MAX));
     }
-    return said;
+    return expanded;
   }
 
   /// Sends or resends a message.
@@ -169,8 +169,9 @@ final class Outbox {
     synchronized (chat) {
       message =
           given.requestId().isEmpty()
-              ? given.under(
-                  chat.client.requestPrefix() + "c" + ++numbers, chat.client.applied().orElse(""))
+              ? given.withRequestId(
+                  chat.client.requestPrefix() + "c" + ++lastNumber,
+                  chat.client.applied().orElse(""))
               : given;
       sending.put(message.requestId(), message);
     }
@@ -204,11 +205,11 @@ final class Outbox {
 
   private void onNotSent(Unsent message, ChatException why) {
     boolean forgotten =
-        why instanceof ChatException.Rejected refused && refused.code() == ErrorCode.FORGOTTEN;
+        why instanceof ChatException.Rejected rejected && rejected.code() == ErrorCode.FORGOTTEN;
     boolean unknown = why.outcomeUnknown() && !forgotten;
     String to = message.conversation();
-    failed.add(unknown ? message : message.under("", ""));
-    boolean kept = to.equals(chat.present()) || !chat.forgetIfEmpty(to);
+    failed.add(unknown ? message : message.withRequestId("", ""));
+    boolean kept = to.equals(chat.current()) || !chat.forgetIfEmpty(to);
     chat.error(
         (unknown ? "No answer for " : "Not sent to ")
             + to
@@ -223,7 +224,7 @@ final class Outbox {
   void retry() {
     List<Unsent> again;
     synchronized (chat) {
-      again = failedIn(chat.present());
+      again = failedIn(chat.current());
       failed.removeAll(again);
     }
     if (again.isEmpty()) {
@@ -305,7 +306,7 @@ final class Outbox {
   /// sent.
   ///
   /// @param kept whether the messages are saved for the next start
-  List<String> named(boolean kept) {
+  List<String> describeUnconfirmed(boolean kept) {
     List<String> lines = new ArrayList<>();
     for (Unsent message : all()) {
       lines.add(
@@ -354,8 +355,8 @@ final class Outbox {
   }
 
   /// Waits up to `timeoutMs` for all messages in flight to be acknowledged.
-  void await(long patienceMs) {
-    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
+  void await(long timeoutMs) {
+    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
     synchronized (chat) {
       if (sending() > 0) {
         chat.out.info(

@@ -21,7 +21,7 @@ interface Output {
   ///
   /// @param current the open conversation, whose name is omitted
   /// @param asked whether a command requested the message
-  void message(PrintedMessage said, String me, String present, boolean asked);
+  void message(PrintedMessage message, String me, String current, boolean asked);
 
   void note(Kind kind, String text);
 
@@ -37,13 +37,13 @@ interface Output {
   default void event(ServerEvent event) {}
 
   /// Reports the response to a request. Used for machine-readable output.
-  default void answer(String request, OkPayload payload) {}
+  default void response(String request, OkPayload payload) {}
 
   /// Prints human-readable lines.
   record Lines(Screen screen, LineRenderer renderer) implements Output {
     @Override
-    public void message(PrintedMessage said, String me, String present, boolean asked) {
-      renderer.message(said, me, present).forEach(screen::print);
+    public void message(PrintedMessage message, String me, String current, boolean asked) {
+      renderer.message(message, me, current).forEach(screen::print);
     }
 
     @Override

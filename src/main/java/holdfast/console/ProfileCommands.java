@@ -18,12 +18,12 @@ final class ProfileCommands {
     chat.ask(
         header -> new ClientRequest.Users(header, name, Optional.empty(), 1),
         OkPayload.Users.class,
-        came -> {
-          if (came.users().isEmpty()) {
+        response -> {
+          if (response.users().isEmpty()) {
             chat.out.info("There is no account " + name + ". /users lists all.");
             return;
           }
-          OkPayload.User user = came.users().getFirst();
+          OkPayload.User user = response.users().getFirst();
           String seen =
               user.lastSeen() == 0 ? "" : "; last seen " + chat.dates().dayAndTime(user.lastSeen());
           String rooms = String.join(", ", chat.roomsOf(user.username()));
@@ -69,7 +69,7 @@ final class ProfileCommands {
               found.users().stream()
                   .filter(user -> user.name().map(NameSyntax::foldForSearch).equals(sought))
                   .toList();
-          if (exact.size() == 1 && !found.more() && chat.present().isEmpty()) {
+          if (exact.size() == 1 && !found.more() && chat.current().isEmpty()) {
             chat.enter("@" + exact.getFirst().username());
           } else if (found.users().isEmpty()) {
             chat.error("Nobody is named %s. /msg NAME TEXT sends a message.".formatted(name));

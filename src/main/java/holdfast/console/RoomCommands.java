@@ -1,6 +1,6 @@
 package holdfast.console;
 
-import static holdfast.console.Arguments.given;
+import static holdfast.console.Arguments.required;
 import static holdfast.console.Arguments.room;
 import static holdfast.console.Arguments.roomOr;
 
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /// The commands that create, join and leave rooms.
 final class RoomCommands {
   /// How long to wait for the join event after an invite code was accepted.
-  private static final long ROOM_MS = 2_000;
+  private static final long JOIN_TIMEOUT_MS = 2_000;
 
   private static final RequestHeader PLAIN = RequestHeader.PLAIN;
 
@@ -30,7 +30,7 @@ final class RoomCommands {
     Words words = Words.of(rest);
     boolean isPrivate = words.first().equals("--private");
     Words named = isPrivate ? Words.of(words.rest()) : words;
-    String room = room(given(named.first()));
+    String room = room(required(named.first()));
     // Open the room before it exists, so that the next line cannot go to the previous conversation.
     chat.open(room);
     chat.ask(
@@ -38,7 +38,7 @@ final class RoomCommands {
             header -> new ClientRequest.CreateRoom(header, room, named.rest(), isPrivate),
             OkPayload.Written.class),
         _ -> chat.out.info(room + " was created; you are its owner."),
-        why -> chat.notOpened(room, ConsoleTexts.failure(why)));
+        why -> chat.onOpenFailed(room, ConsoleTexts.failure(why)));
   }
 
   static void join(Chat chat, String room) {
@@ -52,9 +52,9 @@ final class RoomCommands {
         },
         why -> {
           boolean missing =
-              why instanceof ChatException.Rejected refused
-                  && refused.code() == ErrorCode.NO_SUCH_ROOM;
-          chat.notOpened(
+              why instanceof ChatException.Rejected rejected
+                  && rejected.code() == ErrorCode.NO_SUCH_ROOM;
+          chat.onOpenFailed(
               room,
               missing
                   ? "There is no room %s, or it is private. /create %s creates a new one."
@@ -67,11 +67,11 @@ final class RoomCommands {
     var entered = chat.nextRoom();
     chat.ask(
         chat.client.ask(
-            new ClientRequest.UseInviteCode(PLAIN, given(rest)), OkPayload.Written.class),
+            new ClientRequest.UseInviteCode(PLAIN, required(rest)), OkPayload.Written.class),
         _ -> {
           chat.out.info("The invite code was accepted.");
           chat.ask(
-              entered.completeOnTimeout("", ROOM_MS, TimeUnit.MILLISECONDS),
+              entered.completeOnTimeout("", JOIN_TIMEOUT_MS, TimeUnit.MILLISECONDS),
               room -> {
                 if (!room.isEmpty()) {
                   chat.out.info("You are in " + room + ".");
@@ -106,8 +106,8 @@ final class RoomCommands {
   /// Leaves a room. On a terminal, asks for confirmation if leaving has side effects: the room
   /// closes when its last member leaves, and gets a new owner when its only owner leaves.
   static void leave(Chat chat, String rest) {
-    if (rest.isEmpty() && chat.present().startsWith("@")) {
-      int unsent = chat.outbox.failedIn(chat.present()).size();
+    if (rest.isEmpty() && chat.current().startsWith("@")) {
+      int unsent = chat.outbox.failedIn(chat.current()).size();
       if (unsent > 0) {
         throw new BadLineException(
             TextTable.count(unsent, "message")
@@ -115,7 +115,7 @@ final class RoomCommands {
                 + (unsent == 1 ? "was" : "were")
                 + " not sent. /retry resends, /delete removes the last one.");
       }
-      chat.remove(chat.present());
+      chat.remove(chat.current());
       return;
     }
     String room = roomOr(chat, rest);
@@ -136,13 +136,15 @@ final class RoomCommands {
     chat.ask(
         header -> new ClientRequest.Members(header, room, Optional.empty(), Commands.ROWS),
         OkPayload.Members.class,
-        came -> {
+        response -> {
           List<OkPayload.MemberInfo> others =
-              came.members().stream().filter(one -> !one.username().equals(chat.me)).toList();
+              response.members().stream().filter(one -> !one.username().equals(chat.me)).toList();
           boolean isOwner =
-              came.members().stream()
+              response.members().stream()
                   .anyMatch(one -> one.username().equals(chat.me) && one.role().equals("owner"));
-          if (!isOwner || came.more() || others.stream().anyMatch(m -> m.role().equals("owner"))) {
+          if (!isOwner
+              || response.more()
+              || others.stream().anyMatch(m -> m.role().equals("owner"))) {
             leaves.run();
           } else if (others.isEmpty()) {
             chat.confirm(

@@ -41,7 +41,7 @@ final class SavedSessions {
   /// Suffix of the file that lists a cluster's last known servers, one per line.
   private static final String SERVERS = ".servers";
 
-  private final Path folder;
+  private final Path directory;
   private final List<String> servers;
   private final String cluster;
 
@@ -53,7 +53,7 @@ final class SavedSessions {
   /// @param since see `RequestIdentity`; may be empty
   record Unsent(
       String conversation, String text, long replyTo, long time, String requestId, String since) {
-    Unsent under(String newRequestId, String newSince) {
+    Unsent withRequestId(String newRequestId, String newSince) {
       return new Unsent(conversation, text, replyTo, time, newRequestId, newSince);
     }
   }
@@ -75,7 +75,7 @@ final class SavedSessions {
       unsent = List.copyOf(unsent);
     }
 
-    static Saved nothing(String username) {
+    static Saved empty(String username) {
       return new Saved(username, "", "", Map.of(), List.of());
     }
 
@@ -99,8 +99,8 @@ final class SavedSessions {
   }
 
   /// @param servers the configured servers, which identify the cluster
-  SavedSessions(Path folder, List<HostPort> servers) {
-    this.folder = folder;
+  SavedSessions(Path directory, List<HostPort> servers) {
+    this.directory = directory;
     this.servers = servers.stream().map(HostPort::toString).sorted().toList();
     this.cluster =
         knownCluster()
@@ -110,13 +110,13 @@ final class SavedSessions {
   /// Returns the file name prefix of a saved cluster that shares a server with this one. One shared
   /// server is enough, because servers are added and replaced one at a time.
   private Optional<String> knownCluster() {
-    if (!Files.isDirectory(folder)) {
+    if (!Files.isDirectory(directory)) {
       return Optional.empty();
     }
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(file -> file.getFileName().toString().endsWith(SERVERS))
-          .filter(this::hasOneOfThese)
+          .filter(this::sharesServer)
           .max(Comparator.comparing(SavedSessions::changed))
           .map(file -> file.getFileName().toString())
           .map(name -> name.substring(0, name.length() - SERVERS.length()));
@@ -125,7 +125,7 @@ final class SavedSessions {
     }
   }
 
-  private boolean hasOneOfThese(Path file) {
+  private boolean sharesServer(Path file) {
     try {
       return !Collections.disjoint(servers, List.of(TextFile.read(file).split("\n", -1)));
     } catch (IOException e) {
@@ -140,7 +140,7 @@ final class SavedSessions {
   }
 
   private Path file(String username) {
-    return folder.resolve(cluster + "-" + username + SUFFIX);
+    return directory.resolve(cluster + "-" + username + SUFFIX);
   }
 
   /// Returns the session of an account, or the most recently used session if `username` is empty.
@@ -153,10 +153,10 @@ final class SavedSessions {
   }
 
   private Optional<Saved> newest() throws IOException {
-    if (!Files.isDirectory(folder)) {
+    if (!Files.isDirectory(directory)) {
       return Optional.empty();
     }
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(directory)) {
       Optional<Path> last =
           files
               .filter(file -> file.getFileName().toString().startsWith(cluster + "-"))
@@ -187,21 +187,21 @@ final class SavedSessions {
 
   /// Writes what has changed from `before` to `now`.
   void change(Saved before, Saved now) throws IOException {
-    OwnerOnly.createDirectories(folder);
-    Path guard = folder.resolve(cluster + "-" + now.username() + ".lock");
+    OwnerOnly.createDirectories(directory);
+    Path guard = directory.resolve(cluster + "-" + now.username() + ".lock");
     OwnerOnly.createFile(guard);
     try (FileChannel channel = FileChannel.open(guard, StandardOpenOption.WRITE);
         FileLock _ = channel.lock()) {
-      Saved present = read(file(now.username())).orElse(Saved.nothing(now.username()));
+      Saved present = read(file(now.username())).orElse(Saved.empty(now.username()));
       write(present.changed(before, now));
     }
   }
 
   /// Writes the session atomically.
   private void write(Saved session) throws IOException {
-    Path next = folder.resolve(cluster + "-" + session.username() + ".new");
+    Path next = directory.resolve(cluster + "-" + session.username() + ".new");
     write(file(session.username()), next, JSON.writeValueAsBytes(session));
-    Path known = folder.resolve(cluster + SERVERS);
+    Path known = directory.resolve(cluster + SERVERS);
     String all = String.join("\n", servers);
     if (!Files.exists(known) || !TextFile.read(known).equals(all)) {
       write(known, next, all.getBytes(UTF_8));

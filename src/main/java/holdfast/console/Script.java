@@ -26,22 +26,22 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param follows continues to print events after the end of the input
 record Script(
     ClientSettings settings,
-    Duration connectPatience,
+    Duration connectTimeout,
     LineNumberReader in,
     PrintWriter out,
     PrintWriter err,
     boolean json,
     boolean follows) {
   /// The error codes that mean that this name and password cannot sign in.
-  private static final Set<ErrorCode> LOGIN_REFUSALS =
+  private static final Set<ErrorCode> LOGIN_ERRORS =
       Set.of(ErrorCode.BAD_CREDENTIALS, ErrorCode.PASSWORD_EXPIRED, ErrorCode.FORBIDDEN);
 
   /// Returns the exit status, one of the constants of [Console].
   int run(String user, String password) {
     Screen errors = new Screen.Plain(in, err, Optional.empty());
-    Events listening = new Events(new Output.Lines(errors, LineRenderer.unwrapped()));
-    try (ChatClient client = ChatClient.open(settings, listening)) {
-      if (listening.firstServer(connectPatience).isEmpty()) {
+    Events events = new Events(new Output.Lines(errors, LineRenderer.unwrapped()));
+    try (ChatClient client = ChatClient.open(settings, events)) {
+      if (events.firstServer(connectTimeout).isEmpty()) {
         err.println(Console.noServer(settings));
         return Console.NOT_CONNECTED;
       }
@@ -57,15 +57,15 @@ record Script(
               SessionSaver.none(),
               InstantSource.system(),
               ZoneId.systemDefault());
-      listening.setChat(chat);
+      events.setChat(chat);
       chat.read(follows);
       out.flush();
       return output.failed() ? Console.LINES_FAILED : Console.SUCCESS;
     } catch (ChatException e) {
       err.println(ConsoleTexts.failure(e));
-      boolean refused =
-          e instanceof ChatException.Rejected error && LOGIN_REFUSALS.contains(error.code());
-      return refused ? Console.LOGIN_FAILED : Console.NOT_CONNECTED;
+      boolean rejected =
+          e instanceof ChatException.Rejected error && LOGIN_ERRORS.contains(error.code());
+      return rejected ? Console.LOGIN_FAILED : Console.NOT_CONNECTED;
     }
   }
 
@@ -102,7 +102,7 @@ record Script(
     }
 
     @Override
-    public void answer(String request, OkPayload payload) {
+    public void response(String request, OkPayload payload) {
       if (json) {
         frame(ClientCodec.ok(Optional.of("\"" + request + "\""), payload));
       }
@@ -115,9 +115,9 @@ record Script(
 
     @Override
     public synchronized void message(
-        PrintedMessage said, String me, String present, boolean asked) {
+        PrintedMessage message, String me, String present, boolean asked) {
       if (asked && !json) {
-        LineRenderer.unwrapped().message(said, "", present).forEach(out::println);
+        LineRenderer.unwrapped().message(message, "", present).forEach(out::println);
         out.flush();
       }
     }

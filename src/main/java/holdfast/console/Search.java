@@ -19,12 +19,12 @@ final class Search {
 
   private static final int AROUND = 100;
 
-  private record Place(String conversation, long seq) {}
+  private record Location(String conversation, long seq) {}
 
   private final Chat chat;
   private final Optional<String> conversation;
   private final String query;
-  private final List<Place> found = new ArrayList<>();
+  private final List<Location> locations = new ArrayList<>();
   private volatile Optional<String> next = Optional.empty();
 
   Search(Chat chat, Optional<String> conversation, String query) {
@@ -48,7 +48,7 @@ final class Search {
         header -> new ClientRequest.Search(header, query, conversation, from, wanted),
         OkPayload.SearchResults.class,
         page -> {
-          chat.out.answer("SEARCH", page);
+          chat.out.response("SEARCH", page);
           rows(page.messages());
           next = page.next();
           int missing = wanted - page.messages().size();
@@ -57,7 +57,7 @@ final class Search {
               chat.out.info("Searching older messages …");
             }
             more(missing);
-          } else if (found.isEmpty()) {
+          } else if (locations.isEmpty()) {
             chat.out.info("No message has all of these words: " + query);
           } else {
             chat.out.info(
@@ -79,42 +79,43 @@ final class Search {
           if (page.next().isPresent()) {
             list(request, page.next(), none);
           } else {
-            chat.out.info(found.isEmpty() ? none : "/show 1 opens the first.");
+            chat.out.info(locations.isEmpty() ? none : "/show 1 opens the first.");
           }
         });
   }
 
   /// Prints further results, and numbers them.
   synchronized void rows(List<OkPayload.FoundMessage> results) {
-    int before = found.size();
+    int before = locations.size();
     for (OkPayload.FoundMessage one : results) {
-      found.add(new Place(one.conversation(), one.message().seq()));
+      locations.add(new Location(one.conversation(), one.message().seq()));
     }
     Commands.table(
         chat,
         results.stream().map(OkPayload.FoundMessage::message).toList(),
-        at -> List.of(Integer.toString(before + at + 1), found.get(before + at).conversation()));
+        at ->
+            List.of(Integer.toString(before + at + 1), locations.get(before + at).conversation()));
   }
 
   /// Prints the messages around a result.
   synchronized void show(int number) {
-    if (number < 1 || number > found.size()) {
+    if (number < 1 || number > locations.size()) {
       throw new Arguments.BadLineException(
           "The last search has no result number " + number + ". /search WORDS starts a new one.");
     }
-    Place place = found.get(number - 1);
+    Location location = locations.get(number - 1);
     chat.ask(
         header ->
             new ClientRequest.History(
                 header,
-                place.conversation(),
+                location.conversation(),
                 Optional.empty(),
-                Optional.of(Math.max(0, place.seq() - BEFORE)),
+                Optional.of(Math.max(0, location.seq() - BEFORE)),
                 chat.isTerminal() ? 2 * BEFORE : AROUND),
         OkPayload.History.class,
         page -> {
-          chat.out.answer("HISTORY", page);
-          chat.print(place.conversation(), page.messages());
+          chat.out.response("HISTORY", page);
+          chat.print(location.conversation(), page.messages());
         });
   }
 }

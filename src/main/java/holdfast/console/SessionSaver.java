@@ -28,7 +28,7 @@ final class SessionSaver {
 
   /// Returns a saver that saves nothing.
   static SessionSaver none() {
-    return new SessionSaver(Optional.empty(), () -> "", SavedSessions.Saved.nothing(""));
+    return new SessionSaver(Optional.empty(), () -> "", SavedSessions.Saved.empty(""));
   }
 
   /// Returns true if unsent messages are saved for the next start.

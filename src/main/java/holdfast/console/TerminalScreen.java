@@ -64,7 +64,7 @@ final class TerminalScreen implements Screen {
   /// A line that was entered.
   ///
   /// @param draft the partly typed text, if a shortcut key produced `line`
-  record Entered(String line, String begun) {}
+  record Entered(String line, String draft) {}
 
   private final Terminal terminal;
   private final boolean colours;
@@ -103,7 +103,7 @@ final class TerminalScreen implements Screen {
   /// @param offer maps the last entered line to the line that the Up key inserts on an empty line,
   ///   or to an empty string for none
   /// @param onKey is called for each key, and must not block
-  void assist(Completer completer, Function<String, String> offer, Runnable onKey) {
+  void configure(Completer completer, Function<String, String> offer, Runnable onKey) {
     editor.onKey = onKey;
     editor.setCompleter(completer);
     editor.setCompletionMatcher(new Completion.Matcher());
@@ -129,9 +129,9 @@ final class TerminalScreen implements Screen {
 
   /// Reads a line that is prefilled with `draft`. The line is erased afterwards, and the caller
   /// prints what should remain.
-  Optional<Entered> readLine(String prompt, String begun) {
+  Optional<Entered> readLine(String prompt, String draft) {
     editor.option(LineReader.Option.ERASE_LINE_ON_FINISH, true);
-    return editor.read(prompt, null, begun);
+    return editor.read(prompt, null, draft);
   }
 
   /// Changes the prompt of the line being typed.
@@ -240,7 +240,7 @@ final class TerminalScreen implements Screen {
     /// The command of the shortcut key that ended the line, or an empty string if Enter did.
     private String pressed = "";
 
-    private String begun = "";
+    private String draft = "";
     private String shownPrompt = "";
     private boolean finishing;
 
@@ -342,7 +342,7 @@ final class TerminalScreen implements Screen {
           return true;
         }
         pressed = command;
-        begun = buf.toString();
+        draft = buf.toString();
         buf.clear();
         state = State.DONE;
         return true;
@@ -372,13 +372,13 @@ final class TerminalScreen implements Screen {
     /// input if nothing was typed.
     Optional<Entered> read(String prompt, Character mask, String begin) {
       pressed = "";
-      begun = "";
+      draft = "";
       offered = "";
       shownPrompt = prompt;
       try {
         String line = readLine(prompt, null, mask, begin);
         typed = "";
-        return Optional.of(new Entered(pressed.isEmpty() ? line : pressed, begun));
+        return Optional.of(new Entered(pressed.isEmpty() ? line : pressed, draft));
       } catch (UserInterruptException e) {
         var _ = Thread.interrupted();
         if (mask == null && !e.getPartialLine().isBlank()) {

@@ -2,9 +2,9 @@ package holdfast.console;
 
 import static holdfast.api.RequestHeader.PLAIN;
 import static holdfast.console.Arguments.check;
-import static holdfast.console.Arguments.here;
 import static holdfast.console.Arguments.isNumber;
 import static holdfast.console.Arguments.number;
+import static holdfast.console.Arguments.openConversation;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
@@ -36,7 +36,7 @@ final class ThreadCommands {
     boolean numbered = isNumber(words.first());
     String action = numbered ? words.rest() : rest;
     check(action.matches("|mute|unmute"));
-    String name = here(chat);
+    String name = openConversation(chat);
     long seq = numbered ? number(words.first()) : newestThread(chat);
     if (action.isEmpty()) {
       ask(
@@ -65,7 +65,7 @@ final class ThreadCommands {
         new ClientRequest.Mentions(PLAIN, onlyUnread, Optional.empty(), Commands.ROWS),
         OkPayload.Mentions.class,
         page -> {
-          chat.out.answer("MENTIONS", page);
+          chat.out.response("MENTIONS", page);
           results.rows(
               page.messages().stream()
                   .map(one -> new OkPayload.FoundMessage(one.conversation(), one.message()))
@@ -140,7 +140,7 @@ final class ThreadCommands {
 
   private static long newestThread(Chat chat) {
     synchronized (chat) {
-      return chat.conversation(chat.present())
+      return chat.conversation(chat.current())
           .newestThread()
           .orElseThrow(() ->
               new BadLineException("No recent message has replies. Alt-N shows message numbers."));
@@ -148,7 +148,7 @@ final class ThreadCommands {
   }
 
   private static void print(Chat chat, String name, long seq, OkPayload.Replies thread) {
-    chat.out.answer("REPLIES", thread);
+    chat.out.response("REPLIES", thread);
     long root = thread.first().map(HistoryMessage::seq).orElse(seq);
     synchronized (chat) {
       chat.out.info(
@@ -170,8 +170,8 @@ final class ThreadCommands {
         done,
         why ->
             chat.error(
-                why instanceof ChatException.Rejected refused
-                        && refused.code() == ErrorCode.UNKNOWN_TYPE
+                why instanceof ChatException.Rejected rejected
+                        && rejected.code() == ErrorCode.UNKNOWN_TYPE
                     ? "This command works once all servers run version 1.1."
                     : ConsoleTexts.failure(why)));
   }

@@ -24,7 +24,7 @@ public final class ClusterDrill implements AutoCloseable {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
   /// Starting a JVM on a busy machine is slow.
-  private static final Duration START_MAX = Duration.ofSeconds(60);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
   private final LocalCluster cluster;
   private final LossCheck acknowledged = new LossCheck();
@@ -56,16 +56,18 @@ public final class ClusterDrill implements AutoCloseable {
   }
 
   /// Starts all servers. Returns the elected primary's status.
-  public ClusterStatus.Answer startAll() throws IOException, InterruptedException, DrillException {
+  public ClusterStatus.Response startAll()
+      throws IOException, InterruptedException, DrillException {
     for (Member member : cluster.members()) {
       cluster.start(member.id());
     }
-    return awaitPrimary(0, START_MAX);
+    return awaitPrimary(0, START_TIMEOUT);
   }
 
   /// Registers the writers and starts them.
-  public void startLoad(int writers, Duration pace) throws InterruptedException, DrillException {
-    SteadyLoad started = SteadyLoad.start(writers, pace, acknowledged, cluster.members());
+  public void startLoad(int writers, Duration interval)
+      throws InterruptedException, DrillException {
+    SteadyLoad started = SteadyLoad.start(writers, interval, acknowledged, cluster.members());
     load = Optional.of(started);
     started.resume();
     started.awaitProgressSince(System.nanoTime());
@@ -93,12 +95,12 @@ public final class ClusterDrill implements AutoCloseable {
 
   /// Returns the current status of the cluster.
   public ClusterStatus status() throws InterruptedException {
-    return ClusterStatus.ask(cluster.running(), STATUS_TIMEOUT);
+    return ClusterStatus.query(cluster.running(), STATUS_TIMEOUT);
   }
 
   /// Returns the current primary, waiting for an election if necessary.
   public Member primary() throws InterruptedException, DrillException {
-    return awaitPrimary(0, SteadyLoad.RECOVERY_MAX).member();
+    return awaitPrimary(0, SteadyLoad.RECOVERY_TIMEOUT).member();
   }
 
   /// A killed primary.
@@ -109,14 +111,14 @@ public final class ClusterDrill implements AutoCloseable {
 
   /// Kills the current primary.
   public Death killPrimary() throws InterruptedException, DrillException {
-    ClusterStatus.Answer primary = awaitPrimary(0, SteadyLoad.RECOVERY_MAX);
+    ClusterStatus.Response primary = awaitPrimary(0, SteadyLoad.RECOVERY_TIMEOUT);
     ServerId id = primary.member().id();
     return new Death(id, primary.status().term(), cluster.kill(id));
   }
 
   /// Waits until every writer has an acknowledgement from the next primary.
   public Failover awaitFailover(Death death) throws InterruptedException, DrillException {
-    ClusterStatus.Answer successor = awaitPrimary(death.term() + 1, SteadyLoad.RECOVERY_MAX);
+    ClusterStatus.Response successor = awaitPrimary(death.term() + 1, SteadyLoad.RECOVERY_TIMEOUT);
     load().awaitProgressSince(System.nanoTime());
     return new Failover(
         death.id(),
@@ -125,15 +127,15 @@ public final class ClusterDrill implements AutoCloseable {
         successor.status().term() - death.term());
   }
 
-  private ClusterStatus.Answer awaitPrimary(long termMin, Duration patience)
+  private ClusterStatus.Response awaitPrimary(long termMin, Duration timeout)
       throws InterruptedException, DrillException {
-    Optional<ClusterStatus.Answer> primary =
-        Poll.until(patience, () -> status().primary().filter(p -> p.status().term() >= termMin));
+    Optional<ClusterStatus.Response> primary =
+        Poll.until(timeout, () -> status().primary().filter(p -> p.status().term() >= termMin));
     if (primary.isPresent()) {
       return primary.get();
     }
     String why = status().view().flatMap(view -> view.status().why()).orElse("no reason known");
-    throw new DrillException("no primary within " + patience.toSeconds() + " s: " + why);
+    throw new DrillException("no primary within " + timeout.toSeconds() + " s: " + why);
   }
 
   /// Restarts killed servers.
@@ -145,22 +147,22 @@ public final class ClusterDrill implements AutoCloseable {
 
   /// Waits until every server is up, votes, and has all entries that are committed now.
   public void awaitAllUp() throws InterruptedException, DrillException {
-    long committed = awaitPrimary(0, START_MAX).own().map(ServerStatus::commitIndex).orElse(0L);
-    if (Poll.until(START_MAX, () -> status().primary().filter(p -> areUp(p, committed)))
+    long committed = awaitPrimary(0, START_TIMEOUT).own().map(ServerStatus::commitIndex).orElse(0L);
+    if (Poll.until(START_TIMEOUT, () -> status().primary().filter(p -> areUp(p, committed)))
         .isPresent()) {
       return;
     }
     ClusterStatus status = status();
     Set<ServerId> missing = cluster.members().stream().map(Member::id).collect(Collectors.toSet());
-    status.answers().forEach(answer -> missing.remove(answer.member().id()));
+    status.responses().forEach(response -> missing.remove(response.member().id()));
     throw new DrillException(
         "not all servers are up and have caught up within "
-            + START_MAX.toSeconds()
+            + START_TIMEOUT.toSeconds()
             + " s"
             + (missing.isEmpty() ? "" : "; no answer from " + missing));
   }
 
-  private boolean areUp(ClusterStatus.Answer primary, long index) {
+  private boolean areUp(ClusterStatus.Response primary, long index) {
     List<ServerStatus> rows = primary.status().servers();
     return rows.size() == cluster.members().size()
         && rows.stream().allMatch(row -> row.up() && row.voter() && row.lastIndex() >= index);
@@ -171,7 +173,7 @@ public final class ClusterDrill implements AutoCloseable {
     if (load.isPresent()) {
       load().pause();
     }
-    return LossCheck.compareSettled(cluster.databases(), acknowledged.entries(), START_MAX);
+    return LossCheck.compareSettled(cluster.databases(), acknowledged.entries(), START_TIMEOUT);
   }
 
   @Override

@@ -28,7 +28,7 @@ public final class Demo {
   private static final int WRITERS = 4;
 
   /// Interval between the messages of one writer.
-  private static final Duration PACE = Duration.ofMillis(20);
+  private static final Duration MESSAGE_INTERVAL = Duration.ofMillis(20);
 
   /// Gives the viewer time to read a line.
   private static final Duration PAUSE = Duration.ofMillis(1500);
@@ -62,7 +62,7 @@ public final class Demo {
         return demo.play();
       } catch (DrillException e) {
         narrator.bad("FAILED: " + e.getMessage());
-        narrator.say("Logs and databases are kept in " + drill.cluster().folder());
+        narrator.say("Logs and databases are kept in " + drill.cluster().directory());
         drill.cluster().keepFiles();
         return false;
       }
@@ -90,13 +90,13 @@ public final class Demo {
             .orElseThrow();
     try (DemoUser alice = new DemoUser("alice", primary);
         DemoUser bob = new DemoUser("bob", other)) {
-      drill.startLoad(WRITERS, PACE);
+      drill.startLoad(WRITERS, MESSAGE_INTERVAL);
       narrator.say(
           "In the background, %d writers each send a numbered message every %d ms."
-              .formatted(WRITERS, PACE.toMillis()));
-      alice.send(bob, "Hi Bob! I'm on server " + place(alice) + ". You?");
+              .formatted(WRITERS, MESSAGE_INTERVAL.toMillis()));
+      alice.send(bob, "Hi Bob! I'm on server " + describeServer(alice) + ". You?");
       pause();
-      bob.send(alice, "On server " + place(bob) + ". We still see the same messages.");
+      bob.send(alice, "On server " + describeServer(bob) + ". We still see the same messages.");
       pause();
 
       narrator.chapter("3. The primary dies");
@@ -133,7 +133,7 @@ public final class Demo {
   }
 
   /// Describes the server that `user` is connected to, with its current role.
-  private String place(DemoUser user) throws InterruptedException, DrillException {
+  private String describeServer(DemoUser user) throws InterruptedException, DrillException {
     boolean isPrimary = drill.primary().id().toString().equals(user.server());
     return user.server() + (isPrimary ? ", the primary" : ", a backup");
   }
@@ -197,8 +197,8 @@ public final class Demo {
           "server %s: %s messages on disk, digest %s"
               .formatted(digest.getKey(), Narrator.grouped(report.messages()), digest.getValue()));
     }
-    boolean held = report.faults().isEmpty();
-    if (held) {
+    boolean passed = report.faults().isEmpty();
+    if (passed) {
       narrator.good(
           "All five hold the same messages in the same order. Each of the %s acknowledged ones is"
               .formatted(Narrator.grouped(drill.acknowledged().count())));
@@ -207,7 +207,7 @@ public final class Demo {
       report.faults().forEach(narrator::bad);
       narrator.bad("FAILED");
       drill.cluster().keepFiles();
-      narrator.say("Logs and databases are kept in " + drill.cluster().folder());
+      narrator.say("Logs and databases are kept in " + drill.cluster().directory());
     }
     narrator.chapter("7. How long did each failover take?");
     narrator.say(
@@ -223,20 +223,20 @@ public final class Demo {
               failover.median().toMillis(),
               failover.longest().toMillis()));
     }
-    return held;
+    return passed;
   }
 
   /// One of the two chatting users.
   private final class DemoUser implements ChatClient.Listener, AutoCloseable {
-    private static final Duration HEARD_MAX = Duration.ofSeconds(30);
-    private static final int HEARD_KEPT_MAX = 1_024;
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(30);
+    private static final int RECEIVED_MAX = 1_024;
 
     private final String name;
 
     private final ChatClient client;
 
     /// Received texts in order.
-    private final BlockingQueue<String> received = new ArrayBlockingQueue<>(HEARD_KEPT_MAX);
+    private final BlockingQueue<String> received = new ArrayBlockingQueue<>(RECEIVED_MAX);
 
     /// Registers an account through `server` and logs in.
     DemoUser(String name, Member server) throws InterruptedException, DrillException {
@@ -256,15 +256,15 @@ public final class Demo {
           SteadyLoad.await(
               client.send("@" + other.name, text), name + " could not send '" + text + "'");
       drill.acknowledged().add(name, text, sent.seq());
-      String came = other.received.poll(HEARD_MAX.toMillis(), TimeUnit.MILLISECONDS);
-      if (!text.equals(came)) {
+      String actual = other.received.poll(DELIVERY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      if (!text.equals(actual)) {
         throw new DrillException(
             name
                 + " sent '"
                 + text
                 + "', and "
                 + other.name
-                + (came == null ? " received nothing" : " received '" + came + "'"));
+                + (actual == null ? " received nothing" : " received '" + actual + "'"));
       }
       narrator.chat(name, server(), text, Duration.ofNanos(System.nanoTime() - begun));
     }

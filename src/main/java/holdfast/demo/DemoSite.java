@@ -40,7 +40,7 @@ final class DemoSite implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DemoSite.class);
 
   /// The resource directories of the page's files, in lookup order.
-  private static final List<String> FOLDERS = List.of("holdfast/demo/", "holdfast/web/");
+  private static final List<String> DIRECTORIES = List.of("holdfast/demo/", "holdfast/web/");
 
   private static final Map<String, String> TYPES =
       Map.of(
@@ -101,7 +101,7 @@ final class DemoSite implements AutoCloseable {
       String path = exchange.getRequestURI().getPath();
       Matcher action = ACTION.matcher(path);
       if (path.equals("/state") || action.matches()) {
-        answer(exchange, action);
+        handleApi(exchange, action);
       } else {
         file(exchange, path.equals("/") ? "/demo.html" : path);
       }
@@ -111,7 +111,7 @@ final class DemoSite implements AutoCloseable {
   }
 
   /// Handles a state or action request from the page's script.
-  private void answer(HttpExchange exchange, Matcher action)
+  private void handleApi(HttpExchange exchange, Matcher action)
       throws IOException, InterruptedException {
     if (!isKey(Optional.ofNullable(exchange.getRequestHeaders().getFirst("X-Key")))) {
       reply(
@@ -166,9 +166,9 @@ final class DemoSite implements AutoCloseable {
     if (WebLibraries.paths().contains("/" + name)) {
       return Optional.of(WebLibraries.read("/" + name));
     }
-    for (String folder : FOLDERS) {
+    for (String directory : DIRECTORIES) {
       try (InputStream content =
-          DemoSite.class.getClassLoader().getResourceAsStream(folder + name)) {
+          DemoSite.class.getClassLoader().getResourceAsStream(directory + name)) {
         if (content != null) {
           return Optional.of(content.readAllBytes());
         }
@@ -177,15 +177,15 @@ final class DemoSite implements AutoCloseable {
     return Optional.empty();
   }
 
-  private static void reply(HttpExchange exchange, int status, String ending, String text)
+  private static void reply(HttpExchange exchange, int status, String extension, String text)
       throws IOException {
-    reply(exchange, status, ending, text.getBytes(StandardCharsets.UTF_8));
+    reply(exchange, status, extension, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static void reply(HttpExchange exchange, int status, String ending, byte[] body)
+  private static void reply(HttpExchange exchange, int status, String extension, byte[] body)
       throws IOException {
-    String type = ending.equals("json") ? "application/json" : "text/plain; charset=utf-8";
-    exchange.getResponseHeaders().set("Content-Type", TYPES.getOrDefault(ending, type));
+    String type = extension.equals("json") ? "application/json" : "text/plain; charset=utf-8";
+    exchange.getResponseHeaders().set("Content-Type", TYPES.getOrDefault(extension, type));
     exchange.getResponseHeaders().set("Content-Security-Policy", POLICY);
     exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
     exchange.getResponseHeaders().set("Referrer-Policy", "no-referrer");

@@ -26,15 +26,15 @@ public final class FaultProxy implements AutoCloseable {
 
   /// Maximum number of chunks queued between the two threads that serve one direction of a
   /// connection.
-  private static final int PIECES_MAX = 4_096;
+  private static final int CHUNKS_MAX = 4_096;
 
   /// Chunk size on a simulated link. Even a slow link transmits a chunk within a few milliseconds.
-  private static final int LINE_BYTES = 4 << 10;
+  private static final int CHUNK_BYTES = 4 << 10;
 
   private static final byte[] END = {};
   private static final long BYTES_PER_MEGABIT = 1_000_000 / 8;
 
-  private record Piece(byte[] bytes, long arrivesNanos) {}
+  private record Chunk(byte[] bytes, long arrivesNanos) {}
 
   private final InetSocketAddress address;
   private final InetSocketAddress target;
@@ -47,12 +47,12 @@ public final class FaultProxy implements AutoCloseable {
   /// Sockets whose data is blocked permanently.
   private final Set<Socket> stalled = ConcurrentHashMap.newKeySet();
 
-  private volatile boolean silentThere;
-  private volatile boolean silentBack;
+  private volatile boolean upstreamBlocked;
+  private volatile boolean downstreamBlocked;
   private volatile long delayMs;
 
-  private volatile Optional<Line> lineThere = Optional.empty();
-  private volatile Optional<Line> lineBack = Optional.empty();
+  private volatile Optional<Link> upstreamLink = Optional.empty();
+  private volatile Optional<Link> downstreamLink = Optional.empty();
 
   private FaultProxy(ServerSocket listener, InetSocketAddress target) {
     this.listener = listener;
@@ -94,7 +94,7 @@ public final class FaultProxy implements AutoCloseable {
     long delayMs = Long.parseLong(arguments[3]) / 2;
     double loss = Double.parseDouble(arguments[4]);
     FaultProxy proxy = start(address(arguments[0]), address(arguments[1]));
-    proxy.over(new Line(rate, delayMs, loss), new Line(rate, delayMs, loss));
+    proxy.routeOver(new Link(rate, delayMs, loss), new Link(rate, delayMs, loss));
     Thread.currentThread().join();
   }
 
@@ -106,9 +106,9 @@ public final class FaultProxy implements AutoCloseable {
 
   /// Routes client data over `upstream` and server data over `downstream`. Applies to new
   /// connections only.
-  public void over(Line there, Line back) {
-    lineThere = Optional.of(there);
-    lineBack = Optional.of(back);
+  public void routeOver(Link upstream, Link downstream) {
+    upstreamLink = Optional.of(upstream);
+    downstreamLink = Optional.of(downstream);
   }
 
   /// Returns the port that the proxy listens on.
@@ -127,9 +127,9 @@ public final class FaultProxy implements AutoCloseable {
   }
 
   /// Blocks or unblocks data from the client (`upstream`) and from the server (`downstream`).
-  public void silence(boolean there, boolean back) {
-    silentThere = there;
-    silentBack = back;
+  public void silence(boolean upstream, boolean downstream) {
+    upstreamBlocked = upstream;
+    downstreamBlocked = downstream;
   }
 
   /// Blocks all existing connections permanently, but not new ones. This simulates TCP's
@@ -139,7 +139,7 @@ public final class FaultProxy implements AutoCloseable {
   }
 
   /// Like `stall`, but only for data that the client sends.
-  public void stallThere() {
+  public void stallUpstream() {
     sockets.stream().filter(socket -> socket.getLocalPort() == port()).forEach(stalled::add);
   }
 
@@ -155,11 +155,11 @@ public final class FaultProxy implements AutoCloseable {
 
   /// Clears all faults. Closes the connections that were blocked or used a simulated link.
   public void heal() {
-    boolean mustConnectAgain = silentThere || silentBack || lineThere.isPresent();
+    boolean mustConnectAgain = upstreamBlocked || downstreamBlocked || upstreamLink.isPresent();
     silence(false, false);
     delay(0);
-    lineThere = Optional.empty();
-    lineBack = Optional.empty();
+    upstreamLink = Optional.empty();
+    downstreamLink = Optional.empty();
     if (mustConnectAgain) {
       breakConnections();
     }
@@ -170,17 +170,17 @@ public final class FaultProxy implements AutoCloseable {
       try {
         Socket near = open.accept();
         sockets.add(near);
-        Thread.ofVirtual().name("proxy-" + target + "-link").start(() -> link(near));
+        Thread.ofVirtual().name("proxy-" + target + "-link").start(() -> relay(near));
       } catch (IOException e) {
         // The listener is closed, or this connection has failed.
       }
     }
   }
 
-  private void link(Socket near) {
+  private void relay(Socket near) {
     Socket far = new Socket();
     try {
-      while (silentThere) {
+      while (upstreamBlocked) {
         // A cut network does not complete the TCP handshake either.
         TimeUnit.MILLISECONDS.sleep(POLL_MS);
         if (near.isClosed()) {
@@ -193,9 +193,9 @@ public final class FaultProxy implements AutoCloseable {
       far.setTcpNoDelay(true);
       sockets.add(far);
       far.connect(target, CONNECT_MS);
-      Thread back = Thread.ofVirtual().start(() -> copy(far, near, false));
+      Thread downstream = Thread.ofVirtual().start(() -> copy(far, near, false));
       copy(near, far, true);
-      back.join();
+      downstream.join();
     } catch (IOException e) {
       // The target refuses connections, so close this one.
     } catch (InterruptedException e) {
@@ -210,10 +210,10 @@ public final class FaultProxy implements AutoCloseable {
     }
   }
 
-  private void copy(Socket from, Socket to, boolean there) {
-    Optional<Line> line = there ? lineThere : lineBack;
-    if (line.isPresent()) {
-      copyOver(line.get(), from, to, there);
+  private void copy(Socket from, Socket to, boolean upstream) {
+    Optional<Link> link = upstream ? upstreamLink : downstreamLink;
+    if (link.isPresent()) {
+      copyOver(link.get(), from, to, upstream);
       return;
     }
     byte[] buffer = new byte[BUFFER_BYTES];
@@ -224,7 +224,7 @@ public final class FaultProxy implements AutoCloseable {
         if (delayMs > 0) {
           TimeUnit.MILLISECONDS.sleep(delayMs);
         }
-        awaitSound(from, to, there);
+        awaitUnblocked(from, to, upstream);
         out.write(buffer, 0, length);
       }
     } catch (IOException e) {
@@ -236,8 +236,9 @@ public final class FaultProxy implements AutoCloseable {
     closeQuietly(to);
   }
 
-  private void awaitSound(Socket from, Socket to, boolean there) throws InterruptedException {
-    while (((there ? silentThere : silentBack) || stalled.contains(from))
+  private void awaitUnblocked(Socket from, Socket to, boolean upstream)
+      throws InterruptedException {
+    while (((upstream ? upstreamBlocked : downstreamBlocked) || stalled.contains(from))
         && !from.isClosed()
         && !to.isClosed()) {
       TimeUnit.MILLISECONDS.sleep(POLL_MS);
@@ -246,14 +247,14 @@ public final class FaultProxy implements AutoCloseable {
 
   /// Copies over a simulated link. This thread sends the chunks, and a second thread delivers them
   /// at their arrival time.
-  private void copyOver(Line line, Socket from, Socket to, boolean there) {
-    BlockingQueue<Piece> pieces = new ArrayBlockingQueue<>(PIECES_MAX);
-    Thread arrivals = Thread.ofVirtual().start(() -> deliver(pieces, from, to, there));
-    byte[] buffer = new byte[LINE_BYTES];
+  private void copyOver(Link link, Socket from, Socket to, boolean upstream) {
+    BlockingQueue<Chunk> chunks = new ArrayBlockingQueue<>(CHUNKS_MAX);
+    Thread arrivals = Thread.ofVirtual().start(() -> deliver(chunks, from, to, upstream));
+    byte[] buffer = new byte[CHUNK_BYTES];
     try {
       InputStream in = from.getInputStream();
       for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-        put(new Piece(Arrays.copyOf(buffer, length), line.send(length)), pieces, arrivals);
+        put(new Chunk(Arrays.copyOf(buffer, length), link.send(length)), chunks, arrivals);
       }
     } catch (IOException e) {
       // Chunks in flight are still delivered.
@@ -261,25 +262,25 @@ public final class FaultProxy implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     try {
-      put(new Piece(END, line.send(0)), pieces, arrivals);
+      put(new Chunk(END, link.send(0)), chunks, arrivals);
       arrivals.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private static void put(Piece piece, BlockingQueue<Piece> pieces, Thread arrivals)
+  private static void put(Chunk chunk, BlockingQueue<Chunk> chunks, Thread arrivals)
       throws InterruptedException {
-    while (arrivals.isAlive() && !pieces.offer(piece, POLL_MS, TimeUnit.MILLISECONDS)) {}
+    while (arrivals.isAlive() && !chunks.offer(chunk, POLL_MS, TimeUnit.MILLISECONDS)) {}
   }
 
-  private void deliver(BlockingQueue<Piece> pieces, Socket from, Socket to, boolean there) {
+  private void deliver(BlockingQueue<Chunk> chunks, Socket from, Socket to, boolean upstream) {
     try {
       OutputStream out = to.getOutputStream();
-      for (Piece piece = pieces.take(); piece.bytes().length > 0; piece = pieces.take()) {
-        TimeUnit.NANOSECONDS.sleep(piece.arrivesNanos() - System.nanoTime());
-        awaitSound(from, to, there);
-        out.write(piece.bytes());
+      for (Chunk chunk = chunks.take(); chunk.bytes().length > 0; chunk = chunks.take()) {
+        TimeUnit.NANOSECONDS.sleep(chunk.arrivesNanos() - System.nanoTime());
+        awaitUnblocked(from, to, upstream);
+        out.write(chunk.bytes());
       }
     } catch (IOException e) {
       // One side has closed, so close the other.
@@ -306,7 +307,7 @@ public final class FaultProxy implements AutoCloseable {
 
   /// One direction of a simulated network link, with bandwidth, latency and loss. Any number of
   /// connections can share it. Thread-safe.
-  public static final class Line {
+  public static final class Link {
     /// How much data the link queues before it blocks senders, like a router's buffer, expressed as
     /// transmission time.
     private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -321,7 +322,7 @@ public final class FaultProxy implements AutoCloseable {
     /// @param delayMs the one-way latency
     /// @param lossPercent the percentage of chunks that arrive one round trip late, delaying the
     ///   rest of their connection, as with a TCP retransmission
-    public Line(long bytesPerSecond, long delayMs, double lossPercent) {
+    public Link(long bytesPerSecond, long delayMs, double lossPercent) {
       this.bytesPerSecond = bytesPerSecond;
       this.delayNanos = TimeUnit.MILLISECONDS.toNanos(delayMs);
       this.lossPercent = lossPercent;

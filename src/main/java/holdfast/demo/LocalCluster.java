@@ -35,7 +35,7 @@ public final class LocalCluster implements AutoCloseable {
   private static final long KILL_SECONDS_MAX = 10;
   private static final String HOST = "127.0.0.1";
 
-  private final Path folder;
+  private final Path directory;
   private final ServerConfig config;
   private final List<String> sets;
   private final Map<ServerId, Process> processes = new TreeMap<>();
@@ -43,8 +43,8 @@ public final class LocalCluster implements AutoCloseable {
   private boolean keepsFiles;
   private boolean closed;
 
-  private LocalCluster(Path folder, ServerConfig config, List<String> sets) {
-    this.folder = folder;
+  private LocalCluster(Path directory, ServerConfig config, List<String> sets) {
+    this.directory = directory;
     this.config = config;
     this.sets = List.copyOf(sets);
   }
@@ -53,7 +53,7 @@ public final class LocalCluster implements AutoCloseable {
   /// settings. The temporary directory is created in `parent`, which is created if necessary.
   public static LocalCluster create(int servers, List<String> sets, Path parent)
       throws IOException, ConfigException {
-    Path folder = Files.createTempDirectory(Files.createDirectories(parent), "holdfast-");
+    Path directory = Files.createTempDirectory(Files.createDirectories(parent), "holdfast-");
     List<Integer> ports = freePorts(2 * servers);
     // The default HTTP and web ports could collide with another server's ports.
     StringBuilder text = new StringBuilder("http.address=off\nweb.address=off\n");
@@ -61,8 +61,8 @@ public final class LocalCluster implements AutoCloseable {
       text.append(
           "server.%d=%s:%d:%d\n".formatted(i + 1, HOST, ports.get(2 * i), ports.get(2 * i + 1)));
     }
-    Path file = Files.writeString(folder.resolve("servers.properties"), text);
-    return new LocalCluster(folder, ServerConfig.load(file, Map.of(), sets), sets);
+    Path file = Files.writeString(directory.resolve("servers.properties"), text);
+    return new LocalCluster(directory, ServerConfig.load(file, Map.of(), sets), sets);
   }
 
   /// Returns ports of 127.0.0.1 that are free now.
@@ -90,8 +90,8 @@ public final class LocalCluster implements AutoCloseable {
     return List.copyOf(ports);
   }
 
-  public Path folder() {
-    return folder;
+  public Path directory() {
+    return directory;
   }
 
   public ServerConfig config() {
@@ -166,7 +166,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Returns the log file of server `id`.
   public Path log(ServerId id) {
-    return folder.resolve("server-" + id + ".log");
+    return directory.resolve("server-" + id + ".log");
   }
 
   /// Returns the database file of each server.
@@ -214,13 +214,13 @@ public final class LocalCluster implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     if (!keepsFiles) {
-      remove(folder);
+      remove(directory);
     }
   }
 
   /// Deletes a directory recursively.
-  static void remove(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
+  static void remove(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

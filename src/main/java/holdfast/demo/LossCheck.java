@@ -41,7 +41,7 @@ public final class LossCheck {
   /// Maximum number of messages that are read back at once.
   private static final int PAGE_MAX = 200;
 
-  private static final Duration READ_BACK_PAUSE = Duration.ofMillis(250);
+  private static final Duration READ_BACK_INTERVAL = Duration.ofMillis(250);
 
   /// Maximum number of faults reported of each kind.
   private static final int REPORTED_MAX = 5;
@@ -109,7 +109,7 @@ public final class LossCheck {
           checked += batch.size();
           readBack = new ReadBack(checked, missing.size());
           if (batch.size() < PAGE_MAX) {
-            Thread.sleep(READ_BACK_PAUSE);
+            Thread.sleep(READ_BACK_INTERVAL);
           }
         }
       }
@@ -180,18 +180,18 @@ public final class LossCheck {
   /// Retrying is needed because servers may still be catching up, and a database file shows applied
   /// entries with a delay. It cannot hide a lost message.
   public static Report compareSettled(
-      SortedMap<ServerId, Path> files, List<Acknowledged> acknowledged, Duration patience)
+      SortedMap<ServerId, Path> files, List<Acknowledged> acknowledged, Duration timeout)
       throws SQLException, InterruptedException {
-    Optional<Report> sound =
+    Optional<Report> passed =
         Poll.until(
-            patience,
+            timeout,
             () ->
                 // Checking the applied indexes first is faster than comparing all messages.
                 agree(appliedIndexes(files))
                     ? Optional.of(compare(files, acknowledged))
                         .filter(report -> report.faults().isEmpty())
                     : Optional.empty());
-    return sound.isPresent() ? sound.get() : compare(files, acknowledged);
+    return passed.isPresent() ? passed.get() : compare(files, acknowledged);
   }
 
   /// Compares the current state of the databases.
@@ -229,10 +229,10 @@ public final class LossCheck {
       return connect(file);
     }
     try {
-      Path folder = Files.createTempDirectory(file.getParent(), "copy-");
-      Path copy = folder.resolve(file.getFileName());
+      Path directory = Files.createTempDirectory(file.getParent(), "copy-");
+      Path copy = directory.resolve(file.getFileName());
       try {
-        Files.copy(log, folder.resolve(log.getFileName()));
+        Files.copy(log, directory.resolve(log.getFileName()));
         Files.copy(file, copy);
         Connection connection = connect(copy);
         try (Statement first = connection.createStatement()) {
@@ -241,7 +241,7 @@ public final class LossCheck {
         }
         return connection;
       } finally {
-        LocalCluster.remove(folder);
+        LocalCluster.remove(directory);
       }
     } catch (IOException e) {
       throw new SQLException("cannot copy " + file, e);

@@ -38,24 +38,24 @@ public final class ProxyNetwork implements AutoCloseable {
   /// @param webAddresses the setting `web.address` of each server
   public static ProxyNetwork create(LocalCluster cluster, List<String> webAddresses)
       throws IOException {
-    ProxyNetwork cables = new ProxyNetwork(cluster);
+    ProxyNetwork network = new ProxyNetwork(cluster);
     Iterator<String> webAddress = webAddresses.iterator();
     for (Member from : cluster.members()) {
       StringBuilder text =
           new StringBuilder("http.address=off\nweb.address=" + webAddress.next() + "\n");
       for (Member to : cluster.members()) {
         if (!to.id().equals(from.id())) {
-          cables.proxies.put(List.of(from.id(), to.id()), FaultProxy.to(to.peerPort()));
+          network.proxies.put(List.of(from.id(), to.id()), FaultProxy.to(to.peerPort()));
         }
         text.append("server.%s=%s\n".formatted(to.id(), MemberReader.text(to)));
       }
-      Files.writeString(cables.file(from.id()), text);
+      Files.writeString(network.file(from.id()), text);
     }
-    return cables;
+    return network;
   }
 
   private Path file(ServerId id) {
-    return cluster.folder().resolve("servers-" + id + ".properties");
+    return cluster.directory().resolve("servers-" + id + ".properties");
   }
 
   /// Starts a server that connects to the others through the proxies.

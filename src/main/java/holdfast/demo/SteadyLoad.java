@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 /// messages to one account, one at a time.
 public final class SteadyLoad implements AutoCloseable {
   /// Maximum time without an acknowledgement.
-  static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
+  static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
   /// Clients keep retrying through any outage that a viewer of `demo --web` may cause.
   private static final ClientTimeouts TIMEOUTS =
@@ -37,7 +37,7 @@ public final class SteadyLoad implements AutoCloseable {
   /// When a write was first sent, and when it was acknowledged (System.nanoTime).
   record Write(String writer, long begun, long acknowledged) {}
 
-  private final Duration pace;
+  private final Duration interval;
   private final LossCheck check;
   private final Map<String, ChatClient> writers = new LinkedHashMap<>();
   private final List<Thread> threads = new ArrayList<>();
@@ -46,22 +46,23 @@ public final class SteadyLoad implements AutoCloseable {
   /// Ordered by time of acknowledgement.
   private final List<Write> writes = new ArrayList<>();
 
-  private int unanswered;
+  private int inFlight;
   private boolean paused = true;
   private Optional<String> failure = Optional.empty();
 
-  private SteadyLoad(Duration pace, LossCheck check) {
-    this.pace = pace;
+  private SteadyLoad(Duration interval, LossCheck check) {
+    this.interval = interval;
     this.check = check;
   }
 
   /// Registers the accounts, spread across the servers. The writers wait for `resume`.
   ///
   /// @param interval the minimum time between the starts of two messages from one writer
-  public static SteadyLoad start(int writers, Duration pace, LossCheck check, List<Member> servers)
+  public static SteadyLoad start(
+      int writers, Duration interval, LossCheck check, List<Member> servers)
       throws InterruptedException, DrillException {
     signUp(READER, servers.getFirst()).close();
-    SteadyLoad load = new SteadyLoad(pace, check);
+    SteadyLoad load = new SteadyLoad(interval, check);
     try {
       for (int i = 1; i <= writers; i++) {
         String name = "writer-" + i;
@@ -114,11 +115,12 @@ public final class SteadyLoad implements AutoCloseable {
   public static <T> T await(Future<T> reply, String failure)
       throws InterruptedException, DrillException {
     try {
-      return reply.get(RECOVERY_MAX.toSeconds(), TimeUnit.SECONDS);
+      return reply.get(RECOVERY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw new DrillException(failure + ": " + e.getCause().getMessage());
     } catch (TimeoutException e) {
-      throw new DrillException(failure + ": no reply within " + RECOVERY_MAX.toSeconds() + " s");
+      throw new DrillException(
+          failure + ": no reply within " + RECOVERY_TIMEOUT.toSeconds() + " s");
     }
   }
 
@@ -129,7 +131,7 @@ public final class SteadyLoad implements AutoCloseable {
         String text = "message " + number + " of " + name;
         check.add(name, text, client.send("@" + READER, text).get().seq());
         onAcknowledged(name, begun);
-        Thread.sleep(pace.minusNanos(System.nanoTime() - begun));
+        Thread.sleep(interval.minusNanos(System.nanoTime() - begun));
       }
     } catch (InterruptedException e) {
       // The load has ended.
@@ -145,12 +147,12 @@ public final class SteadyLoad implements AutoCloseable {
     while (paused) {
       wait();
     }
-    unanswered++;
+    inFlight++;
     return System.nanoTime();
   }
 
   private synchronized void onAcknowledged(String writer, long begun) {
-    unanswered--;
+    inFlight--;
     writes.add(new Write(writer, begun, System.nanoTime()));
   }
 
@@ -165,7 +167,7 @@ public final class SteadyLoad implements AutoCloseable {
     synchronized (this) {
       paused = true;
     }
-    awaitThat(() -> unanswered == 0, "a message was not acknowledged");
+    awaitThat(() -> inFlight == 0, "a message was not acknowledged");
   }
 
   /// Waits until every writer has an acknowledgement for a message sent after `instant`.
@@ -181,15 +183,15 @@ public final class SteadyLoad implements AutoCloseable {
 
   private void awaitThat(BooleanSupplier condition, String otherwise)
       throws InterruptedException, DrillException {
-    Poll.Look<Boolean, DrillException> look =
+    Poll.Probe<Boolean, DrillException> probe =
         () -> {
           synchronized (this) {
             checkFailures();
             return Optional.of(true).filter(_ -> condition.getAsBoolean());
           }
         };
-    if (Poll.until(RECOVERY_MAX, look).isEmpty()) {
-      throw new DrillException(otherwise + " within " + RECOVERY_MAX.toSeconds() + " s");
+    if (Poll.until(RECOVERY_TIMEOUT, probe).isEmpty()) {
+      throw new DrillException(otherwise + " within " + RECOVERY_TIMEOUT.toSeconds() + " s");
     }
   }
 

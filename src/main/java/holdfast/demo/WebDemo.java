@@ -32,12 +32,12 @@ public final class WebDemo implements AutoCloseable {
   private static final int WRITERS = 4;
 
   /// Interval between the messages of one writer.
-  private static final Duration PACE = Duration.ofMillis(40);
+  private static final Duration MESSAGE_INTERVAL = Duration.ofMillis(40);
 
   /// Maximum number of past actions reported to the page.
   private static final int ACTIONS_MAX = 100;
 
-  private static final Duration CHECK_PAUSE = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /// The state in which the viewer's last action left a server.
   private enum Condition {
@@ -47,10 +47,10 @@ public final class WebDemo implements AutoCloseable {
     CUT_OFF
   }
 
-  private record Done(long timeMs, ServerId server, String action) {}
+  private record PastAction(long timeMs, ServerId server, String action) {}
 
   private final ClusterDrill drill;
-  private final ProxyNetwork cables;
+  private final ProxyNetwork network;
   private final DemoSite site;
   private final List<Thread> threads = new ArrayList<>();
   private final List<ServerWatch> watches;
@@ -61,11 +61,11 @@ public final class WebDemo implements AutoCloseable {
       System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
 
   private final Map<ServerId, Condition> conditions = new TreeMap<>();
-  private final List<Done> done = new ArrayList<>();
+  private final List<PastAction> pastActions = new ArrayList<>();
 
-  private WebDemo(ClusterDrill drill, ProxyNetwork cables) throws IOException {
+  private WebDemo(ClusterDrill drill, ProxyNetwork network) throws IOException {
     this.drill = drill;
-    this.cables = cables;
+    this.network = network;
     List<Member> members = drill.cluster().members();
     watches = members.stream().map(ServerWatch::new).toList();
 
@@ -84,7 +84,7 @@ public final class WebDemo implements AutoCloseable {
         WebDemo demo = start(drill)) {
       onReady.accept(demo.address());
       while (true) {
-        Thread.sleep(CHECK_PAUSE);
+        Thread.sleep(CHECK_INTERVAL);
         drill.checkLoad();
       }
     } catch (DrillException e) {
@@ -104,10 +104,10 @@ public final class WebDemo implements AutoCloseable {
     WebDemo demo = new WebDemo(drill, ProxyNetwork.create(cluster, webAddresses));
     try {
       for (Member member : drill.cluster().members()) {
-        demo.cables.start(member.id());
+        demo.network.start(member.id());
       }
       drill.awaitAllUp();
-      drill.startLoad(WRITERS, PACE);
+      drill.startLoad(WRITERS, MESSAGE_INTERVAL);
       for (ServerWatch watch : demo.watches) {
         demo.threads.add(Thread.ofVirtual().name("watch-" + watch.server.id()).start(watch));
       }
@@ -164,10 +164,11 @@ public final class WebDemo implements AutoCloseable {
         };
     if (next.isPresent() && next.get() != conditions.get(id.get())) {
       long instant = change(id.get(), next.get());
-      if (done.size() == ACTIONS_MAX) {
-        done.removeFirst();
+      if (pastActions.size() == ACTIONS_MAX) {
+        pastActions.removeFirst();
       }
-      done.add(new Done(clockMs + TimeUnit.NANOSECONDS.toMillis(instant), id.get(), action));
+      pastActions.add(
+          new PastAction(clockMs + TimeUnit.NANOSECONDS.toMillis(instant), id.get(), action));
     }
     return next.isPresent();
   }
@@ -176,21 +177,21 @@ public final class WebDemo implements AutoCloseable {
   private long change(ServerId id, Condition next) throws IOException, InterruptedException {
     Condition before = conditions.put(id, next);
     if (before == Condition.DEAD) {
-      cables.start(id);
+      network.start(id);
     }
     long now = System.nanoTime();
     long instant =
         switch (next) {
           case RUNNING -> now;
-          case DEAD -> cables.kill(id);
+          case DEAD -> network.kill(id);
           case PAUSED -> drill.cluster().pause(id);
           case CUT_OFF -> {
-            cables.cutOff(id, true);
+            network.cutOff(id, true);
             yield now;
           }
         };
     if (before == Condition.CUT_OFF) {
-      cables.cutOff(id, false);
+      network.cutOff(id, false);
     } else if (before == Condition.PAUSED && next != Condition.DEAD) {
       drill.cluster().resume(id);
     }
@@ -215,7 +216,7 @@ public final class WebDemo implements AutoCloseable {
                 .collect(Collectors.joining(",")),
             replies(watch -> watch.status),
             replies(watch -> watch.elections),
-            done.stream()
+            pastActions.stream()
                 .map(action ->
                     "{\"time\":%d,\"server\":\"%s\",\"action\":\"%s\"}"
                         .formatted(action.timeMs(), action.server(), action.action()))
@@ -253,16 +254,16 @@ public final class WebDemo implements AutoCloseable {
     site.close();
     threads.forEach(Thread::interrupt);
     reader.ifPresent(ChatClient::close);
-    cables.close();
+    network.close();
   }
 
   /// Polls one server for STATUS several times per second, and for ELECTIONS after each change of
   /// primary. Runs until its thread is interrupted. Any thread may read the latest responses.
   private static final class ServerWatch implements Runnable {
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /// A server that takes longer to respond counts as unreachable.
-    private static final Duration ANSWER_MAX = Duration.ofMillis(800);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(800);
 
     /// A response as it was received.
     ///
@@ -286,12 +287,12 @@ public final class WebDemo implements AutoCloseable {
       try {
         while (true) {
           try (DirectClient socket =
-              DirectClient.open(server.host(), server.clientPort(), ANSWER_MAX)) {
+              DirectClient.open(server.host(), server.clientPort(), RESPONSE_TIMEOUT)) {
             watch(socket);
           } catch (ChatException | IOException | FrameException e) {
             // The server is down, paused or starting, so retry.
           }
-          Thread.sleep(PAUSE);
+          Thread.sleep(POLL_INTERVAL);
         }
       } catch (InterruptedException e) {
         // The demo is shutting down.
@@ -302,7 +303,8 @@ public final class WebDemo implements AutoCloseable {
         throws IOException, FrameException, InterruptedException {
       String known = "";
       while (true) {
-        byte[] answer = socket.askJson(new ClientRequest.Status(RequestHeader.PLAIN), ANSWER_MAX);
+        byte[] answer =
+            socket.askJson(new ClientRequest.Status(RequestHeader.PLAIN), RESPONSE_TIMEOUT);
         status = Optional.of(reply(answer));
         OkPayload.Status now = ClientCodec.payload(OkPayload.Status.class, answer);
         term = now.term();
@@ -312,10 +314,10 @@ public final class WebDemo implements AutoCloseable {
               Optional.of(
                   reply(
                       socket.askJson(
-                          new ClientRequest.Elections(RequestHeader.PLAIN), ANSWER_MAX)));
+                          new ClientRequest.Elections(RequestHeader.PLAIN), RESPONSE_TIMEOUT)));
           known = primary;
         }
-        Thread.sleep(PAUSE);
+        Thread.sleep(POLL_INTERVAL);
       }
     }
 

@@ -109,7 +109,7 @@ final class Archive implements Closeable {
 
   /// Receives a record and its location, such as `users.json, line 7`.
   interface RecordVisitor {
-    void visit(JsonNode record, String place) throws IOException;
+    void visit(JsonNode record, String location) throws IOException;
   }
 
   private Archive(Path path, Optional<ZipFile> zip, HeapBudget budget) {
@@ -170,7 +170,7 @@ final class Archive implements Closeable {
           "%s has a file name of more than %d characters, which no export has: %s",
           path, PATH_CHARACTERS_MAX, Texts.line(storedName, PATH_CHARACTERS_MAX / 16));
     }
-    String name = normal(storedName.replace('\\', '/'));
+    String name = normalize(storedName.replace('\\', '/'));
     if (!MAC_METADATA.matcher(name).find()) {
       boolean isSame = name.equals(storedName);
       budget.charge("files", ENTRY_BYTES, storedName, isSame ? "" : name);
@@ -209,7 +209,7 @@ final class Archive implements Closeable {
 
   /// Normalizes a file name to NFC. An overlong name is returned unchanged, because normalization
   /// takes quadratic time on a run of combining marks.
-  static String normal(String name) {
+  static String normalize(String name) {
     return name.length() > PATH_CHARACTERS_MAX
         ? name
         : Normalizer.normalize(name, Normalizer.Form.NFC);
@@ -263,7 +263,7 @@ final class Archive implements Closeable {
     try {
       return head(read(name));
     } catch (ZipException | EOFException e) {
-      throw damaged(name, e.getMessage());
+      throw corrupt(name, e.getMessage());
     }
   }
 
@@ -290,7 +290,7 @@ final class Archive implements Closeable {
       in.skipNBytes(size(name));
       checkEnd(name, in);
     } catch (IOException e) {
-      throw damaged(name, e.getMessage());
+      throw corrupt(name, e.getMessage());
     }
     entry(name).isVerified = true;
   }
@@ -307,50 +307,50 @@ final class Archive implements Closeable {
 
   /// Streams the objects of a JSON array or a JSON lines file to `visitor`.
   void records(String name, RecordVisitor visitor) throws IOException {
-    String place = name;
+    String location = name;
     try (RecordStream in = new RecordStream(read(use(name)));
         JsonParser parser = JSON.createParser(in)) {
       in.tokens = parser::currentTokenCount;
       JsonToken token = parser.nextToken();
       boolean isArray = token == JsonToken.START_ARRAY;
       if (token == null) {
-        throw damaged(name, "it is empty");
+        throw corrupt(name, "it is empty");
       }
       token = isArray ? parser.nextToken() : token;
       // Slack writes `null` for some empty lists.
       while (token != null
           && !(isArray ? token == JsonToken.END_ARRAY : token == JsonToken.VALUE_NULL)) {
-        place = name + ", line " + parser.currentTokenLocation().getLineNr();
+        location = name + ", line " + parser.currentTokenLocation().getLineNr();
         if (token != JsonToken.START_OBJECT) {
-          throw damaged(place, "expected a JSON object");
+          throw corrupt(location, "expected a JSON object");
         }
-        visitor.visit(JSON.readTree(parser), place);
+        visitor.visit(JSON.readTree(parser), location);
         in.startRecord();
         token = parser.nextToken();
       }
       if (parser.nextToken() != null) {
-        throw damaged(place, "unexpected content after the end of the list");
+        throw corrupt(location, "unexpected content after the end of the list");
       }
       checkEnd(name, in);
-    } catch (RecordTooLarge e) {
-      throw budget.exceeded(path + ": the record in " + place + " is too large");
+    } catch (RecordTooLargeException e) {
+      throw budget.exceeded(path + ": the record in " + location + " is too large");
     } catch (StreamConstraintsException e) {
       throw new ImportException(
           "%s: %s has a value that is too long or too deeply nested for an export (%s): remove that record",
-          path, place, e.getOriginalMessage().replaceFirst(", from `.*`", ""));
+          path, location, e.getOriginalMessage().replaceFirst(", from `.*`", ""));
     } catch (JacksonException e) {
       boolean hasLine = e.getLocation() != null && e.getLocation().getLineNr() > 0;
-      throw damaged(
-          hasLine ? name + ", line " + e.getLocation().getLineNr() : place,
+      throw corrupt(
+          hasLine ? name + ", line " + e.getLocation().getLineNr() : location,
           e.getOriginalMessage().lines().findFirst().orElse(""));
     } catch (ZipException | EOFException e) {
-      throw damaged(name, e.getMessage());
+      throw corrupt(name, e.getMessage());
     }
   }
 
-  private ImportException damaged(String place, String why) {
+  private ImportException corrupt(String location, String why) {
     return new ImportException(
-        "%s: %s is corrupt or truncated (%s): export it again", path, place, why);
+        "%s: %s is corrupt or truncated (%s): export it again", path, location, why);
   }
 
   /// Returns the value at a path of field names as text, or an empty string if it is missing or a
@@ -392,7 +392,7 @@ final class Archive implements Closeable {
   }
 
   /// Unchecked, so that the parser propagates it unwrapped.
-  private static final class RecordTooLarge extends RuntimeException {
+  private static final class RecordTooLargeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
@@ -416,7 +416,7 @@ final class Archive implements Closeable {
     @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {
       if (!budget.fitsRecord(recordBytes, tokens.getAsLong() - tokensBeforeRecord)) {
-        throw new RecordTooLarge();
+        throw new RecordTooLargeException();
       }
       int count = super.read(buffer, offset, length);
       recordBytes += count;

@@ -17,11 +17,11 @@ public final class ClaimLinks {
   private static final int CODE_BYTES = 16;
 
   private final Cluster cluster;
-  private final String page;
+  private final String webUrl;
 
   public ClaimLinks(Cluster cluster) throws IOException, InterruptedException {
     this.cluster = cluster;
-    this.page =
+    this.webUrl =
         cluster.hello().servers().stream()
             .flatMap(server -> server.web().stream())
             .findFirst()
@@ -58,7 +58,7 @@ public final class ClaimLinks {
   private String newLink(String username) {
     byte[] code = new byte[CODE_BYTES];
     new SecureRandom().nextBytes(code);
-    return page + "/#/claim/" + username + "/" + HexFormat.of().formatHex(code);
+    return webUrl + "/#/claim/" + username + "/" + HexFormat.of().formatHex(code);
   }
 
   private void activate(String username, String link) throws IOException, InterruptedException {

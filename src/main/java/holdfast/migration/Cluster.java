@@ -41,10 +41,10 @@ public final class Cluster {
     this.client = client;
   }
 
-  <T extends OkPayload> T ask(ClientRequest request, Class<T> answer)
+  <T extends OkPayload> T ask(ClientRequest request, Class<T> response)
       throws IOException, InterruptedException {
     try {
-      return client.ask(request, answer);
+      return client.ask(request, response);
     } catch (ConfigException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -30,21 +30,21 @@ final class Downloader implements AutoCloseable {
   private static final TrustedHosts SLACK =
       new TrustedHosts(Pattern.compile("([a-z0-9-]+\\.)*slack(-edge|-files|-gov)?\\.com"));
 
-  private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
-  private static final Duration DOWNLOAD_MAX = Duration.ofMinutes(10);
-  private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration RETRY_BACKOFF = Duration.ofSeconds(2);
   private static final int ATTEMPTS_MAX = 3;
   private static final int REDIRECTS_MAX = 5;
-  private static final int REFUSED_ORIGINS_MAX = 10;
+  private static final int BLOCKED_ORIGINS_MAX = 10;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
   private final List<String> origins;
-  private final Set<String> refusedOrigins = new TreeSet<>();
+  private final Set<String> blockedOrigins = new TreeSet<>();
   private final HttpClient http =
       EnvironmentProxy.SYSTEM
           .newClient()
-          .connectTimeout(CONNECT_MAX)
+          .connectTimeout(CONNECT_TIMEOUT)
           .followRedirects(HttpClient.Redirect.NEVER)
           .build();
 
@@ -58,8 +58,8 @@ final class Downloader implements AutoCloseable {
   }
 
   /// Returns the first few origins that were not contacted because they are not allowed.
-  Set<String> refusedOrigins() {
-    return refusedOrigins;
+  Set<String> blockedOrigins() {
+    return blockedOrigins;
   }
 
   /// Downloads a link to `target`. Returns false on failure, which leaves `target` in an undefined
@@ -76,7 +76,7 @@ final class Downloader implements AutoCloseable {
       if (status != TOO_MANY_REQUESTS && status < HttpURLConnection.HTTP_INTERNAL_ERROR) {
         return status == HttpURLConnection.HTTP_OK;
       }
-      Thread.sleep(RETRY_PAUSE.multipliedBy(attempt));
+      Thread.sleep(RETRY_BACKOFF.multipliedBy(attempt));
     }
     return false;
   }
@@ -88,8 +88,8 @@ final class Downloader implements AutoCloseable {
     URI url = first;
     for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
       if (!SLACK.allows(url) && !origins.contains(origin(url))) {
-        if (url.getHost() != null && refusedOrigins.size() < REFUSED_ORIGINS_MAX) {
-          refusedOrigins.add(origin(url));
+        if (url.getHost() != null && blockedOrigins.size() < BLOCKED_ORIGINS_MAX) {
+          blockedOrigins.add(origin(url));
         }
         break;
       }
@@ -111,7 +111,7 @@ final class Downloader implements AutoCloseable {
             HttpRequest.newBuilder(url).build(),
             BodyHandlers.limiting(BodyHandlers.ofFile(target), StoredFile.BYTES_MAX));
     try {
-      return response.get(DOWNLOAD_MAX.toSeconds(), TimeUnit.SECONDS);
+      return response.get(DOWNLOAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } finally {
       // A download that timed out would otherwise continue, and `close` would wait for it.
       response.cancel(true);

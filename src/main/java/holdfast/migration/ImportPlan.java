@@ -208,12 +208,13 @@ final class ImportPlan {
 
   private String checked(Row row) throws IOException, InterruptedException {
     if (row.setting().equals(EXISTING) && !cluster.lookUp(row.name()).person()) {
-      throw new ImportException("%s: the cluster has no account named %s", row.place(), row.name());
+      throw new ImportException(
+          "%s: the cluster has no account named %s", row.location(), row.name());
     }
     if (row.setting().equals(NEW) && !take(row.name())) {
       throw new ImportException(
           "%s: the name %s is taken: choose another, or write `existing` if that account is this person's",
-          row.place(), row.name());
+          row.location(), row.name());
     }
     return row.name();
   }
@@ -287,7 +288,7 @@ final class ImportPlan {
     if (channel.access == Access.NOBODY && setting.equals(PUBLIC)) {
       throw new ImportException(
           "%s: a private room stays private; its owner can change that after the import",
-          row.orElseThrow().place());
+          row.orElseThrow().location());
     }
     List<String> members = new ArrayList<>(usernames(active(channel.members)));
     List<String> owners = new ArrayList<>(usernames(active(channel.owners)));

@@ -43,7 +43,7 @@ public final class Importer implements Closeable {
   private static final int MESSAGE_BYTES = 160;
 
   private final Cluster cluster;
-  private final Path folder;
+  private final Path directory;
   private final Archive archive;
   private final FileChannel lock;
   private final Workspace workspace;
@@ -72,30 +72,30 @@ public final class Importer implements Closeable {
   public record Result(Map<String, Long> counts, List<String> differing) {}
 
   /// @param directory holds the table of names, the claim links and temporary files
-  public Importer(Path export, Path folder, Cluster cluster) throws IOException {
+  public Importer(Path export, Path directory, Cluster cluster) throws IOException {
     this.cluster = cluster;
-    this.folder = folder;
+    this.directory = directory;
     HeapBudget budget = new HeapBudget(Runtime.getRuntime().maxMemory());
     archive = Archive.open(export, budget);
-    OwnerOnly.createDirectories(folder);
+    OwnerOnly.createDirectories(directory);
     lock =
         FileChannel.open(
-            folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     if (lock.tryLock() == null) {
-      throw new ImportException("another import is using %s: wait for it to finish", folder);
+      throw new ImportException("another import is using %s: wait for it to finish", directory);
     }
-    workspace = new Workspace(folder.resolve("sorted.db"), budget);
-    files = new ExportFiles(archive, folder.resolve("downloads"));
+    workspace = new Workspace(directory.resolve("sorted.db"), budget);
+    files = new ExportFiles(archive, directory.resolve("downloads"));
   }
 
   /// Returns the path of the table of names.
   public Path names() {
-    return folder.resolve("names.tsv");
+    return directory.resolve("names.tsv");
   }
 
   /// Returns the path of the file with the claim links.
   public Path links() {
-    return folder.resolve("links.tsv");
+    return directory.resolve("links.tsv");
   }
 
   /// Reads the export, and returns the name of its format.
@@ -164,7 +164,7 @@ public final class Importer implements Closeable {
   public Set<String> fetchFiles(List<URI> origins) throws IOException, InterruptedException {
     try (Downloader downloader = new Downloader(origins)) {
       files.fetchAll(workspace, downloader);
-      return downloader.refusedOrigins();
+      return downloader.blockedOrigins();
     }
   }
 

@@ -97,12 +97,13 @@ final class MattermostReader {
     }
   }
 
-  private void line(JsonNode line, String place) throws IOException {
+  private void line(JsonNode line, String location) throws IOException {
     String type = text(line, "type");
     JsonNode record = line.path(type);
     if (!hasVersion && !(type.equals("version") && text(record).equals("1"))) {
       throw new ImportException(
-          "%s: %s is not the start of a Mattermost bulk export, version 1", archive.path(), place);
+          "%s: %s is not the start of a Mattermost bulk export, version 1",
+          archive.path(), location);
     }
     String required =
         switch (type) {
@@ -112,7 +113,7 @@ final class MattermostReader {
           default -> "";
         };
     if (!required.isEmpty() && text(record, required).isBlank()) {
-      workspace.skipped.add(type + " records without a " + required, place);
+      workspace.skipped.add(type + " records without a " + required, location);
       return;
     }
     switch (type) {
@@ -124,15 +125,15 @@ final class MattermostReader {
       case "channel" -> channel(record);
       case "user" -> user(record);
       case "bot" -> bot(record);
-      case "direct_channel" -> directChannel(record, place);
-      case "post" -> thread(named(text(record, "team"), text(record, "channel")), record, place);
-      case "direct_post" -> directThread(record, place);
+      case "direct_channel" -> directChannel(record, location);
+      case "post" -> thread(named(text(record, "team"), text(record, "channel")), record, location);
+      case "direct_post" -> directThread(record, location);
       case "role", "scheme" -> workspace.skipped.add("roles and permission schemes");
       case "emoji" -> {
         entry(text(record, "image"));
         workspace.skipped.add("custom emoji, whose names stay as text", text(record, "name"));
       }
-      default -> workspace.skipped.add("records of other types", type + " in " + place);
+      default -> workspace.skipped.add("records of other types", type + " in " + location);
     }
   }
 
@@ -233,11 +234,11 @@ final class MattermostReader {
     }
   }
 
-  private void directChannel(JsonNode record, String place) throws ImportException {
+  private void directChannel(JsonNode record, String location) throws ImportException {
     Set<String> members =
         usernames(record.path(record.path("members").isEmpty() ? "participants" : "members"));
     if (members.isEmpty()) {
-      workspace.skipped.add("direct channels without members", place);
+      workspace.skipped.add("direct channels without members", location);
     } else {
       direct(members).topic = topic(record);
     }
@@ -245,29 +246,29 @@ final class MattermostReader {
 
   /// Reads a direct post and its replies. The member list is empty if the members were deleted from
   /// Mattermost's database. Only the authors are then known to have had access.
-  private void directThread(JsonNode root, String place) throws IOException {
+  private void directThread(JsonNode root, String location) throws IOException {
     Set<String> members = usernames(root.path("channel_members"));
     if (members.isEmpty()) {
-      workspace.changed.add("direct posts without members, kept for their authors only", place);
+      workspace.changed.add("direct posts without members, kept for their authors only", location);
       members.add(author(root));
       for (JsonNode reply : root.path("replies")) {
         members.add(author(reply));
       }
     }
-    thread(direct(members), root, place);
+    thread(direct(members), root, location);
   }
 
   /// @param members usernames or, in newer exports, objects with a username
   private Set<String> usernames(JsonNode members) throws ImportException {
     Set<String> usernames = new TreeSet<>();
     for (JsonNode member : members) {
-      usernames.add(workspace.known(first(text(member), text(member, "username"), "unknown")));
+      usernames.add(workspace.userKey(first(text(member), text(member, "username"), "unknown")));
     }
     return usernames;
   }
 
   private String author(JsonNode record) throws ImportException {
-    return workspace.known(first(text(record, "user"), "unknown"));
+    return workspace.userKey(first(text(record, "user"), "unknown"));
   }
 
   private Channel direct(Set<String> usernames) throws ImportException {
@@ -281,15 +282,15 @@ final class MattermostReader {
     return channel;
   }
 
-  private void thread(Channel channel, JsonNode root, String place) throws IOException {
-    String key = post(channel, root, "", place);
+  private void thread(Channel channel, JsonNode root, String location) throws IOException {
+    String key = post(channel, root, "", location);
     for (JsonNode reply : root.path("replies")) {
-      post(channel, reply, key, place);
+      post(channel, reply, key, location);
     }
   }
 
   /// Adds a post and returns its key.
-  private String post(Channel channel, JsonNode post, String parent, String place)
+  private String post(Channel channel, JsonNode post, String parent, String location)
       throws IOException {
     String key = Long.toString(++posts);
     JsonNode props = post.path("props");
@@ -297,7 +298,7 @@ final class MattermostReader {
       workspace.skipped.add(Workspace.SKIPPED_EVENTS);
       return key;
     }
-    if (!workspace.admits(post, place)) {
+    if (!workspace.checkSize(post, location)) {
       return key;
     }
     String sender =
@@ -342,7 +343,7 @@ final class MattermostReader {
             flags,
             reactions,
             files.stream().map(this::file).toList()),
-        place);
+        location);
     return key;
   }
 
@@ -362,7 +363,7 @@ final class MattermostReader {
   }
 
   private FileRef file(JsonNode attachment) {
-    String path = Archive.normal(text(attachment, "path"));
+    String path = Archive.normalize(text(attachment, "path"));
     return new FileRef(
         first(
             text(attachment, MattermostWriter.OWN_NAME), path.substring(path.lastIndexOf('/') + 1)),
@@ -373,7 +374,7 @@ final class MattermostReader {
 
   /// Returns the name of a file in the archive, or an empty string if it is missing.
   private String entry(String path) {
-    String name = Archive.normal(path);
+    String name = Archive.normalize(path);
     return Stream.of("data/" + name, name)
         .filter(archive::has)
         .findFirst()

@@ -82,7 +82,7 @@ public final class MattermostWriter {
 
   private final BackupContent backup;
   private final List<FileDirectory> sources;
-  private final Path folder;
+  private final Path directory;
   private final Writer out;
   private final Map<Long, String> usernames = new HashMap<>();
   private final Map<Long, String> channels = new HashMap<>();
@@ -111,27 +111,27 @@ public final class MattermostWriter {
       List<String> changes) {}
 
   private MattermostWriter(
-      BackupContent backup, List<FileDirectory> sources, Path folder, Writer out) {
+      BackupContent backup, List<FileDirectory> sources, Path directory, Writer out) {
     this.backup = backup;
     this.sources = sources;
-    this.folder = folder;
+    this.directory = directory;
     this.out = out;
   }
 
   /// Exports `backupFile` to an empty directory. `import.jsonl` appears only when the export is
   /// complete.
-  public static Summary write(Path backupFile, Path folder) throws IOException, StoreException {
-    Path part = folder.resolve("import.part");
+  public static Summary write(Path backupFile, Path directory) throws IOException, StoreException {
+    Path part = directory.resolve("import.part");
     Summary summary;
     try (BackupContent backup = BackupContent.open(backupFile);
         Writer out =
             new BufferedWriter(
                 new OutputStreamWriter(OwnerOnly.newFile(part), StandardCharsets.UTF_8))) {
       summary =
-          new MattermostWriter(backup, BackupFiles.directoriesOf(backupFile), folder, out)
+          new MattermostWriter(backup, BackupFiles.directoriesOf(backupFile), directory, out)
               .writeAll();
     }
-    Files.move(part, folder.resolve("import.jsonl"));
+    Files.move(part, directory.resolve("import.jsonl"));
     return summary;
   }
 
@@ -229,7 +229,7 @@ public final class MattermostWriter {
     }
     String owner =
         people.stream()
-            .min(Comparator.comparing(MattermostWriter::isGone))
+            .min(Comparator.comparing(MattermostWriter::isDeactivated))
             .map(person -> usernames.get(person.id()))
             .orElse(unknownUser);
     for (Account bot : byIsBot.get(true)) {
@@ -247,7 +247,7 @@ public final class MattermostWriter {
     return account.username().replace(Webhook.SUFFIX, "");
   }
 
-  private static boolean isGone(Account person) {
+  private static boolean isDeactivated(Account person) {
     return person.isDeleted() || person.isDisabled();
   }
 
@@ -272,18 +272,18 @@ public final class MattermostWriter {
 
   /// Returns a user record with a placeholder e-mail address: Mattermost requires one, and Holdfast
   /// stores none.
-  private static ObjectNode user(String username, boolean isGone) {
+  private static ObjectNode user(String username, boolean isDeactivated) {
     return object()
         .put("username", username)
         .put("email", username + "@holdfast.invalid")
-        .put("delete_at", isGone ? ENDED : 0);
+        .put("delete_at", isDeactivated ? ENDED : 0);
   }
 
   private ObjectNode user(Account person) throws IOException {
     String username = usernames.get(person.id());
     String[] name = backup.realName(person.id()).split(" ", 2);
     ObjectNode user =
-        user(username, isGone(person))
+        user(username, isDeactivated(person))
             .put("first_name", name[0])
             .put("last_name", name.length > 1 ? name[1] : "");
     if (!username.equals(person.username()) && NameSyntax.account(person.username()).isPresent()) {
@@ -304,7 +304,7 @@ public final class MattermostWriter {
             .put("roles", "team_user")
             .putArray("channels");
     for (RoomMember member :
-        isGone(person) ? List.<RoomMember>of() : backup.memberships(person.id())) {
+        isDeactivated(person) ? List.<RoomMember>of() : backup.memberships(person.id())) {
       memberships
           .addObject()
           .put("name", channels.get(member.room()))
@@ -316,7 +316,7 @@ public final class MattermostWriter {
   }
 
   private OutputStream newDataFile(String path) throws IOException {
-    Path target = folder.resolve("data").resolve(path);
+    Path target = directory.resolve("data").resolve(path);
     OwnerOnly.createDirectories(target.getParent());
     return OwnerOnly.newFile(target);
   }
@@ -343,13 +343,14 @@ public final class MattermostWriter {
   /// thread that is too long for one line is split into several threads.
   ///
   /// @param conversationFields the fields that identify the conversation
-  private void thread(String type, ObjectNode place, long id, List<Long> pins) throws IOException {
+  private void thread(String type, ObjectNode conversationFields, long id, List<Long> pins)
+      throws IOException {
     Message root = backup.message(id);
     List<Long> replies = backup.replies(id);
     if (root.deleted() && replies.isEmpty()) {
       return;
     }
-    ObjectNode post = place.deepCopy().setAll(post(root, 1, pins));
+    ObjectNode post = conversationFields.deepCopy().setAll(post(root, 1, pins));
     long bytes = 0;
     for (long replyId : replies) {
       ObjectNode reply = post(backup.message(replyId), post.path("create_at").asLong(), pins);
@@ -359,7 +360,7 @@ public final class MattermostWriter {
       } else {
         line(type, post);
         changed.add("splits of very long threads");
-        post = place.deepCopy().setAll(reply);
+        post = conversationFields.deepCopy().setAll(reply);
         bytes = 0;
       }
     }

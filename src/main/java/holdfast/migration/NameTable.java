@@ -39,7 +39,7 @@ final class NameTable {
   private final StringBuilder proposal = new StringBuilder(HEAD);
 
   /// @param location the file and line number
-  record Row(String name, String setting, String place) {}
+  record Row(String name, String setting, String location) {}
 
   /// Reads the table, if it exists.
   NameTable(Path file, Workspace workspace) throws IOException {
@@ -56,28 +56,28 @@ final class NameTable {
     }
   }
 
-  private void add(String[] cells, String place, Set<String> ids) throws ImportException {
+  private void add(String[] cells, String location, Set<String> ids) throws ImportException {
     if (cells.length != COLUMNS) {
-      throw new ImportException("%s must have %d columns, separated by tabs", place, COLUMNS);
+      throw new ImportException("%s must have %d columns, separated by tabs", location, COLUMNS);
     }
     String id = id(cells[0], cells[1]);
     if (!ids.remove(id)) {
       throw new ImportException(
-          "%s is repeated, or belongs to another export: remove the line or the file", place);
+          "%s is repeated, or belongs to another export: remove the line or the file", location);
     }
     boolean isPerson = cells[0].equals(PERSON);
     List<String> settings =
         isPerson ? List.of(NEW, EXISTING) : List.of(PUBLIC, PRIVATE, WITH_OWNER);
     if (!settings.contains(cells[4].strip())) {
-      throw new ImportException("%s: the setting must be one of %s", place, settings);
+      throw new ImportException("%s: the setting must be one of %s", location, settings);
     }
     String name =
         NameSyntax.account(cells[3].strip().replaceFirst("^[#@]", ""))
             .orElseThrow(() ->
                 new ImportException(
                     "%s: a name is a letter or digit, then up to 31 letters, digits, underscores, dots or hyphens",
-                    place));
-    rows.put(id, new Row(name, cells[4].strip(), place));
+                    location));
+    rows.put(id, new Row(name, cells[4].strip(), location));
   }
 
   private static String id(String kind, String key) {

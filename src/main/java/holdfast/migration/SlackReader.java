@@ -79,7 +79,7 @@ final class SlackReader {
 
   private final Archive archive;
   private final Workspace workspace;
-  private final Map<String, Channel> byFolder = new HashMap<>();
+  private final Map<String, Channel> byDirectory = new HashMap<>();
 
   /// The names of files and avatars in the archive, by the id of the file or user.
   private final Map<String, String> storedFiles = new HashMap<>();
@@ -126,7 +126,7 @@ final class SlackReader {
       Matcher day = DAY.matcher(name);
       if (day.matches()) {
         Channel channel = channelIn(day.group(1));
-        archive.records(name, (message, place) -> message(channel, message, place));
+        archive.records(name, (message, location) -> message(channel, message, location));
       }
     }
   }
@@ -135,11 +135,11 @@ final class SlackReader {
     if (archive.has(name)) {
       archive.records(
           name,
-          (record, place) -> {
+          (record, location) -> {
             if (text(record, "id").isEmpty()) {
-              workspace.skipped.add("users and channels without an id", place);
+              workspace.skipped.add("users and channels without an id", location);
             } else {
-              visitor.visit(record, place);
+              visitor.visit(record, location);
             }
           });
     }
@@ -185,7 +185,7 @@ final class SlackReader {
   private void channel(String directory, String list, boolean hasSeveralTeams, JsonNode record)
       throws ImportException {
     Channel channel = workspace.channel(shortKey(text(record, "id")));
-    String name = workspace.retain(Archive.normal(text(record, "name")));
+    String name = workspace.retain(Archive.normalize(text(record, "name")));
     boolean hasName =
         !list.equals("dms.json")
             && !list.equals("mpims.json")
@@ -214,28 +214,28 @@ final class SlackReader {
     for (JsonNode pin : record.path("pins")) {
       channel.pins.add(workspace.retainKey(shortKey(text(pin, "id"))));
     }
-    byFolder.put(workspace.retainKey(directory + channel.key), channel);
-    byFolder.put(workspace.retainKey(directory + name), channel);
+    byDirectory.put(workspace.retainKey(directory + channel.key), channel);
+    byDirectory.put(workspace.retainKey(directory + name), channel);
   }
 
   /// Returns the channel whose messages are in `directory`, creating it if no list mentions it.
   private Channel channelIn(String directory) throws ImportException {
-    if (!byFolder.containsKey(directory)) {
+    if (!byDirectory.containsKey(directory)) {
       Channel channel = workspace.channel(directory);
       channel.name = workspace.retain(directory.substring(directory.lastIndexOf('/') + 1));
       channel.title = channel.name;
-      byFolder.put(directory, channel);
+      byDirectory.put(directory, channel);
     }
-    return byFolder.get(directory);
+    return byDirectory.get(directory);
   }
 
-  private void message(Channel channel, JsonNode message, String place) throws IOException {
+  private void message(Channel channel, JsonNode message, String location) throws IOException {
     String subtype = text(message, "subtype");
     if (EVENT.matcher(subtype).matches()) {
       workspace.skipped.add(Workspace.SKIPPED_EVENTS);
       return;
     }
-    if (!workspace.admits(message, place)) {
+    if (!workspace.checkSize(message, location)) {
       return;
     }
     boolean isDeleted = subtype.equals("tombstone");
@@ -246,7 +246,7 @@ final class SlackReader {
     List<FileRef> hosted =
         files.stream().filter(file -> !isExternal(file)).map(this::file).toList();
     if (text.isBlank() && hosted.isEmpty() && !isDeleted) {
-      workspace.skipped.add(Workspace.SKIPPED_EMPTY, place);
+      workspace.skipped.add(Workspace.SKIPPED_EMPTY, location);
       return;
     }
     String sender = sender(message.path("comment").has("user") ? message.path("comment") : message);
@@ -279,7 +279,7 @@ final class SlackReader {
             flags,
             reactions(message),
             hosted),
-        place);
+        location);
   }
 
   private List<Reaction> reactions(JsonNode message) throws ImportException {
@@ -333,7 +333,7 @@ final class SlackReader {
   }
 
   private String person(String id) throws ImportException {
-    return id.equals("USLACKBOT") ? workspace.bot("slackbot") : workspace.known(id);
+    return id.equals("USLACKBOT") ? workspace.bot("slackbot") : workspace.userKey(id);
   }
 
   private String content(JsonNode message, String subtype, List<JsonNode> files) {
@@ -517,7 +517,10 @@ final class SlackReader {
   }
 
   private static String letters(String text) {
-    return NOT_ALPHANUMERIC.matcher(Archive.normal(text)).replaceAll("").toLowerCase(Locale.ROOT);
+    return NOT_ALPHANUMERIC
+        .matcher(Archive.normalize(text))
+        .replaceAll("")
+        .toLowerCase(Locale.ROOT);
   }
 
   private FileRef file(JsonNode file) {

@@ -31,7 +31,7 @@ final class Texts {
   private static final Pattern SPACES = Pattern.compile("[\\p{Cc}\\p{Cs}\\s]+");
   private static final Pattern NOT_IN_FILE_NAME =
       Pattern.compile("[/\\\\\\u202a-\\u202e\\u2066-\\u2069]");
-  private static final Pattern FILE_ENDING = Pattern.compile("\\.\\w{1,8}\\z");
+  private static final Pattern FILE_EXTENSION = Pattern.compile("\\.\\w{1,8}\\z");
 
   private Texts() {}
 
@@ -147,8 +147,8 @@ final class Texts {
     BreakIterator graphemes = BreakIterator.getCharacterInstance(Locale.ROOT);
     // A boundary depends on the text before it and on one code point after it.
     graphemes.setText(text.substring(0, text.offsetByCodePoints(end, 1)));
-    int border = graphemes.isBoundary(end) ? end : graphemes.preceding(end);
-    return text.substring(0, border > 0 ? border : end);
+    int boundary = graphemes.isBoundary(end) ? end : graphemes.preceding(end);
+    return text.substring(0, boundary > 0 ? boundary : end);
   }
 
   /// Returns a text as one line of at most `max` code points.
@@ -160,10 +160,12 @@ final class Texts {
   /// overrides.
   static String fileName(String name, int max) {
     String safe = line(NOT_IN_FILE_NAME.matcher(name).replaceAll("_"), Integer.MAX_VALUE);
-    Matcher found = FILE_ENDING.matcher(safe);
-    String ending = found.find() ? found.group() : "";
-    String stem = safe.substring(0, safe.length() - ending.length());
-    return safe.replace(".", "").isEmpty() ? "file" : cut(stem, max - ending.length()) + ending;
+    Matcher found = FILE_EXTENSION.matcher(safe);
+    String extension = found.find() ? found.group() : "";
+    String stem = safe.substring(0, safe.length() - extension.length());
+    return safe.replace(".", "").isEmpty()
+        ? "file"
+        : cut(stem, max - extension.length()) + extension;
   }
 
   /// Reduces a name to the characters allowed in usernames and room names. The result may be empty

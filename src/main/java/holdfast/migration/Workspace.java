@@ -290,7 +290,7 @@ final class Workspace implements Closeable {
 
   /// Returns the key for a user ID. An ID that the export does not define becomes a disabled
   /// account.
-  String known(String id) throws ImportException {
+  String userKey(String id) throws ImportException {
     String key = shortKey(id);
     if (!people.containsKey(key)) {
       putPerson(key, key, "", Status.DISABLED, Optional.empty());
@@ -300,10 +300,10 @@ final class Workspace implements Closeable {
 
   /// Returns true if a post's record is small enough to convert, and reports it as skipped
   /// otherwise.
-  boolean admits(JsonNode post, String place) {
+  boolean checkSize(JsonNode post, String location) {
     boolean fits = Archive.characters(post, NOT_POST_TEXT) <= POST_CHARACTERS_MAX;
     if (!fits) {
-      skipped.list("messages of more than " + POST_CHARACTERS_MAX + " characters", place);
+      skipped.list("messages of more than " + POST_CHARACTERS_MAX + " characters", location);
     }
     return fits;
   }
@@ -325,11 +325,11 @@ final class Workspace implements Closeable {
   }
 
   /// Adds a post. If two posts have the same key, the more recently edited one is kept.
-  void add(Post post, String place) throws IOException {
+  void add(Post post, String location) throws IOException {
     postsDigest +=
         hash(post.channel() + " " + post.key() + " " + post.micros() + " " + post.sender());
     if (post.micros() <= 0 || post.micros() > latestMicros) {
-      skipped.add("messages whose time is missing, invalid or in the future", place);
+      skipped.add("messages whose time is missing, invalid or in the future", location);
       return;
     }
     Channel channel = channel(post.channel());
@@ -340,7 +340,7 @@ final class Workspace implements Closeable {
     byte[] json = JsonMapper.shared().writeValueAsBytes(post);
     checkDisk(json.length);
     if (store("INSERT OR IGNORE INTO post VALUES (?1, ?2, ?3, ?4, ?5)", post, json) == 0) {
-      skipped.add("duplicate messages (same channel and time)", place);
+      skipped.add("duplicate messages (same channel and time)", location);
       store(
           "UPDATE post SET edited = ?4, json = ?5 WHERE channel = ?1 AND key = ?2 AND edited < ?4",
           post,

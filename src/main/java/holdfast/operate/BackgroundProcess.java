@@ -37,9 +37,9 @@ public final class BackgroundProcess {
   private static final int TAIL_BYTES_MAX = 16 << 10;
 
   /// Longer than a server needs to hand over the primary role and complete pending requests.
-  private static final Duration STOP_MAX = Duration.ofSeconds(20);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final Duration AFTER_KILL = Duration.ofSeconds(5);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
   /// A server that was just started.
   ///
@@ -100,9 +100,9 @@ public final class BackgroundProcess {
 
   private static Started start(
       ServerConfig config, ServerId id, List<String> words, List<String> sets) throws IOException {
-    Optional<String> refusal = FileOwner.accessProblem(config.directory(id));
-    if (refusal.isPresent()) {
-      throw new IOException(refusal.get());
+    Optional<String> problem = FileOwner.accessProblem(config.directory(id));
+    if (problem.isPresent()) {
+      throw new IOException(problem.get());
     }
     // This must happen before the log is opened, because the log is in the directory that is
     // renamed.
@@ -141,15 +141,15 @@ public final class BackgroundProcess {
   private static Optional<Path> onPath(String program) {
     String path = System.getenv().getOrDefault("PATH", "");
     return Arrays.stream(path.split(File.pathSeparator, -1))
-        .filter(folder -> !folder.isEmpty())
-        .map(folder -> Path.of(folder, program))
+        .filter(entry -> !entry.isEmpty())
+        .map(entry -> Path.of(entry, program))
         .filter(Files::isExecutable)
         .findFirst();
   }
 
   /// Stops those of `members` that run on this machine, whether they were started by `up` or by
   /// systemd.
-  public static void stop(ServerConfig config, List<Member> members, Consumer<String> say)
+  public static void stop(ServerConfig config, List<Member> members, Consumer<String> printer)
       throws IOException, InterruptedException, ExecutionException {
     Map<ServerId, ProcessHandle> running = new TreeMap<>();
     for (Member member : members) {
@@ -158,43 +158,43 @@ public final class BackgroundProcess {
       Optional<String> unit = file.startedElsewhere().flatMap(Systemd::unit);
       if (unit.isPresent()) {
         Systemd.stop(unit.get());
-        say.accept("server %s stopped (%s)".formatted(member.id(), unit.get()));
+        printer.accept("server %s stopped (%s)".formatted(member.id(), unit.get()));
       }
     }
-    stop(config, running, say);
+    stop(config, running, printer);
   }
 
   /// Stops all `running` servers concurrently. Returns true if none had to be killed.
   public static boolean stop(
-      ServerConfig config, Map<ServerId, ProcessHandle> running, Consumer<String> say)
+      ServerConfig config, Map<ServerId, ProcessHandle> running, Consumer<String> printer)
       throws IOException, InterruptedException, ExecutionException {
     running.values().forEach(ProcessHandle::destroy);
-    boolean isOrderly = true;
-    long deadline = System.nanoTime() + STOP_MAX.toNanos();
+    boolean isGraceful = true;
+    long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
     for (Map.Entry<ServerId, ProcessHandle> server : running.entrySet()) {
       ProcessHandle process = server.getValue();
-      if (!hasEnded(process, Duration.ofNanos(Math.max(0, deadline - System.nanoTime())))) {
-        say.accept(
+      if (!awaitExit(process, Duration.ofNanos(Math.max(0, deadline - System.nanoTime())))) {
+        printer.accept(
             "warning: server %s did not shut down within %d s; killing it. Acknowledged writes are on disk"
-                .formatted(server.getKey(), STOP_MAX.toSeconds()));
+                .formatted(server.getKey(), STOP_TIMEOUT.toSeconds()));
         process.destroyForcibly();
-        isOrderly = false;
-        if (!hasEnded(process, AFTER_KILL)) {
-          say.accept(
+        isGraceful = false;
+        if (!awaitExit(process, KILL_TIMEOUT)) {
+          printer.accept(
               "server %s (pid %d) could not be killed".formatted(server.getKey(), process.pid()));
           continue;
         }
       }
       PidFile.of(config, server.getKey()).delete();
-      say.accept("server " + server.getKey() + " stopped");
+      printer.accept("server " + server.getKey() + " stopped");
     }
-    return isOrderly;
+    return isGraceful;
   }
 
-  private static boolean hasEnded(ProcessHandle process, Duration patience)
+  private static boolean awaitExit(ProcessHandle process, Duration timeout)
       throws InterruptedException, ExecutionException {
     try {
-      process.onExit().get(patience.toMillis(), TimeUnit.MILLISECONDS);
+      process.onExit().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException e) {
       return false;

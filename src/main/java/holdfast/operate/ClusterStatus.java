@@ -42,11 +42,14 @@ import java.util.stream.Stream;
 /// @param outdated servers that know only the old secret during a secret rotation
 /// @param key the fingerprint of the cluster's key, or empty if connections are not encrypted
 public record ClusterStatus(
-    List<Answer> answers, Set<ServerId> strangers, Set<ServerId> outdated, Optional<String> key) {
+    List<Response> responses,
+    Set<ServerId> mismatched,
+    Set<ServerId> outdated,
+    Optional<String> key) {
   /// The STATUS response of one server.
   ///
   /// @param json the payload as received
-  public record Answer(Member member, OkPayload.Status status, String json) {
+  public record Response(Member member, OkPayload.Status status, String json) {
     /// Returns this server's row about itself, if there is one.
     public Optional<ServerStatus> own() {
       return row(member);
@@ -69,24 +72,24 @@ public record ClusterStatus(
     }
   }
 
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final int FAR_TIMES = 3;
+  private static final int RETRY_TIMEOUT_FACTOR = 3;
 
   /// A server that timed out is retried without TLS, with the timeout divided by this number.
-  private static final int PLAIN_FRACTION = 5;
+  private static final int PLAIN_TIMEOUT_DIVISOR = 5;
 
   public ClusterStatus {
-    answers = List.copyOf(answers);
-    strangers = Set.copyOf(strangers);
+    responses = List.copyOf(responses);
+    mismatched = Set.copyOf(mismatched);
     outdated = Set.copyOf(outdated);
   }
 
   private static ClusterStatus of(
-      List<Answer> answers, List<Member> asked, Access access, Silence silence) {
+      List<Response> responses, List<Member> asked, Access access, Failures failures) {
     return new ClusterStatus(
-        answers,
-        silence.strangers,
+        responses,
+        failures.mismatched,
         asked.stream()
             .filter(member -> access.trust().isOutdated(access.address(member).toString()))
             .map(Member::id)
@@ -106,108 +109,111 @@ public record ClusterStatus(
   }
 
   /// What was learned from failed queries. Thread-safe.
-  private static final class Silence {
+  private static final class Failures {
     /// Whether a connection was refused, which shows that a machine is reachable but runs no
     /// server.
-    private volatile boolean isRefused;
+    private volatile boolean isConnectionRefused;
 
-    private final Set<ServerId> strangers = ConcurrentHashMap.newKeySet();
+    private final Set<ServerId> mismatched = ConcurrentHashMap.newKeySet();
   }
 
   /// Queries all members in parallel. Servers that do not respond within `timeout` are missing from
   /// the result.
-  public static ClusterStatus ask(List<Member> members, Duration timeout)
+  public static ClusterStatus query(List<Member> members, Duration timeout)
       throws InterruptedException {
     List<String> addresses =
         members.stream()
             .map(member -> new HostPort(member.host(), member.clientPort()).toString())
             .toList();
     Access access = new Access(ServerTrust.ofUser(addresses), false, UnaryOperator.identity());
-    return ask(members, access, timeout, new Silence());
+    return query(members, access, timeout, new Failures());
   }
 
   /// Queries all members in parallel, and authenticates them with the secret of `config`.
-  public static ClusterStatus ask(ServerConfig config, List<Member> members, Duration timeout)
+  public static ClusterStatus query(ServerConfig config, List<Member> members, Duration timeout)
       throws InterruptedException {
     Access access = new Access(OperatorClient.trust(config), false, config::dialed);
-    return ask(members, access, timeout, new Silence());
+    return query(members, access, timeout, new Failures());
   }
 
-  private static ClusterStatus ask(
-      List<Member> members, Access access, Duration timeout, Silence silence)
+  private static ClusterStatus query(
+      List<Member> members, Access access, Duration timeout, Failures failures)
       throws InterruptedException {
-    List<Callable<Optional<Answer>>> questions = new ArrayList<>();
+    List<Callable<Optional<Response>>> queries = new ArrayList<>();
     for (Member member : members) {
-      questions.add(() -> ask(member, access, timeout, silence));
+      queries.add(() -> query(member, access, timeout, failures));
     }
-    List<Answer> answers = new ArrayList<>();
+    List<Response> responses = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (Future<Optional<Answer>> answer : threads.invokeAll(questions)) {
-        answer.get().ifPresent(answers::add);
+      for (Future<Optional<Response>> response : threads.invokeAll(queries)) {
+        response.get().ifPresent(responses::add);
       }
     } catch (ExecutionException e) {
       throw new IllegalStateException("asking for STATUS", e.getCause());
     }
-    return of(answers, members, access, silence);
+    return of(responses, members, access, failures);
   }
 
   /// Queries the cluster with the default timeout.
-  public static ClusterStatus askCluster(ServerConfig config) throws InterruptedException {
-    return askCluster(config, ANSWER_MAX);
+  public static ClusterStatus queryCluster(ServerConfig config) throws InterruptedException {
+    return queryCluster(config, RESPONSE_TIMEOUT);
   }
 
   /// Queries the servers in the config file, and then any members that the cluster reports at other
   /// addresses: the file may lack servers that have joined or moved. If nothing responds within
   /// `timeout`, retries with a longer timeout, because the servers may be far away.
-  public static ClusterStatus askCluster(ServerConfig config, Duration timeout)
+  public static ClusterStatus queryCluster(ServerConfig config, Duration timeout)
       throws InterruptedException {
-    return askCluster(config, config.servers(), timeout);
+    return queryCluster(config, config.servers(), timeout);
   }
 
   /// Queries `members`, and then any members that the cluster reports at other addresses.
-  static ClusterStatus askCluster(ServerConfig config, List<Member> members, Duration timeout)
+  static ClusterStatus queryCluster(ServerConfig config, List<Member> members, Duration timeout)
       throws InterruptedException {
     Access access =
         new Access(
             OperatorClient.trust(config), config.encryption().plainClients(), config::dialed);
-    Silence silence = new Silence();
-    ClusterStatus first = ask(members, access, timeout, silence);
+    Failures failures = new Failures();
+    ClusterStatus first = query(members, access, timeout, failures);
     // No reaction at all means that the servers are either unreachable or far away.
     ClusterStatus status =
-        first.answers().isEmpty() && !silence.isRefused && silence.strangers.isEmpty()
-            ? ask(members, access, timeout.multipliedBy(FAR_TIMES), silence)
+        first.responses().isEmpty()
+                && !failures.isConnectionRefused
+                && failures.mismatched.isEmpty()
+            ? query(members, access, timeout.multipliedBy(RETRY_TIMEOUT_FACTOR), failures)
             : first;
     List<Member> others =
-        status.view().map(Answer::members).orElse(List.of()).stream()
+        status.view().map(Response::members).orElse(List.of()).stream()
             .filter(member -> status.of(member).isEmpty())
             .filter(member -> members.stream().noneMatch(member::sameAddress))
             .toList();
     if (others.isEmpty()) {
       return status;
     }
-    List<Answer> answers = new ArrayList<>(status.answers());
-    answers.addAll(ask(others, access, timeout, silence).answers());
-    return of(answers, Stream.concat(members.stream(), others.stream()).toList(), access, silence);
+    List<Response> responses = new ArrayList<>(status.responses());
+    responses.addAll(query(others, access, timeout, failures).responses());
+    return of(
+        responses, Stream.concat(members.stream(), others.stream()).toList(), access, failures);
   }
 
-  private static Optional<Answer> ask(
-      Member member, Access access, Duration timeout, Silence silence) {
+  private static Optional<Response> query(
+      Member member, Access access, Duration timeout, Failures failures) {
     HostPort address = access.address(member);
     ServerTrust trust = access.trust();
     try (DirectClient socket = DirectClient.open(address.host(), address.port(), trust, timeout)) {
       byte[] json = socket.askJson(new ClientRequest.Status(RequestHeader.PLAIN), timeout);
       return Optional.of(
-          new Answer(
+          new Response(
               member,
               ClientCodec.payload(OkPayload.Status.class, json),
               new String(json, StandardCharsets.UTF_8)));
     } catch (ChatException.Rejected e) {
       return Optional.empty();
     } catch (ServerTrust.OtherKeyException e) {
-      silence.strangers.add(member.id());
+      failures.mismatched.add(member.id());
       return Optional.empty();
     } catch (ConnectException e) {
-      silence.isRefused = true;
+      failures.isConnectionRefused = true;
       return Optional.empty();
     } catch (IOException | FrameException e) {
       boolean isAllowed = access.mayBePlain() && e instanceof ServerTrust.NotEncryptedException;
@@ -217,12 +223,12 @@ public record ClusterStatus(
       }
       // A server without a configured secret mistakes a TLS handshake for a request line. Such a
       // server is on this machine, so it responds quickly unless it is paused.
-      Duration patience =
-          e instanceof SocketTimeoutException ? timeout.dividedBy(PLAIN_FRACTION) : timeout;
+      Duration plainTimeout =
+          e instanceof SocketTimeoutException ? timeout.dividedBy(PLAIN_TIMEOUT_DIVISOR) : timeout;
       Access unencrypted = new Access(ServerTrust.unencrypted(), false, access.dialed());
-      Optional<Answer> plain = ask(member, unencrypted, patience, silence);
+      Optional<Response> plain = query(member, unencrypted, plainTimeout, failures);
       if (!isAllowed && plain.isPresent()) {
-        silence.strangers.add(member.id());
+        failures.mismatched.add(member.id());
       }
       return isAllowed ? plain : Optional.empty();
     }
@@ -230,20 +236,21 @@ public record ClusterStatus(
 
   /// Returns the primary's response. If several servers claim to be primary, the one with the
   /// highest term wins.
-  public Optional<Answer> primary() {
-    return answers.stream()
-        .filter(Answer::isPrimary)
-        .max(Comparator.comparingLong(answer -> answer.status().term()));
+  public Optional<Response> primary() {
+    return responses.stream()
+        .filter(Response::isPrimary)
+        .max(Comparator.comparingLong(response -> response.status().term()));
   }
 
   /// Returns the most reliable response: the primary's, or else the one with the highest term.
-  public Optional<Answer> view() {
+  public Optional<Response> view() {
     return primary()
-        .or(() -> answers.stream().max(Comparator.comparingLong(answer -> answer.status().term())));
+        .or(() ->
+            responses.stream().max(Comparator.comparingLong(response -> response.status().term())));
   }
 
   /// Returns the response of `member`.
-  public Optional<Answer> of(Member member) {
-    return answers.stream().filter(a -> a.member().id().equals(member.id())).findFirst();
+  public Optional<Response> of(Member member) {
+    return responses.stream().filter(a -> a.member().id().equals(member.id())).findFirst();
   }
 }

@@ -14,18 +14,19 @@ public final class LocalAddresses {
   private LocalAddresses() {}
 
   /// Returns the servers of `config` that run on this machine.
-  public static List<Member> here(ServerConfig config) {
+  public static List<Member> localServers(ServerConfig config) {
     return config.servers().stream().filter(config::isLocal).toList();
   }
 
   /// Returns those of the servers `ids` that run on this machine. An empty `ids` means all servers.
   ///
   /// @throws ConfigException if there are none, or if an ID is not in the config file
-  public static List<Member> here(ServerConfig config, List<ServerId> ids) throws ConfigException {
-    List<Member> wanted = wanted(config, ids);
+  public static List<Member> localServers(ServerConfig config, List<ServerId> ids)
+      throws ConfigException {
+    List<Member> wanted = selected(config, ids);
     List<Member> here = wanted.stream().filter(config::isLocal).toList();
     if (here.isEmpty()) {
-      throw new ConfigException(config.file() + ": " + whyNotHere(config, wanted));
+      throw new ConfigException(config.file() + ": " + whyNotLocal(config, wanted));
     }
     return here;
   }
@@ -33,7 +34,7 @@ public final class LocalAddresses {
   /// Returns the servers `ids` of `config`, or all if `ids` is empty.
   ///
   /// @throws ConfigException if an id is not in the file
-  public static List<Member> wanted(ServerConfig config, List<ServerId> ids)
+  public static List<Member> selected(ServerConfig config, List<ServerId> ids)
       throws ConfigException {
     for (ServerId id : ids) {
       config.server(id);
@@ -44,18 +45,18 @@ public final class LocalAddresses {
   }
 
   /// Returns the members whose host name cannot be resolved.
-  static List<Member> unknown(List<Member> members) {
+  static List<Member> unresolvable(List<Member> members) {
     return members.stream().filter(member -> LocalHost.addresses(member.host()).isEmpty()).toList();
   }
 
   /// Explains why none of `members` belongs to this machine.
-  public static String whyNotHere(ServerConfig config, List<Member> members) {
+  public static String whyNotLocal(ServerConfig config, List<Member> members) {
     String ids = joined(members, member -> member.id().toString());
     String none = "none of these servers runs on this machine (%s): ".formatted(ids);
     if (config.local().isPresent()) {
       return none + "it has local.server=" + config.local().get().id();
     }
-    List<Member> unknown = unknown(members);
+    List<Member> unknown = unresolvable(members);
     return none
         + (unknown.isEmpty()
             ? "this machine does not have the address " + joined(members, Member::host)

@@ -21,7 +21,7 @@ public final class LogFile extends OutputStream {
 
   /// Maximum number of bytes buffered while writes fail. The oldest output is kept, because it
   /// names the cause, such as a full disk. Later output is dropped.
-  static final int KEPT_BYTES_MAX = 64 << 10;
+  static final int BUFFERED_BYTES_MAX = 64 << 10;
 
   private static final String PROPERTY = "holdfast.log.file";
 
@@ -29,7 +29,7 @@ public final class LogFile extends OutputStream {
   private final Path file;
   private final long bytesMax;
   private long bytes;
-  private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream buffered = new ByteArrayOutputStream();
 
   /// @param out appends to `file`
   LogFile(OutputStream out, Path file, long bytesMax) throws IOException {
@@ -62,15 +62,15 @@ public final class LogFile extends OutputStream {
   @Override
   public synchronized void write(byte[] text, int offset, int length) throws IOException {
     try {
-      if (kept.size() > 0) {
-        out.write(kept.toByteArray());
-        bytes += kept.size();
-        kept.reset();
+      if (buffered.size() > 0) {
+        out.write(buffered.toByteArray());
+        bytes += buffered.size();
+        buffered.reset();
       }
       out.write(text, offset, length);
     } catch (IOException e) {
-      if (kept.size() + length <= KEPT_BYTES_MAX) {
-        kept.write(text, offset, length);
+      if (buffered.size() + length <= BUFFERED_BYTES_MAX) {
+        buffered.write(text, offset, length);
       }
       throw e;
     }

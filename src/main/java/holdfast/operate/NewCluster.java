@@ -22,11 +22,11 @@ import java.util.List;
 /// happens after an interruption.
 public final class NewCluster {
   private final ServerConfig config;
-  private final List<Member> here;
+  private final List<Member> onThisMachine;
 
   private NewCluster(ServerConfig config, List<Member> here) {
     this.config = config;
-    this.here = here;
+    this.onThisMachine = here;
   }
 
   /// The created cluster.
@@ -34,17 +34,17 @@ public final class NewCluster {
   /// @param seeded the servers whose directories contain the state
   /// @param elsewhere the servers on other machines, which start empty and receive a snapshot
   /// @param renamed the new paths of the old data directories
-  public record Made(
-      String clusterId, List<Member> seeded, List<Member> elsewhere, List<Path> putAside) {
-    public Made {
+  public record Created(
+      String clusterId, List<Member> seeded, List<Member> elsewhere, List<Path> renamed) {
+    public Created {
       seeded = List.copyOf(seeded);
       elsewhere = List.copyOf(elsewhere);
-      putAside = List.copyOf(putAside);
+      renamed = List.copyOf(renamed);
     }
   }
 
   /// Provides the state of the new cluster.
-  public interface State {
+  public interface StateSource {
     /// Creates the state file in the temporary directory `work`.
     StateFile create(Path work) throws IOException, InterruptedException, StoreException;
   }
@@ -54,44 +54,44 @@ public final class NewCluster {
   ///
   /// @throws ConfigException if no server runs on this machine
   /// @throws StoreException if a server is running
-  public static NewCluster here(ServerConfig config)
+  public static NewCluster onThisMachine(ServerConfig config)
       throws ConfigException, IOException, StoreException {
-    NewCluster cluster = new NewCluster(config, LocalAddresses.here(config, List.of()));
-    cluster.checkAtRest();
+    NewCluster cluster = new NewCluster(config, LocalAddresses.localServers(config, List.of()));
+    cluster.checkStopped();
     cluster.install(Instant.now());
     return cluster;
   }
 
-  private void checkAtRest() throws IOException, StoreException {
-    for (Member member : here) {
+  private void checkStopped() throws IOException, StoreException {
+    for (Member member : onThisMachine) {
       DirectorySeeder.checkStopped(config.directory(member.id()));
     }
   }
 
   /// Creates new databases from `state`, and then replaces the existing ones with them.
-  public Made begin(State state, Instant now)
+  public Created create(StateSource state, Instant now)
       throws IOException, InterruptedException, StoreException {
     NewDirectories directories = NewDirectories.begin(config.dataDir());
     DirectorySeeder.NewCluster cluster = DirectorySeeder.NewCluster.random(now);
     try {
       StateFile stateFile = state.create(directories.work());
-      requireRoom(Files.size(stateFile.file()) * here.size());
-      for (Member member : here) {
+      requireSpace(Files.size(stateFile.file()) * onThisMachine.size());
+      for (Member member : onThisMachine) {
         directories.add(config.directory(member.id()), stateFile, cluster);
       }
       // Check again: a server may have been started during the copy or the confirmation prompt,
       // which can take minutes.
-      checkAtRest();
+      checkStopped();
       directories.commit();
     } finally {
       directories.discard();
     }
     List<Member> elsewhere =
-        config.servers().stream().filter(member -> !here.contains(member)).toList();
-    return new Made(cluster.clusterId(), here, elsewhere, install(now));
+        config.servers().stream().filter(member -> !onThisMachine.contains(member)).toList();
+    return new Created(cluster.clusterId(), onThisMachine, elsewhere, install(now));
   }
 
-  private void requireRoom(long bytes) throws StoreException {
+  private void requireSpace(long bytes) throws StoreException {
     try {
       new SpareSpace(config.dataDir()).require("the new cluster's data", bytes);
     } catch (DiskFullException e) {
@@ -100,10 +100,10 @@ public final class NewCluster {
   }
 
   private List<Path> install(Instant now) throws IOException {
-    List<Path> putAside = new ArrayList<>();
-    for (Member member : here) {
-      NewDirectories.install(config.directory(member.id()), now).ifPresent(putAside::add);
+    List<Path> renamed = new ArrayList<>();
+    for (Member member : onThisMachine) {
+      NewDirectories.install(config.directory(member.id()), now).ifPresent(renamed::add);
     }
-    return putAside;
+    return renamed;
   }
 }

@@ -31,24 +31,24 @@ import java.util.function.Consumer;
 /// Requests must therefore be idempotent: membership changes do nothing the second time, and other
 /// requests carry a `request_id`. Not thread-safe.
 public final class OperatorClient implements Closeable {
-  private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
-  private static final Duration PROOF_MAX = Duration.ofSeconds(5);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration AUTHENTICATION_TIMEOUT = Duration.ofSeconds(5);
 
   /// Timeout for a second STATUS request if no server responded to the first. On a busy machine, a
   /// TLS handshake takes seconds. A stopped server causes no delay, because its port refuses the
   /// connection.
-  private static final Duration BUSY_STATUS_MAX = Duration.ofSeconds(8);
+  private static final Duration BUSY_STATUS_TIMEOUT = Duration.ofSeconds(8);
 
   /// Longer than a server waits for the result.
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   /// How long a request is retried. Longer than a failover takes.
-  private static final Duration REPEAT_MAX = Duration.ofSeconds(20);
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final Duration REPEAT_EVERY = Duration.ofMillis(200);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
   private final ServerConfig config;
-  private final Consumer<String> notice;
+  private final Consumer<String> retryListener;
 
   /// The servers to try next.
   private final Deque<Member> servers = new ArrayDeque<>();
@@ -56,9 +56,9 @@ public final class OperatorClient implements Closeable {
   private Optional<DirectClient> link = Optional.empty();
 
   /// @param retryListener receives the reason for each retry
-  public OperatorClient(ServerConfig config, Consumer<String> notice) {
+  public OperatorClient(ServerConfig config, Consumer<String> retryListener) {
     this.config = config;
-    this.notice = notice;
+    this.retryListener = retryListener;
   }
 
   /// Returns a trust policy for the key derived from the configured secret and the salt that the
@@ -90,9 +90,9 @@ public final class OperatorClient implements Closeable {
     ClusterSecret secret = LocalSecret.forCommand(config);
     Member dialed = config.dialed(member);
     DirectClient link =
-        DirectClient.open(dialed.host(), dialed.clientPort(), trust(config), CONNECT_MAX);
+        DirectClient.open(dialed.host(), dialed.clientPort(), trust(config), CONNECT_TIMEOUT);
     try {
-      prove(link, secret.valid(), member.id());
+      authenticate(link, secret.valid(), member.id());
       return link;
     } catch (ChatException | IOException e) {
       link.close();
@@ -102,39 +102,39 @@ public final class OperatorClient implements Closeable {
 
   /// Authenticates with each of `secrets` in turn. During a secret rotation there are two, and some
   /// servers know only one.
-  private static void prove(DirectClient link, List<ClusterSecret> secrets, ServerId server)
+  private static void authenticate(DirectClient link, List<ClusterSecret> secrets, ServerId server)
       throws IOException {
     OkPayload.AdminChallenge challenge =
         link.ask(
             new ClientRequest.Admin(RequestHeader.PLAIN, Optional.empty()),
             OkPayload.AdminChallenge.class,
-            PROOF_MAX);
+            AUTHENTICATION_TIMEOUT);
     String proof =
         new OperatorKey(secrets.getFirst(), challenge.salt()).proof(challenge.nonce(), server);
     try {
       link.ask(
           new ClientRequest.Admin(RequestHeader.PLAIN, Optional.of(proof)),
           OkPayload.Empty.class,
-          PROOF_MAX);
+          AUTHENTICATION_TIMEOUT);
     } catch (ChatException.Rejected e) {
       if (secrets.size() == 1) {
         throw e;
       }
-      prove(link, secrets.subList(1, secrets.size()), server);
+      authenticate(link, secrets.subList(1, secrets.size()), server);
     }
   }
 
   /// Returns the reason for a rejection, worded for an operator.
-  public static String reason(ChatException.Rejected refusal) {
+  public static String reason(ChatException.Rejected rejection) {
     // An older server does not know the request type, so its message is not helpful.
-    return refusal.code() == ErrorCode.UNKNOWN_TYPE
+    return rejection.code() == ErrorCode.UNKNOWN_TYPE
         ? "a server runs an older version; upgrade all servers first (`status` shows their versions)"
-        : refusal.getMessage();
+        : rejection.getMessage();
   }
 
   /// Returns a header with a new request ID, which makes an account management request safe to
   /// retry.
-  public static RequestHeader repeatable() {
+  public static RequestHeader idempotentHeader() {
     return RequestHeader.of("admin-" + UUID.randomUUID());
   }
 
@@ -144,21 +144,21 @@ public final class OperatorClient implements Closeable {
   /// @throws IOException if no server responds, or the outcome is unknown
   public <T extends OkPayload> T ask(ClientRequest request, Class<T> type)
       throws ConfigException, IOException, InterruptedException {
-    long deadline = System.nanoTime() + REPEAT_MAX.toNanos();
+    long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
     boolean isUnknown = false;
-    String said = "";
+    String lastReason = "";
     while (true) {
       if (link.isEmpty() && servers.isEmpty()) {
-        find(leaving(request));
+        discoverServers(leaving(request));
       }
       String why;
       try {
         if (link.isEmpty()) {
           link = Optional.of(connect(config, servers.removeFirst()));
         }
-        return link.get().ask(request, type, ANSWER_MAX);
+        return link.get().ask(request, type, RESPONSE_TIMEOUT);
       } catch (ChatException.Rejected e) {
-        if (!mayRepeat(request, e.code())) {
+        if (!mayRetry(request, e.code())) {
           throw e;
         }
         isUnknown |= e.outcomeUnknown();
@@ -175,27 +175,29 @@ public final class OperatorClient implements Closeable {
                     isUnknown ? "no result, the change may or may not take effect" : "not done",
                     why));
       }
-      if (!why.equals(said)) {
-        notice.accept("%s; retrying for up to %d s".formatted(why, REPEAT_MAX.toSeconds()));
-        said = why;
+      if (!why.equals(lastReason)) {
+        retryListener.accept(
+            "%s; retrying for up to %d s".formatted(why, RETRY_TIMEOUT.toSeconds()));
+        lastReason = why;
       }
-      Thread.sleep(REPEAT_EVERY);
+      Thread.sleep(RETRY_INTERVAL);
     }
   }
 
   /// Queues the reachable servers. The primary comes first, because it has a quorum. `leaving`
   /// comes last, because it may exit before it learns the outcome.
-  private void find(Optional<ServerId> leaving) throws InterruptedException, IOException {
-    ClusterStatus status = ClusterStatus.askCluster(config);
-    if (status.answers().isEmpty()) {
-      status = ClusterStatus.askCluster(config, BUSY_STATUS_MAX);
+  private void discoverServers(Optional<ServerId> leaving)
+      throws InterruptedException, IOException {
+    ClusterStatus status = ClusterStatus.queryCluster(config);
+    if (status.responses().isEmpty()) {
+      status = ClusterStatus.queryCluster(config, BUSY_STATUS_TIMEOUT);
     }
-    status.answers().stream()
+    status.responses().stream()
         .sorted(
-            Comparator.<ClusterStatus.Answer, Boolean>comparing(
-                    answer -> leaving.equals(Optional.of(answer.member().id())))
-                .thenComparing(answer -> !answer.isPrimary()))
-        .forEach(answer -> servers.add(answer.member()));
+            Comparator.<ClusterStatus.Response, Boolean>comparing(
+                    response -> leaving.equals(Optional.of(response.member().id())))
+                .thenComparing(response -> !response.isPrimary()))
+        .forEach(response -> servers.add(response.member()));
     if (servers.isEmpty()) {
       throw new IOException(
           "no server answers: start the servers, or check the network connection to them; see `status`");
@@ -213,7 +215,7 @@ public final class OperatorClient implements Closeable {
   /// Returns true if the request may succeed later or on another server. A server administration
   /// request that timed out is not retried, because its error tells the operator what it is waiting
   /// for.
-  private static boolean mayRepeat(ClientRequest request, ErrorCode code) {
+  private static boolean mayRetry(ClientRequest request, ErrorCode code) {
     return code.retry() && !(request instanceof ServerAdmin && code == ErrorCode.TIMEOUT);
   }
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 /// Polls until a condition holds. Used to wait for other processes, which cannot notify this one.
 public final class Poll {
   /// Time between two polls of servers on this machine.
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  private static final Duration INTERVAL = Duration.ofMillis(20);
 
   private Poll() {}
 
@@ -15,23 +15,23 @@ public final class Poll {
   /// @param <T> the result
   /// @param <E> an exception that ends the polling
   @FunctionalInterface
-  public interface Look<T, E extends Exception> {
+  public interface Probe<T, E extends Exception> {
     /// Returns the result, or empty to continue.
-    Optional<T> look() throws E, InterruptedException;
+    Optional<T> poll() throws E, InterruptedException;
   }
 
   /// Polls until `probe` returns a result, or returns empty after `timeout`. Always polls once more
   /// after the deadline.
-  public static <T, E extends Exception> Optional<T> until(Duration patience, Look<T, E> look)
+  public static <T, E extends Exception> Optional<T> until(Duration timeout, Probe<T, E> probe)
       throws E, InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       boolean isLast = System.nanoTime() - deadline >= 0;
-      Optional<T> found = look.look();
+      Optional<T> found = probe.poll();
       if (found.isPresent() || isLast) {
         return found;
       }
-      Thread.sleep(PAUSE);
+      Thread.sleep(INTERVAL);
     }
   }
 }

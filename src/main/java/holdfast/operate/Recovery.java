@@ -38,7 +38,7 @@ public record Recovery(
   /// @throws StoreException if a directory is unusable
   /// @throws ConfigException if the directories belong to different clusters, or two belong to the
   ///   same server
-  public static Recovery look(List<Path> directories)
+  public static Recovery analyze(List<Path> directories)
       throws ConfigException, IOException, StoreException {
     List<OfflineDirectory> survivors = new ArrayList<>();
     Set<String> keys = new HashSet<>();
@@ -104,9 +104,9 @@ public record Recovery(
 
   /// Creates a new cluster from the chosen directory, with its whole log applied. The given
   /// directories are not modified, but are renamed if a new directory needs their path.
-  public NewCluster.Made begin(ServerConfig config, NewCluster cluster, Instant now)
+  public NewCluster.Created createCluster(ServerConfig config, NewCluster cluster, Instant now)
       throws IOException, InterruptedException, StoreException {
-    return cluster.begin(
+    return cluster.create(
         work -> {
           Path source = work.resolve("source");
           chosen.copyTo(source);

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /// Decides which server can be stopped next without interrupting the cluster.
 public final class RestartOrder {
   /// A cluster with at most this many voters accepts no writes while one of them restarts.
-  private static final int ALONE_MAX = 2;
+  private static final int SMALL_CLUSTER_VOTERS_MAX = 2;
 
   /// A server that lags by more than this is not in sync.
   private static final long LAG_MS_MAX = 1_000;
@@ -25,21 +25,22 @@ public final class RestartOrder {
   ///
   /// @param configured the servers in the config file
   public static Optional<Member> next(
-      List<Member> left, List<Member> configured, ClusterStatus status) {
-    if (configured.size() == 1 && status.answers().isEmpty()) {
+      List<Member> remaining, List<Member> configured, ClusterStatus status) {
+    if (configured.size() == 1 && status.responses().isEmpty()) {
       // There is no other server to query, and this one may still be listening at its old address.
-      return Optional.of(left.getFirst());
+      return Optional.of(remaining.getFirst());
     }
-    Optional<Member> spare = left.stream().filter(member -> isSpare(member, status)).findFirst();
-    return spare.or(() -> status.primary().flatMap(primary -> inSync(left, primary)));
+    Optional<Member> spare =
+        remaining.stream().filter(member -> isSpare(member, status)).findFirst();
+    return spare.or(() -> status.primary().flatMap(primary -> inSync(remaining, primary)));
   }
 
   /// Returns true if the cluster already works without `member`, or has no primary because of it.
   private static boolean isSpare(Member member, ClusterStatus status) {
     if (status.primary().isEmpty()) {
-      return status.answers().stream()
-          .filter(answer -> !answer.member().id().equals(member.id()))
-          .anyMatch(answer -> answer.row(member).flatMap(ServerStatus::why).isPresent());
+      return status.responses().stream()
+          .filter(response -> !response.member().id().equals(member.id()))
+          .anyMatch(response -> response.row(member).flatMap(ServerStatus::why).isPresent());
     }
     OkPayload.Status view = status.primary().get().status();
     boolean isNeeded = view.row(member.id()).map(row -> row.voter() && isInSync(row)).orElse(false);
@@ -79,7 +80,7 @@ public final class RestartOrder {
       return Optional.of("server %s is down or has not caught up".formatted(restarted.id()));
     }
     long voters = view.servers().stream().filter(ServerStatus::voter).count();
-    return voters > ALONE_MAX && view.stopsTolerated() == 0
+    return voters > SMALL_CLUSTER_VOTERS_MAX && view.stopsTolerated() == 0
         ? Optional.of("the cluster cannot tolerate another failure: " + reason(status))
         : Optional.empty();
   }
@@ -88,7 +89,7 @@ public final class RestartOrder {
   /// They would lose their link to every server that restarts.
   public static Set<ServerId> lockedOut(ClusterStatus status) {
     Set<ServerId> lockedOut = new TreeSet<>(status.outdated());
-    lockedOut.retainAll(status.strangers());
+    lockedOut.retainAll(status.mismatched());
     return lockedOut;
   }
 
@@ -96,24 +97,25 @@ public final class RestartOrder {
     return row.up() && row.lagMs() <= LAG_MS_MAX;
   }
 
-  private static Optional<Member> inSync(List<Member> left, ClusterStatus.Answer primary) {
+  private static Optional<Member> inSync(List<Member> remaining, ClusterStatus.Response primary) {
     OkPayload.Status view = primary.status();
-    boolean isSmall = view.servers().stream().filter(ServerStatus::voter).count() <= ALONE_MAX;
+    boolean isSmall =
+        view.servers().stream().filter(ServerStatus::voter).count() <= SMALL_CLUSTER_VOTERS_MAX;
     boolean may =
         view.stopsTolerated() > 0
             || (isSmall && view.servers().stream().allMatch(ServerStatus::up));
     ServerId last = primary.member().id();
     return may
-        ? left.stream()
+        ? remaining.stream()
             .filter(member -> !member.id().equals(last))
             .findFirst()
-            .or(() -> Optional.of(left.getFirst()))
+            .or(() -> Optional.of(remaining.getFirst()))
         : Optional.empty();
   }
 
   /// Returns what the next restart is waiting for.
   public static String reason(ClusterStatus status) {
-    if (status.answers().isEmpty()) {
+    if (status.responses().isEmpty()) {
       return "no server answers";
     }
     if (status.primary().isEmpty()) {

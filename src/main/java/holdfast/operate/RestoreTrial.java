@@ -26,10 +26,10 @@ import java.util.Optional;
 /// Test-restores a backup: starts a single-server cluster from it, in a temporary directory and on
 /// free ports, and checks its tables. Everything is deleted afterwards.
 public final class RestoreTrial {
-  private static final Duration PRIMARY_MAX = Duration.ofMinutes(1);
+  private static final Duration PRIMARY_TIMEOUT = Duration.ofMinutes(1);
 
   /// Enough for the largest database on a slow disk.
-  private static final Duration CHECK_MAX = Duration.ofHours(6);
+  private static final Duration CHECK_TIMEOUT = Duration.ofHours(6);
 
   private RestoreTrial() {}
 
@@ -37,12 +37,12 @@ public final class RestoreTrial {
   /// space as the backup occupies.
   ///
   /// @throws StartException if the server cannot start from the backup
-  public static OkPayload.Checked run(StateFile backup, Path place)
+  public static OkPayload.Checked run(StateFile backup, Path parent)
       throws ConfigException, IOException, InterruptedException, StartException, StoreException {
-    Path folder = Files.createTempDirectory(place, "restore-trial-");
+    Path directory = Files.createTempDirectory(parent, "restore-trial-");
     try {
-      ServerConfig config = config(folder);
-      NewCluster.here(config).begin(_ -> backup, Instant.now());
+      ServerConfig config = config(directory);
+      NewCluster.onThisMachine(config).create(_ -> backup, Instant.now());
       Member member = config.servers().getFirst();
       try (Server _ = Server.start(config, member.id())) {
         awaitPrimary(config, member);
@@ -50,20 +50,20 @@ public final class RestoreTrial {
           return link.ask(
               new ServerAdmin.Check(RequestHeader.PLAIN, Optional.empty()),
               OkPayload.Checked.class,
-              CHECK_MAX);
+              CHECK_TIMEOUT);
         }
       }
     } finally {
-      DataDirectory.deleteRecursively(folder);
+      DataDirectory.deleteRecursively(directory);
     }
   }
 
-  private static ServerConfig config(Path folder) throws ConfigException, IOException {
+  private static ServerConfig config(Path directory) throws ConfigException, IOException {
     try (ServerSocket client = freePort();
         ServerSocket peer = freePort()) {
       Path file =
           Files.writeString(
-              folder.resolve("servers.properties"),
+              directory.resolve("servers.properties"),
               "server.1=127.0.0.1:%d:%d%nhttp.address=off%n"
                   .formatted(client.getLocalPort(), peer.getLocalPort()));
       return ServerConfig.load(file, Map.of(), List.of());
@@ -76,8 +76,9 @@ public final class RestoreTrial {
 
   private static void awaitPrimary(ServerConfig config, Member member)
       throws IOException, InterruptedException {
-    Optional<ClusterStatus.Answer> primary =
-        Poll.until(PRIMARY_MAX, () -> ClusterStatus.askCluster(config, PRIMARY_MAX).primary());
+    Optional<ClusterStatus.Response> primary =
+        Poll.until(
+            PRIMARY_TIMEOUT, () -> ClusterStatus.queryCluster(config, PRIMARY_TIMEOUT).primary());
     if (primary.isEmpty()) {
       throw new IOException("server %s did not become primary".formatted(member.id()));
     }

@@ -30,20 +30,20 @@ import org.slf4j.LoggerFactory;
 /// that stay down. Servers that are already running, started by `up` or an earlier supervisor, are
 /// adopted.
 public final class Supervisor {
-  private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /// Maximum back-off before a restart. The back-off starts at 1 s and doubles with each failure.
-  private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
+  private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
 
   /// The back-off is reset once a server has run this long.
   private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
 
   /// Exit statuses after which a restart would fail the same way: the configuration is invalid, the
   /// cluster rejected the server, or its data directory is unusable.
-  private static final Set<Integer> REFUSALS = Set.of(2, 4);
+  private static final Set<Integer> PERMANENT_FAILURES = Set.of(2, 4);
 
   /// Number of log lines printed for a server that failed.
-  private static final int LINES_TOLD = 3;
+  private static final int LOG_LINES_SHOWN = 3;
 
   /// Maximum number of IDs tried for a replacement server. An ID may be taken by a former member.
   private static final int IDS_TRIED_MAX = 8;
@@ -78,7 +78,7 @@ public final class Supervisor {
     /// Number of consecutive failures.
     private int failures;
 
-    private boolean isRefused;
+    private boolean isRejected;
 
     /// Since when the server has been down, or empty if it came back after its last failure.
     private Optional<Long> deadNanos = Optional.empty();
@@ -102,14 +102,14 @@ public final class Supervisor {
   /// down or `stop` is called. Returns true if none was rejected.
   public boolean run(List<Member> members)
       throws ExecutionException, IOException, InterruptedException {
-    List<Member> sought = new ArrayList<>(members);
+    List<Member> pending = new ArrayList<>(members);
     try {
       boolean isOver = false;
-      while (!isOver && !stopping.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-        find(sought);
+      while (!isOver && !stopping.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+        adoptLocalServers(pending);
         for (Supervised server : List.copyOf(servers)) {
           try {
-            look(server);
+            poll(server);
           } catch (IOException e) {
             log.error("server {}: {}", server.member.id(), e.getMessage());
             fail(server, Duration.ZERO);
@@ -119,13 +119,13 @@ public final class Supervisor {
           replaceDead(replaceAfter.get());
         }
         isOver =
-            sought.isEmpty()
-                && servers.stream().allMatch(one -> one.isRefused && replaceAfter.isEmpty());
+            pending.isEmpty()
+                && servers.stream().allMatch(one -> one.isRejected && replaceAfter.isEmpty());
       }
       Map<ServerId, ProcessHandle> running = new TreeMap<>();
       servers.forEach(one -> one.process.ifPresent(it -> running.put(one.member.id(), it)));
       BackgroundProcess.stop(config, running, log::info);
-      return servers.stream().noneMatch(one -> one.isRefused);
+      return servers.stream().noneMatch(one -> one.isRejected);
     } finally {
       ended.countDown();
     }
@@ -143,24 +143,25 @@ public final class Supervisor {
 
   /// Moves the servers whose address belongs to this machine from `pending` to `servers`. This is
   /// retried, because at boot the network may be down and host names may not resolve yet.
-  private void find(List<Member> sought) {
-    List<Member> here = sought.stream().filter(config::isLocal).toList();
+  private void adoptLocalServers(List<Member> pending) {
+    List<Member> here = pending.stream().filter(config::isLocal).toList();
     here.forEach(member -> servers.add(new Supervised(member, Optional.empty())));
-    sought.removeAll(here);
+    pending.removeAll(here);
     if (!servers.isEmpty()) {
-      sought.retainAll(config.local().isPresent() ? List.of() : LocalAddresses.unknown(sought));
-    } else if (!LocalAddresses.whyNotHere(config, sought).equals(reason)) {
-      reason = LocalAddresses.whyNotHere(config, sought);
+      pending.retainAll(
+          config.local().isPresent() ? List.of() : LocalAddresses.unresolvable(pending));
+    } else if (!LocalAddresses.whyNotLocal(config, pending).equals(reason)) {
+      reason = LocalAddresses.whyNotLocal(config, pending);
       log.warn("waiting: {}", reason);
     }
   }
 
-  private void look(Supervised server) throws IOException {
+  private void poll(Supervised server) throws IOException {
     if (server.process.isPresent()) {
       if (!server.process.get().isAlive()) {
-        onEnd(server);
+        onExit(server);
       }
-    } else if (!server.isRefused && System.nanoTime() - server.nanos >= 0) {
+    } else if (!server.isRejected && System.nanoTime() - server.nanos >= 0) {
       start(server);
     }
   }
@@ -181,7 +182,7 @@ public final class Supervisor {
     log.info("server {} is running: pid {}", id, server.process.get().pid());
   }
 
-  private void onEnd(Supervised server) throws IOException {
+  private void onExit(Supervised server) throws IOException {
     ServerId id = server.member.id();
     PidFile file = PidFile.of(config, id);
     // The exit status of an adopted process is unknown. A missing pid file means that `down`
@@ -195,32 +196,32 @@ public final class Supervisor {
       servers.remove(server);
       return;
     }
-    server.isRefused = REFUSALS.contains(status);
-    Duration pause = fail(server, Duration.ofNanos(System.nanoTime() - server.nanos));
+    server.isRejected = PERMANENT_FAILURES.contains(status);
+    Duration backoff = fail(server, Duration.ofNanos(System.nanoTime() - server.nanos));
     log.warn(
         "server {} ended with exit status {}: {}",
         id,
         status,
-        server.isRefused
+        server.isRejected
             ? "it needs operator attention"
-            : "restarting in " + pause.toSeconds() + " s");
+            : "restarting in " + backoff.toSeconds() + " s");
     if (server.started.isPresent()) {
-      server.started.get().lastLines(LINES_TOLD).forEach(line -> log.warn("  {}", line));
+      server.started.get().lastLines(LOG_LINES_SHOWN).forEach(line -> log.warn("  {}", line));
     }
   }
 
   /// Records a failure and schedules the restart. Returns the back-off.
   private static Duration fail(Supervised server, Duration ran) {
     server.failures = ran.compareTo(STABLE_AFTER) >= 0 ? 1 : server.failures + 1;
-    Duration pause = pause(server.failures);
-    server.nanos = System.nanoTime() + pause.toNanos();
+    Duration backoff = backoff(server.failures);
+    server.nanos = System.nanoTime() + backoff.toNanos();
     server.deadNanos = server.deadNanos.or(() -> Optional.of(System.nanoTime()));
-    return pause;
+    return backoff;
   }
 
-  static Duration pause(int failures) {
+  static Duration backoff(int failures) {
     long seconds = 1L << Math.min(failures - 1, Integer.SIZE);
-    return Duration.ofSeconds(Math.min(seconds, PAUSE_MAX.toSeconds()));
+    return Duration.ofSeconds(Math.min(seconds, BACKOFF_MAX.toSeconds()));
   }
 
   /// Replaces servers that have been down for `after` since they failed.
@@ -229,13 +230,13 @@ public final class Supervisor {
       if (server.deadNanos.isEmpty()) {
         continue;
       }
-      Optional<ClusterStatus.Answer> primary = ClusterStatus.askCluster(config).primary();
+      Optional<ClusterStatus.Response> primary = ClusterStatus.queryCluster(config).primary();
       boolean isUp =
           primary.flatMap(view -> view.row(server.member)).filter(ServerStatus::up).isPresent();
       if (primary.isEmpty() || isUp) {
         // Without a primary, it is unknown whether the server is down, so its timer restarts.
         server.deadNanos =
-            isUp && !server.isRefused ? Optional.empty() : Optional.of(System.nanoTime());
+            isUp && !server.isRejected ? Optional.empty() : Optional.of(System.nanoTime());
       } else if (System.nanoTime() - server.deadNanos.get() >= after.toNanos()) {
         server.deadNanos = Optional.of(System.nanoTime());
         replace(server, primary.get());
@@ -244,7 +245,8 @@ public final class Supervisor {
   }
 
   /// Replaces `dead` with a new server that has the same address and an unused ID.
-  private void replace(Supervised dead, ClusterStatus.Answer primary) throws InterruptedException {
+  private void replace(Supervised dead, ClusterStatus.Response primary)
+      throws InterruptedException {
     Member old = dead.member;
     int highest =
         Stream.concat(primary.members().stream(), config.servers().stream())

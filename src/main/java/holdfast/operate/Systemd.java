@@ -22,23 +22,23 @@ public final class Systemd {
 
   /// Readiness is reported after this long even without a primary, because the other servers may
   /// start later.
-  private static final Duration SERVING_MAX = Duration.ofSeconds(20);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final Duration POLL = Duration.ofMillis(50);
-  private static final Duration PROGRAM_MAX = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(10);
   private static final Logger log = LoggerFactory.getLogger(Systemd.class);
 
   private Systemd() {}
 
   /// Returns true if the package's systemd unit runs the servers of `config`.
-  public static boolean runs(Path config) {
+  public static boolean manages(Path config) {
     return config.toAbsolutePath().startsWith(PACKAGED)
         && Files.isDirectory(Path.of("/run/systemd/system"));
   }
 
   /// Returns the command, in backquotes, that starts these servers on this machine.
-  public static String toStart(ServerConfig config, List<ServerId> servers) {
-    return runs(config.file())
+  public static String startCommand(ServerConfig config, List<ServerId> servers) {
+    return manages(config.file())
         ? "`sudo systemctl start %s`"
             .formatted(
                 servers.stream().map(id -> unit(config, id)).collect(Collectors.joining(" ")))
@@ -48,7 +48,7 @@ public final class Systemd {
   /// Returns the unit of a server on this machine: `holdfast` if it is the only one, and otherwise
   /// `holdfast@N`.
   private static String unit(ServerConfig config, ServerId id) {
-    return LocalAddresses.here(config).size() <= 1 ? "holdfast" : "holdfast@" + id;
+    return LocalAddresses.localServers(config).size() <= 1 ? "holdfast" : "holdfast@" + id;
   }
 
   /// Starts a server on this machine, and returns when it is ready or is waiting for other servers.
@@ -60,7 +60,7 @@ public final class Systemd {
   /// Returns instructions for stopping or restarting a server that was not started by `up`.
   ///
   /// @param verb `stop` or `restart`
-  public static String way(String verb, LockHolder server) {
+  public static String instructions(String verb, LockHolder server) {
     return unit(server)
         .map(unit -> "%s it: `sudo systemctl %1$s %s`".formatted(verb, unit))
         .orElse("%s it the way it was started".formatted(verb));
@@ -97,7 +97,7 @@ public final class Systemd {
   /// unless systemd is waiting for the notification.
   ///
   /// Uses `systemd-notify`, because Java cannot write to systemd's datagram socket.
-  public static void whenServing(Server server) {
+  public static void notifyWhenReady(Server server) {
     if (System.getenv("NOTIFY_SOCKET") != null) {
       Thread.ofPlatform().name("service-notice").daemon().start(() -> run(server));
     }
@@ -105,13 +105,13 @@ public final class Systemd {
 
   private static void run(Server server) {
     try {
-      long deadline = System.nanoTime() + SERVING_MAX.toNanos();
+      long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
       while (!server.isServing() && System.nanoTime() - deadline < 0) {
-        Thread.sleep(POLL);
+        Thread.sleep(POLL_INTERVAL);
       }
       Process program =
           new ProcessBuilder(List.of("systemd-notify", "--ready")).inheritIO().start();
-      if (!program.waitFor(PROGRAM_MAX.toMillis(), TimeUnit.MILLISECONDS)
+      if (!program.waitFor(NOTIFY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           || program.exitValue() != 0) {
         log.warn("systemd-notify failed: systemd is still waiting for this server");
       }

@@ -244,7 +244,7 @@ final class WebPort implements AutoCloseable {
     }
     port = listeners.getFirst().port();
     String local = localUrl(port);
-    url = config.page(own).or(() -> Optional.of(local).filter(_ -> !config.web().isHidden(own)));
+    url = config.webUrl(own).or(() -> Optional.of(local).filter(_ -> !config.web().isHidden(own)));
     closedBecause = Optional.empty();
     log.info("web page at {}", local);
   }

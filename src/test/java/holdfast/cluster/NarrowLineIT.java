@@ -20,9 +20,9 @@ final class NarrowLineIT {
 
   private static void narrow(ServerProcesses servers) {
     for (int one : servers.all()) {
-      FaultProxy.Line up = new FaultProxy.Line(BYTES_PER_SECOND, ONE_WAY_MS, 0);
-      FaultProxy.Line down = new FaultProxy.Line(BYTES_PER_SECOND, ONE_WAY_MS, 0);
-      servers.allBut(one).forEach(other -> servers.proxy(one, other).over(up, down));
+      FaultProxy.Link up = new FaultProxy.Link(BYTES_PER_SECOND, ONE_WAY_MS, 0);
+      FaultProxy.Link down = new FaultProxy.Link(BYTES_PER_SECOND, ONE_WAY_MS, 0);
+      servers.allBut(one).forEach(other -> servers.proxy(one, other).routeOver(up, down));
     }
   }
 

@@ -216,13 +216,13 @@ public final class ServerProcesses implements AutoCloseable {
 
   /// Narrows the lines between `one` and all others, for connections made from now on.
   public void narrow(int one, long bytesPerSecond) {
-    FaultProxy.Line in = new FaultProxy.Line(bytesPerSecond, 0, 0);
-    FaultProxy.Line out = new FaultProxy.Line(bytesPerSecond, 0, 0);
+    FaultProxy.Link in = new FaultProxy.Link(bytesPerSecond, 0, 0);
+    FaultProxy.Link out = new FaultProxy.Link(bytesPerSecond, 0, 0);
     proxies.forEach((pair, proxy) -> {
       if (pair.getFirst() == one) {
-        proxy.over(out, in);
+        proxy.routeOver(out, in);
       } else if (pair.getLast() == one) {
-        proxy.over(in, out);
+        proxy.routeOver(in, out);
       }
     });
   }

@@ -27,7 +27,7 @@ import picocli.CommandLine;
 
 /// Tests a machine that neither owns its server's public address nor can reach it.
 final class BehindNatTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private final StringWriter printed = new StringWriter();
 
@@ -44,7 +44,7 @@ final class BehindNatTest {
   }
 
   private Path file() {
-    return folder.resolve("servers.properties");
+    return directory.resolve("servers.properties");
   }
 
   private int run(String... words) {
@@ -59,7 +59,7 @@ final class BehindNatTest {
   void clientsGetPublicAddressAndCommandsUseLocalOne() throws Exception {
     List<Integer> ports = FreePorts.take(2);
     Files.writeString(
-        folder.resolve("local.properties"),
+        directory.resolve("local.properties"),
         "local.server=2\nlocal.address=127.0.0.1:%d:%d\n".formatted(ports.get(0), ports.get(1)));
     ServerConfig config = ServerConfig.load(file(), Map.of(), List.of());
     try (Server server = Server.start(config, new ServerId(2))) {
@@ -83,13 +83,13 @@ final class BehindNatTest {
   @Test
   void serverOfAnotherMachineDoesNotStart() throws Exception {
     Files.writeString(
-        folder.resolve("local.properties"), "local.server=1\nlocal.address=127.0.0.1\n");
+        directory.resolve("local.properties"), "local.server=1\nlocal.address=127.0.0.1\n");
     assertEquals(2, run("up", "2"), printed::toString);
     assertTrue(printed.toString().contains("local.server=1"), printed::toString);
     ServerConfig config = ServerConfig.load(file(), Map.of(), List.of());
     assertEquals(
         2,
         assertThrows(StartException.class, () -> Server.start(config, new ServerId(2))).exitCode());
-    assertFalse(Files.exists(folder.resolve("data/server-2")));
+    assertFalse(Files.exists(directory.resolve("data/server-2")));
   }
 }

@@ -57,8 +57,8 @@ final class ChatCommandTest {
   @Test
   void invalidAddressIsUsageError() {
     ChatCommand chat = chat("--server", "chat.example");
-    ParameterException refused = assertThrows(ParameterException.class, chat::addresses);
-    assertTrue(refused.getMessage().contains("use the form 127.0.0.1:8091"), refused::getMessage);
+    ParameterException rejected = assertThrows(ParameterException.class, chat::addresses);
+    assertTrue(rejected.getMessage().contains("use the form 127.0.0.1:8091"), rejected::getMessage);
   }
 
   @Test

@@ -44,7 +44,7 @@ final class JoinCommandTest {
           web.url=https://chat.example.org
           """);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private final StringWriter printed = new StringWriter();
 
@@ -62,7 +62,7 @@ final class JoinCommandTest {
   }
 
   private Path file() {
-    return folder.resolve("servers.properties");
+    return directory.resolve("servers.properties");
   }
 
   @Test
@@ -71,8 +71,8 @@ final class JoinCommandTest {
     Files.writeString(file(), own);
     assertEquals(0, join(GIVEN.line() + "\n"), printed::toString);
     assertEquals(GIVEN.file(), Files.readString(file()));
-    assertEquals(own, Files.readString(folder.resolve("servers.properties.old")));
-    Path secret = folder.resolve("cluster.secret");
+    assertEquals(own, Files.readString(directory.resolve("servers.properties.old")));
+    Path secret = directory.resolve("cluster.secret");
     assertEquals("a secret of the others\n", Files.readString(secret));
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(secret)));
     assertTrue(ServerConfig.load(file(), Map.of(), List.of()).secret().isPresent());
@@ -91,8 +91,8 @@ final class JoinCommandTest {
   void rootKeepsThePackagesDirectoriesAndGivesThemToTheServiceUser() throws Exception {
     assumeTrue(System.getProperty("user.name").equals("root"));
     UserPrincipal service =
-        folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
-    Files.setOwner(Files.createDirectory(folder.resolve("lib")), service);
+        directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+    Files.setOwner(Files.createDirectory(directory.resolve("lib")), service);
     Files.writeString(file(), "server.1=127.0.0.1:8091:8081\ndata.dir=lib\nbackup.dir=backups\n");
     String cluster = "server.4=10.0.0.4:8091:8081\ndata.dir=srv/holdfast\n";
     Enrollment enrollment = new Enrollment(new ServerId(4), false, GIVEN.secret(), cluster);
@@ -101,7 +101,7 @@ final class JoinCommandTest {
 
     assertEquals(cluster + "backup.dir=backups\n", Files.readString(file()));
     for (String name : List.of("srv/holdfast", "backups", "cluster.secret")) {
-      assertEquals(service, Files.getOwner(folder.resolve(name)), name);
+      assertEquals(service, Files.getOwner(directory.resolve(name)), name);
     }
   }
 
@@ -109,7 +109,7 @@ final class JoinCommandTest {
   @Test
   void movedServerKeepsItsData() throws Exception {
     Path data;
-    try (TestServers servers = TestServers.start(folder, 1)) {
+    try (TestServers servers = TestServers.start(directory, 1)) {
       servers.primary();
       data = ServerConfig.load(file(), Map.of(), List.of()).directory(new ServerId(1));
     }
@@ -138,7 +138,7 @@ final class JoinCommandTest {
   @Test
   void onlyStoppedClusterWithoutAccountsIsReplaced() throws Exception {
     Path data;
-    try (TestServers servers = TestServers.start(folder, 1)) {
+    try (TestServers servers = TestServers.start(directory, 1)) {
       servers.primary();
       data = ServerConfig.load(file(), Map.of(), List.of()).directory(new ServerId(1));
       assertEquals(3, join(GIVEN.line()), printed::toString);

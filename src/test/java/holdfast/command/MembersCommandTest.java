@@ -21,7 +21,7 @@ import picocli.CommandLine;
 
 /// Membership commands with servers in this process.
 final class MembersCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private final StringWriter printed = new StringWriter();
 
@@ -32,13 +32,13 @@ final class MembersCommandTest {
     line.setOut(new PrintWriter(printed, true));
     line.setErr(new PrintWriter(printed, true));
     List<String> all = new ArrayList<>(List.of(arguments));
-    all.add("--config=" + folder.resolve("servers.properties"));
+    all.add("--config=" + directory.resolve("servers.properties"));
     return line.execute(all.toArray(String[]::new));
   }
 
   @Test
   void addedServerIsLearnerAndJoinCommandIsPrinted() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 1)) {
+    try (TestServers servers = TestServers.start(directory, 1)) {
       assertEquals(1, servers.primary());
       assertEquals(4, run("add", "2", "10.0.0.2:8091:8081"), printed::toString);
       assertTrue(
@@ -50,7 +50,7 @@ final class MembersCommandTest {
           printed
               .toString()
               .endsWith(
-                  "\n  holdfast up 2 --config " + folder.resolve("servers.properties") + "\n"),
+                  "\n  holdfast up 2 --config " + directory.resolve("servers.properties") + "\n"),
           printed::toString);
       assertEquals(0, run("status"), printed::toString);
       assertTrue(printed.toString().contains("; quorum 1 of 1; "), printed::toString);
@@ -60,9 +60,9 @@ final class MembersCommandTest {
   @Test
   void statusReportsSecretMismatch() throws Exception {
     try (TestServers servers =
-        TestServers.start(folder, 1, "cluster.secret=the secret of the servers")) {
+        TestServers.start(directory, 1, "cluster.secret=the secret of the servers")) {
       assertEquals(1, servers.primary());
-      Path file = folder.resolve("servers.properties");
+      Path file = directory.resolve("servers.properties");
       Files.writeString(file, Files.readString(file) + "\ncluster.secret=another one, mistyped\n");
       assertEquals(1, run("status"), printed::toString);
       assertMentions(printed.toString(), "server 1", "secret", file.toString(), "cluster.secret");
@@ -71,13 +71,13 @@ final class MembersCommandTest {
 
   @Test
   void serverMovedWithinItsMachineIsStartedWithUp() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(directory, 3)) {
       int moving = servers.backup();
       servers.server(moving).close();
       List<Integer> ports = FreePorts.take(2);
       String there = "127.0.0.1:%d:%d".formatted(ports.get(0), ports.get(1));
       assertEquals(0, run("move", "" + moving, there), printed::toString);
-      Path file = folder.resolve("servers.properties");
+      Path file = directory.resolve("servers.properties");
       assertTrue(
           printed.toString().endsWith("\n  holdfast up %d --config %s\n".formatted(moving, file)),
           printed::toString);
@@ -87,7 +87,7 @@ final class MembersCommandTest {
 
   @Test
   void serverIsReplacedMovedAndRemoved() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3)) {
+    try (TestServers servers = TestServers.start(directory, 3)) {
       String primary = Integer.toString(servers.primary());
       int gone = servers.backup();
       List<Integer> ports = FreePorts.take(3);
@@ -96,7 +96,7 @@ final class MembersCommandTest {
       assertEquals("holdfast: rejected: server 9 is not a member\n", printed.toString());
       assertEquals(4, run("replace", primary, "--by", primary, there), printed::toString);
 
-      Path file = folder.resolve("servers.properties");
+      Path file = directory.resolve("servers.properties");
       Files.writeString(
           file,
           Files.readString(file)

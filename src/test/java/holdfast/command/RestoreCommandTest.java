@@ -38,7 +38,7 @@ import picocli.CommandLine;
 /// Tests the `restore` command with a backup and with a corrupt database.
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class RestoreCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private final StringWriter printed = new StringWriter();
 
@@ -62,8 +62,8 @@ final class RestoreCommandTest {
 
   @Test
   void backupIncludesFilesAndRestoreReportsMissingOnes() throws Exception {
-    Path machine = Files.createDirectories(folder.resolve("old"));
-    String backup = folder.resolve("monday.backup").toString();
+    Path machine = Files.createDirectories(directory.resolve("old"));
+    String backup = directory.resolve("monday.backup").toString();
     byte[] photo = FileClient.image(200_000);
     String id;
     try (TestServers servers = TestServers.start(machine, 1);
@@ -73,9 +73,9 @@ final class RestoreCommandTest {
       id = FileClient.send(client, "@" + alice.name(), photo);
       assertEquals(0, run(machine, "backup", backup), printed::toString);
     }
-    Path fresh = Files.createDirectories(folder.resolve("new"));
+    Path fresh = Files.createDirectories(directory.resolve("new"));
     Files.copy(machine.resolve("servers.properties"), fresh.resolve("servers.properties"));
-    Path moved = Files.move(Path.of(backup + ".files"), folder.resolve("moved"));
+    Path moved = Files.move(Path.of(backup + ".files"), directory.resolve("moved"));
     assertEquals(0, run(fresh, "restore", backup), printed::toString);
     assertTrue(printed.toString().contains("not in the backup: 1 of 1 files"), printed::toString);
     assertEquals(0, run(fresh, "restore", backup, "--yes", "--files=" + moved), printed::toString);
@@ -85,27 +85,27 @@ final class RestoreCommandTest {
 
   @Test
   void checkFailsForBackupWithMissingOrCorruptFiles() throws Exception {
-    String backup = folder.resolve("monday.backup").toString();
+    String backup = directory.resolve("monday.backup").toString();
     String id;
-    try (TestServers servers = TestServers.start(folder, 1);
+    try (TestServers servers = TestServers.start(directory, 1);
         RawClient client = servers.client(1)) {
       TestServers.TestUser alice = servers.newUser("alice");
       client.ok("LOGIN", TestServers.credentials(alice.name()));
       id = FileClient.send(client, "@" + alice.name(), FileClient.image(1_000));
-      assertEquals(0, run(folder, "backup", backup), printed::toString);
+      assertEquals(0, run(directory, "backup", backup), printed::toString);
     }
-    Path elsewhere = Files.createDirectory(folder.resolve("elsewhere"));
+    Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
     Path moved = Files.move(Path.of(backup + ".files"), elsewhere.resolve("files"));
-    assertEquals(1, run(folder, "check", backup), printed::toString);
+    assertEquals(1, run(directory, "check", backup), printed::toString);
     assertTrue(printed.toString().contains("incomplete: 1 of 1 files"), printed::toString);
-    assertEquals(0, run(folder, "check", backup, "--files=" + moved), printed::toString);
+    assertEquals(0, run(directory, "check", backup, "--files=" + moved), printed::toString);
     Files.write(FileClient.copyIn(elsewhere, id).orElseThrow(), new byte[1_000]);
-    assertEquals(1, run(folder, "check", backup, "--files=" + moved), printed::toString);
+    assertEquals(1, run(directory, "check", backup, "--files=" + moved), printed::toString);
   }
 
   @Test
   void readableRowsOfCorruptDatabaseAreRestoredAndLossesAreListed() throws Exception {
-    Path machine = Files.createDirectories(folder.resolve("old"));
+    Path machine = Files.createDirectories(directory.resolve("old"));
     Path database = machine.resolve("data/server-1/holdfast.db");
     int messages = 40;
     try (TestServers servers = TestServers.start(machine, 1);
@@ -149,14 +149,14 @@ final class RestoreCommandTest {
   /// any.
   @Test
   void rowsThatCannotBeDecodedAreNotRestored() throws Exception {
-    Path database = folder.resolve("data/server-1/holdfast.db");
-    try (TestServers servers = TestServers.start(folder, 1);
+    Path database = directory.resolve("data/server-1/holdfast.db");
+    try (TestServers servers = TestServers.start(directory, 1);
         RawClient client = servers.client(1)) {
       client.ok("LOGIN", TestServers.credentials(servers.newUser("alice").name()));
       client.ok("CREATE_ROOM", "{'room':'#town'}");
       client.ok("SET_ROOM", "{'room':'#town','title':'Town'}");
     }
-    Path damaged = Files.copy(database, folder.resolve("damaged-1.db"));
+    Path damaged = Files.copy(database, directory.resolve("damaged-1.db"));
     try (Sqlite rows = Sqlite.open(damaged, 1_024)) {
       rows.run("UPDATE room_option SET posting = 'MEMBERR'");
       rows.run("UPDATE room_event SET change = 'TITLD' WHERE change = 'TITLE'");
@@ -165,7 +165,7 @@ final class RestoreCommandTest {
       rows.run("INSERT INTO import_item VALUES (1, 1, 1, 0, 0, 1), (2, 1, 0, 0, 7, 1)");
     }
 
-    assertEquals(0, run(folder, "restore", damaged.toString(), "--yes"), printed::toString);
+    assertEquals(0, run(directory, "restore", damaged.toString(), "--yes"), printed::toString);
 
     Facts.assertMentions(
         printed.toString(), "room_event", "admin_action", "import_item", "archived");
@@ -183,8 +183,8 @@ final class RestoreCommandTest {
 
   @Test
   void restoreNeedsOneAttemptAndFirstWarnsAboutNewerMessages() throws Exception {
-    Path machine = Files.createDirectories(folder.resolve("old"));
-    String backup = folder.resolve("monday.backup").toString();
+    Path machine = Files.createDirectories(directory.resolve("old"));
+    String backup = directory.resolve("monday.backup").toString();
     try (TestServers servers = TestServers.start(machine, 1)) {
       TestServers.TestUser alice = servers.newUser("alice");
       assertEquals(0, run(machine, "backup", backup), printed::toString);
@@ -201,7 +201,7 @@ final class RestoreCommandTest {
     assertEquals(0, run(machine, "restore", backup, "--yes"), printed::toString);
     assertTrue(printed.toString().contains("renamed: "), printed::toString);
 
-    Path fresh = Files.createDirectories(folder.resolve("new"));
+    Path fresh = Files.createDirectories(directory.resolve("new"));
     Files.copy(machine.resolve("servers.properties"), fresh.resolve("servers.properties"));
     assertEquals(0, run(fresh, "restore", backup), printed::toString);
     assertTrue(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests commands whose output fails or is closed, in separate processes.
 final class StandardOutputTest {
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   /// A command that prints `arguments[0]` and then blocks forever.
   static final class Follower {
@@ -42,7 +42,7 @@ final class StandardOutputTest {
     Process process = Processes.start(shell);
     try {
       process.getOutputStream().close();
-      assertEquals(true, process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS), script);
+      assertEquals(true, process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS), script);
       return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } finally {
       process.destroyForcibly();

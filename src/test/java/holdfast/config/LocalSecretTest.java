@@ -90,9 +90,9 @@ final class LocalSecretTest {
 
   @Test
   void commandReportsMissingSecretInsteadOfGeneratingIt() {
-    String refusal =
+    String error =
         assertThrows(ConfigException.class, () -> LocalSecret.forCommand(config)).getMessage();
-    assertTrue(refusal.contains("check data.dir, or start a server once"), refusal);
+    assertTrue(error.contains("check data.dir, or start a server once"), error);
     assertFalse(Files.exists(config.dataDir()));
   }
 
@@ -100,9 +100,9 @@ final class LocalSecretTest {
   void corruptFileIsRejected() throws Exception {
     LocalSecret.forServer(config);
     Files.writeString(file, "");
-    String refusal =
+    String error =
         assertThrows(IOException.class, () -> LocalSecret.forServer(config)).getMessage();
-    assertTrue(refusal.contains("delete the file"), refusal);
+    assertTrue(error.contains("delete the file"), error);
   }
 
   @Test

@@ -42,14 +42,14 @@ final class ServerConfigTest {
   }
 
   /// Returns the exception's message without the test's directory.
-  private String refusal(String text, Map<String, String> environment, String... sets) {
+  private String errorOf(String text, Map<String, String> environment, String... sets) {
     return assertThrows(ConfigException.class, () -> load(text, environment, sets))
         .getMessage()
         .replace(folder + "/", "");
   }
 
-  private String refusal(String text) {
-    return refusal(text, Map.of());
+  private String errorOf(String text) {
+    return errorOf(text, Map.of());
   }
 
   private static void assertSecret(String text, ServerConfig config) {
@@ -118,7 +118,7 @@ final class ServerConfigTest {
     "oidc.issuer=https://a.example.org oidc.client=c oidc.allow=, groups=staff"
   })
   void singleSignOnNeedsASecureIssuerAndAnAllowList(String lines, String hint) {
-    Facts.assertMentions(refusal(ONE + lines.replace(' ', '\n')), hint);
+    Facts.assertMentions(errorOf(ONE + lines.replace(' ', '\n')), hint);
   }
 
   @Test
@@ -199,7 +199,7 @@ final class ServerConfigTest {
   @ValueSource(strings = {"~/hf", "~", "$HOME/hf", "${HOME}/hf", "\"data\"", "'data'"})
   void aPathWithShellSyntaxIsRejectedWithAnAlternative(String path) throws Exception {
     assertMentions(
-        refusal(ONE + "data.dir=" + path + "\n"),
+        errorOf(ONE + "data.dir=" + path + "\n"),
         "servers.properties:2: data.dir=" + path,
         "shell",
         "./" + path);
@@ -210,7 +210,7 @@ final class ServerConfigTest {
   void aCommentAfterAPathIsRejected() throws Exception {
     String line = "data.dir=data  # fast disk";
     String sentence = "servers.properties:2: " + line + ": a comment needs a line of its own";
-    assertEquals(sentence, refusal(ONE + line + "\n"));
+    assertEquals(sentence, errorOf(ONE + line + "\n"));
     assertEquals(folder.resolve("c#"), load(ONE + "data.dir=c#\n").dataDir());
   }
 
@@ -229,13 +229,13 @@ final class ServerConfigTest {
         List.of("https://s1.example.org:444", "https://s2.example.org:444"),
         pages(two + name + "web.servers=https://s{N}.example.org:444\n"));
     assertTrue(
-        refusal(two + "web.servers=https://chat.example.org\n")
+        errorOf(two + "web.servers=https://chat.example.org\n")
             .contains("https://s{N}.chat.example.org"));
   }
 
   private List<String> pages(String text) throws Exception {
     ServerConfig config = load(text);
-    return config.servers().stream().flatMap(server -> config.page(server).stream()).toList();
+    return config.servers().stream().flatMap(server -> config.webUrl(server).stream()).toList();
   }
 
   @Test
@@ -261,7 +261,7 @@ final class ServerConfigTest {
         folder.resolve("s"), "\uFEFFa secret of the cluster", StandardCharsets.UTF_16LE);
     assertEquals(
         "servers.properties:2: cluster.secret.file=s: not UTF-8 text",
-        refusal(ONE + "cluster.secret.file=s\n"));
+        errorOf(ONE + "cluster.secret.file=s\n"));
   }
 
   @Test
@@ -269,7 +269,7 @@ final class ServerConfigTest {
     ServerConfig config = load(ONE + SECRET);
     assertSecret("0123456789abcdef", config);
     assertFalse(config.toString().contains("0123456789abcdef"));
-    assertFalse(refusal(ONE + "cluster.secret=tooshort\n").contains("tooshort"));
+    assertFalse(errorOf(ONE + "cluster.secret=tooshort\n").contains("tooshort"));
   }
 
   @Test
@@ -293,7 +293,7 @@ final class ServerConfigTest {
   @ValueSource(strings = {"10.0.0.1", "chat.example.org", "[2001:db8::3]", "[::ffff:10.0.0.1]"})
   void serversWithoutASecretMustBeOnLoopback(String host) {
     assertMentions(
-        refusal(ONE + "server.2=" + host + ":1:2\n"),
+        errorOf(ONE + "server.2=" + host + ":1:2\n"),
         "servers.properties:2: server.2=" + host,
         "loopback",
         "cluster.secret",
@@ -303,12 +303,12 @@ final class ServerConfigTest {
   @Test
   void anUnknownKeyIsRejectedWithItsLineAndASuggestion() {
     assertMentions(
-        refusal(ONE + "election.timout=1s\n"),
+        errorOf(ONE + "election.timout=1s\n"),
         "servers.properties:2: election.timout",
         "election.timeout?");
-    assertMentions(refusal(ONE, Map.of(), "Data.Dir=x"), "--set: Data.Dir", "data.dir?");
+    assertMentions(errorOf(ONE, Map.of(), "Data.Dir=x"), "--set: Data.Dir", "data.dir?");
     assertMentions(
-        refusal(ONE, Map.of("HOLDFAST_ELECTION_TIMEOT", "1s")),
+        errorOf(ONE, Map.of("HOLDFAST_ELECTION_TIMEOT", "1s")),
         "environment variable HOLDFAST_ELECTION_TIMEOT",
         "HOLDFAST_ELECTION_TIMEOUT?");
   }
@@ -331,38 +331,38 @@ final class ServerConfigTest {
 
   @Test
   void sharedSettingsAndThoseOfOneMachineStayInTheirOwnFiles() throws Exception {
-    assertMentions(refusal(ONE + "local.server=1\n"), "servers.properties:2", "local.properties");
+    assertMentions(errorOf(ONE + "local.server=1\n"), "servers.properties:2", "local.properties");
     Files.writeString(folder.resolve("local.properties"), ONE);
-    assertMentions(refusal(ONE), "local.properties:1", "server.1");
+    assertMentions(errorOf(ONE), "local.properties:1", "server.1");
   }
 
   @Test
   void listeningBeyondLoopbackNeedsTheSecret() {
     assertMentions(
-        refusal(ONE, Map.of(), "local.server=1", "local.address=0.0.0.0"), "cluster.secret");
+        errorOf(ONE, Map.of(), "local.server=1", "local.address=0.0.0.0"), "cluster.secret");
   }
 
   @ParameterizedTest
   @CsvSource({"1,10.0.0.2:8091", "1,::", "1,10.0.0.2:1:1", "1,''", "0,10.0.0.2", "x,10.0.0.2"})
   void anInvalidLocalServerIsRejected(String number, String address) {
-    String refusal =
-        refusal(ONE + SECRET, Map.of(), "local.server=" + number, "local.address=" + address);
-    assertTrue(refusal.startsWith("--set: local."), refusal);
+    String error =
+        errorOf(ONE + SECRET, Map.of(), "local.server=" + number, "local.address=" + address);
+    assertTrue(error.startsWith("--set: local."), error);
   }
 
   @Test
   void aLocalAddressNeedsTheNumberOfItsServer() {
-    assertMentions(refusal(ONE, Map.of(), "local.address=127.0.0.1"), "local.server");
+    assertMentions(errorOf(ONE, Map.of(), "local.address=127.0.0.1"), "local.server");
   }
 
   @Test
   void anUnknownKeyWithoutASimilarOneIsRejectedWithTheListOfKeys() {
-    String refusal = refusal(ONE + "colour=red\n");
+    String error = errorOf(ONE + "colour=red\n");
     assertTrue(
-        refusal.startsWith(
+        error.startsWith(
             "servers.properties:2: colour: no such key; the known keys are server.N, "),
-        refusal);
-    assertTrue(refusal.contains(", election.timeout, log.keep, "), refusal);
+        error);
+    assertTrue(error.contains(", election.timeout, log.keep, "), error);
   }
 
   @ParameterizedTest
@@ -370,7 +370,7 @@ final class ServerConfigTest {
       strings = {"server", "server.0", "server.01", "server.12345", "server.x", "servers.1"})
   void aMalformedServerKeyIsRejectedWithTheFormat(String key) {
     assertMentions(
-        refusal(ONE + key + "=127.0.0.1:1:2\n"),
+        errorOf(ONE + key + "=127.0.0.1:1:2\n"),
         "servers.properties:2: " + key,
         "server.N=HOST:CLIENT_PORT:PEER_PORT",
         "1 to 4095");
@@ -384,7 +384,7 @@ final class ServerConfigTest {
         Optional.of(Duration.ofMillis(3_600)),
         load(ONE + "survivor.takeover=3600ms\n").survivorTakeover());
     assertMentions(
-        refusal(ONE + "survivor.takeover=3s\n"),
+        errorOf(ONE + "survivor.takeover=3s\n"),
         "servers.properties:2: survivor.takeover=3s",
         "election.timeout",
         "3600ms");
@@ -396,9 +396,9 @@ final class ServerConfigTest {
     String certificate = "tls.certificate=a.pem\n";
     assertEquals(
         "servers.properties:2: tls.certificate=a.pem: also needs tls.key",
-        refusal(ONE + certificate));
+        errorOf(ONE + certificate));
     assertMentions(
-        refusal(ONE + certificate + "tls.key=b.pem\n"),
+        errorOf(ONE + certificate + "tls.key=b.pem\n"),
         "servers.properties:2: tls.certificate=a.pem",
         "cluster.secret");
     EncryptionConfig encryption =
@@ -406,7 +406,7 @@ final class ServerConfigTest {
     assertTrue(encryption.certificate().isPresent() && encryption.plainClients());
     assertEquals(
         "servers.properties:2: client.plaintext=true: must be yes or no",
-        refusal(ONE + "client.plaintext=true\n"));
+        errorOf(ONE + "client.plaintext=true\n"));
   }
 
   @Test
@@ -418,14 +418,14 @@ final class ServerConfigTest {
     assertEquals("::", address.host());
     assertEquals(9100, address.portFor(8091));
     assertMentions(
-        refusal(ONE + "http.address=0.0.0.0\n"),
+        errorOf(ONE + "http.address=0.0.0.0\n"),
         "servers.properties:2: http.address=0.0.0.0",
         "loopback",
         "cluster.secret");
     for (String wrong : List.of("9100", "127.0.0.1:", "127.0.0.1:65536", "a b", "")) {
       assertEquals(
           "servers.properties:2: http.address=%s: must be off, HOST or HOST:PORT".formatted(wrong),
-          refusal(ONE + "http.address=" + wrong + "\n"));
+          errorOf(ONE + "http.address=" + wrong + "\n"));
     }
   }
 
@@ -449,7 +449,7 @@ final class ServerConfigTest {
         "data.dir=|a path",
       })
   void aBadValueIsRejectedWithTheAllowedOnes(String line, String why) {
-    assertMentions(refusal(ONE + line + "\n"), "servers.properties:2: " + line + ": ", why);
+    assertMentions(errorOf(ONE + line + "\n"), "servers.properties:2: " + line + ": ", why);
   }
 
   @ParameterizedTest
@@ -471,7 +471,7 @@ final class ServerConfigTest {
       })
   void aBadAddressIsRejectedWithTheReason(String address, String why) {
     assertMentions(
-        refusal(ONE + "server.2=" + address + "\n"),
+        errorOf(ONE + "server.2=" + address + "\n"),
         "servers.properties:2: server.2=" + address + ": ",
         why);
   }
@@ -485,35 +485,35 @@ final class ServerConfigTest {
   void aServerNumberAbove4095IsRejected() {
     assertEquals(
         "servers.properties:1: server.4096=127.0.0.1:1:2: server numbers range from 1 to 4095",
-        refusal("server.4096=127.0.0.1:1:2\n"));
+        errorOf("server.4096=127.0.0.1:1:2\n"));
   }
 
   @Test
   void aKeyGivenTwiceIsRejectedWithBothLines() {
     assertEquals(
         "servers.properties:3: server.1: set twice, first in line 1",
-        refusal(ONE + "\nserver.1=127.0.0.1:8092:8082\n"));
+        errorOf(ONE + "\nserver.1=127.0.0.1:8092:8082\n"));
   }
 
   @Test
   void aLineWithoutAnEqualsSignIsRejected() {
     assertEquals(
         "servers.properties:2: expected key=value: data.dir: data",
-        refusal(ONE + "data.dir: data\n"));
-    assertEquals("--set data.dir: must be --set key=value", refusal(ONE, Map.of(), "data.dir"));
+        errorOf(ONE + "data.dir: data\n"));
+    assertEquals("--set data.dir: must be --set key=value", errorOf(ONE, Map.of(), "data.dir"));
   }
 
   @Test
   void aValueContinuedOnTheNextLineIsRejected() {
     assertMentions(
-        refusal(ONE + "data.dir=a\\\n  b\n"), "servers.properties:2: data.dir", "one line");
+        errorOf(ONE + "data.dir=a\\\n  b\n"), "servers.properties:2: data.dir", "one line");
   }
 
   @Test
   void aFileWithoutServersIsRejected() {
     assertEquals(
         "servers.properties: no servers are configured; add lines of the form server.N=HOST:CLIENT_PORT:PEER_PORT",
-        refusal("data.dir=data\n"));
+        errorOf("data.dir=data\n"));
   }
 
   @Test
@@ -537,17 +537,17 @@ final class ServerConfigTest {
     assertEquals(
         "servers.properties:3: cluster.secret.file=s: cluster.secret is also set"
             + " (servers.properties:2); remove one of them",
-        refusal(ONE + SECRET + "cluster.secret.file=s\n"));
+        errorOf(ONE + SECRET + "cluster.secret.file=s\n"));
   }
 
   @Test
   void anUnreadableSecretFileOrAShortSecretIsRejected() throws IOException {
     assertTrue(
-        refusal(ONE + "cluster.secret.file=none\n")
+        errorOf(ONE + "cluster.secret.file=none\n")
             .startsWith("servers.properties:2: cluster.secret.file=none: cannot be read: "));
     Files.writeString(folder.resolve("s"), "short\n");
     assertMentions(
-        refusal(ONE + "cluster.secret.file=s\n"),
+        errorOf(ONE + "cluster.secret.file=s\n"),
         "servers.properties:2: cluster.secret.file",
         "16 to 1024",
         "openssl rand");

@@ -52,7 +52,8 @@ final class SettingsPageTest {
       } else if (ConfigKey.isLocal(setting.key())) {
         localRows.add(List.of(key));
       } else {
-        String byDefault = setting.byDefault().isEmpty() ? "–" : "`" + setting.byDefault() + "`";
+        String byDefault =
+            setting.defaultValue().isEmpty() ? "–" : "`" + setting.defaultValue() + "`";
         (RARE.contains(setting) ? rareRows : rows).add(List.of(key, byDefault));
       }
     }

@@ -20,7 +20,7 @@ class CompletionTest {
             Map.of("bert", "hubert müller"),
             List.of("#team", "#tea"),
             Map.of("#tea", "Чайная комната"))
-        .offered(parsed.words().getFirst(), parsed.wordIndex() == 0, parsed.word()).stream()
+        .candidates(parsed.words().getFirst(), parsed.wordIndex() == 0, parsed.word()).stream()
             .map(Candidate::value)
             .toList();
   }

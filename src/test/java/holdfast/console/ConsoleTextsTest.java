@@ -48,7 +48,7 @@ class ConsoleTextsTest {
         "BUSY | not done: request_id 7 failed before it on this connection; repeat that one first"
       })
   void rejectionsDoNotNameProtocolFields(ErrorCode code, String message) {
-    String text = ConsoleTexts.refusal(code, message, Duration.ZERO);
+    String text = ConsoleTexts.rejection(code, message, Duration.ZERO);
     assertFalse(text.matches(".*(`|_|\\bseqs?\\b|[A-Z]{2}).*"), text);
   }
 

@@ -80,21 +80,21 @@ class SavedSessionsTest {
   /// `add` and `remove` change the servers that the console is configured with.
   @Test
   void sessionIsFoundAfterServersWereReplaced() throws IOException {
-    Path folder = temp.resolve("changing");
+    Path directory = temp.resolve("changing");
     HostPort one = new HostPort("10.0.0.1", 8091);
     HostPort two = new HostPort("10.0.0.2", 8091);
     HostPort three = new HostPort("10.0.0.3", 8091);
     SavedSessions.Saved saved =
         new SavedSessions.Saved("alice", "a token", "#team", Map.of(), List.of());
-    new SavedSessions(folder, List.of(one, two))
-        .change(SavedSessions.Saved.nothing("alice"), saved);
-    SavedSessions later = new SavedSessions(folder, List.of(two, three));
+    new SavedSessions(directory, List.of(one, two))
+        .change(SavedSessions.Saved.empty("alice"), saved);
+    SavedSessions later = new SavedSessions(directory, List.of(two, three));
     assertEquals(Optional.of(saved), later.find("alice"));
     later.change(saved, saved);
-    assertEquals(Optional.of(saved), new SavedSessions(folder, List.of(three)).find("alice"));
+    assertEquals(Optional.of(saved), new SavedSessions(directory, List.of(three)).find("alice"));
     assertEquals(
         Optional.empty(),
-        new SavedSessions(folder, List.of(new HostPort("10.0.0.9", 8091))).find("alice"));
+        new SavedSessions(directory, List.of(new HostPort("10.0.0.9", 8091))).find("alice"));
   }
 
   @Test
@@ -138,7 +138,7 @@ class SavedSessionsTest {
     SavedSessions.Saved saved =
         new SavedSessions.Saved(
             "bob", "h1.x", "#team", Map.of("#team", "half a li"), List.of(unsent("c-1")));
-    sessions.change(SavedSessions.Saved.nothing("bob"), saved);
+    sessions.change(SavedSessions.Saved.empty("bob"), saved);
     assertEquals(Optional.of(saved), sessions.find(""));
     assertEquals(Optional.empty(), sessions.find("alice"));
     SavedSessions elsewhere =
@@ -152,7 +152,7 @@ class SavedSessionsTest {
 
   @Test
   void twoConsolesOfOneAccountKeepEachOthersDrafts() throws IOException {
-    SavedSessions.Saved nothing = SavedSessions.Saved.nothing("bob");
+    SavedSessions.Saved nothing = SavedSessions.Saved.empty("bob");
     SavedSessions.Saved first =
         new SavedSessions.Saved(
             "bob", "h1.x", "#team", Map.of("#team", "half"), List.of(unsent("a-1")));
@@ -190,11 +190,11 @@ class SavedSessionsTest {
   @Test
   void rateLimitedSignInIsReportedImmediately() {
     server.script((peer, request) -> {
-      boolean refused = request instanceof ClientRequest.Login && asked.get() < 2;
-      if (refused) {
+      boolean rejected = request instanceof ClientRequest.Login && asked.get() < 2;
+      if (rejected) {
         peer.fail(request, ErrorCode.RATE_LIMITED, OptionalLong.of(47_300));
       }
-      return refused;
+      return rejected;
     });
     run("alice", "/quit");
     assertTrue(out.toString().contains("Too many attempts. Try again in 48 s."), out.toString());

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs scripts against a real server, for commands whose logic is mostly on the server.
 final class ScriptAtServerTest {
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
   private static TestServers servers;
 
   @BeforeAll
   static void start() throws Exception {
-    servers = TestServers.start(folder, 1, "web.address=127.0.0.1:0");
+    servers = TestServers.start(directory, 1, "web.address=127.0.0.1:0");
   }
 
   @AfterAll
@@ -115,7 +115,7 @@ final class ScriptAtServerTest {
     String dan = servers.newUser("dan").name();
     byte[] content = new byte[100_001];
     new Random(1).nextBytes(content);
-    Path file = Files.write(folder.resolve("the plan.bin"), content);
+    Path file = Files.write(directory.resolve("the plan.bin"), content);
     run(Console.SUCCESS, cat, "/query " + dan, "/send " + file);
 
     String shown = run(Console.SUCCESS, dan, "/query " + cat).strip();
@@ -125,9 +125,9 @@ final class ScriptAtServerTest {
       assertArrayEquals(content, download.readAllBytes());
     }
 
-    Path empty = Files.createFile(folder.resolve("empty"));
-    String refusals =
-        run(Console.LINES_FAILED, cat, "/query " + dan, "/send " + empty, "/send " + folder);
-    assertMentions(refusals, "line 2: Cannot send empty", "line 3: Not sent");
+    Path empty = Files.createFile(directory.resolve("empty"));
+    String errors =
+        run(Console.LINES_FAILED, cat, "/query " + dan, "/send " + empty, "/send " + directory);
+    assertMentions(errors, "line 2: Cannot send empty", "line 3: Not sent");
   }
 }

@@ -46,10 +46,10 @@ class ScriptTest {
     return script(settings, Duration.ofSeconds(20), input, json).run("alice", password);
   }
 
-  private Script script(ClientSettings settings, Duration patience, String input, boolean json) {
+  private Script script(ClientSettings settings, Duration timeout, String input, boolean json) {
     return new Script(
         settings,
-        patience,
+        timeout,
         new LineNumberReader(new StringReader(input)),
         new PrintWriter(out),
         new PrintWriter(err, true),

@@ -46,7 +46,7 @@ class TerminalScreenTest {
   /// appear.
   private static final class Shown extends ByteArrayOutputStream {
     /// Returns the screen's lines as one string.
-    synchronized String picture() {
+    synchronized String screenText() {
       ScreenTerminal screen = new ScreenTerminal(COLUMNS, ROWS);
       screen.write(toString(StandardCharsets.UTF_8));
       long[] cells = new long[COLUMNS * ROWS];
@@ -66,7 +66,7 @@ class TerminalScreenTest {
     }
 
     void await(String text, boolean there) {
-      Awaitility.await().until(this::picture, picture -> picture.contains(text) == there);
+      Awaitility.await().until(this::screenText, screenText -> screenText.contains(text) == there);
     }
   }
 
@@ -160,7 +160,7 @@ class TerminalScreenTest {
     shown.await("12:00 alice: hello");
     world.mention("#team", "carol", "are you there, @alice?", "alice");
     shown.await("unread: #team 1 (1 for you)");
-    assertEquals(2, shown.picture().split("hello", -1).length, shown::picture);
+    assertEquals(2, shown.screenText().split("hello", -1).length, shown::screenText);
     assertTrue(shown.toString(StandardCharsets.UTF_8).contains("]9;carol in #team: are you"));
   }
 
@@ -172,7 +172,8 @@ class TerminalScreenTest {
     shown.await("@carol 1");
     type("/msg carol yes\r");
     shown.await("to @carol: yes");
-    Awaitility.await().until(() -> shown.picture().split("@carol: can you come", -1).length == 3);
+    Awaitility.await()
+        .until(() -> shown.screenText().split("@carol: can you come", -1).length == 3);
   }
 
   @Test
@@ -184,8 +185,9 @@ class TerminalScreenTest {
     world.add("@dave", "dave", "call me", Optional.empty());
     shown.await("@dave: call me");
     shown.await("#plans 2 (1 for you), @dave 1");
-    String picture = shown.picture();
-    assertTrue(picture.contains("#plans carol: you too") && !picture.contains("lunch"), picture);
+    String screenText = shown.screenText();
+    assertTrue(
+        screenText.contains("#plans carol: you too") && !screenText.contains("lunch"), screenText);
   }
 
   @Test
@@ -255,9 +257,10 @@ class TerminalScreenTest {
     shown.await("#plans 1");
     answerLinks.get().run();
     shown.await("bob: thanks");
-    String picture = shown.picture();
+    String screenText = shown.screenText();
     assertTrue(
-        picture.matches("(?s).*alice: the plan.txt\\s+the plan.txt \\(1 KB.*thanks.*"), picture);
+        screenText.matches("(?s).*alice: the plan.txt\\s+the plan.txt \\(1 KB.*thanks.*"),
+        screenText);
   }
 
   @Test
@@ -283,8 +286,8 @@ class TerminalScreenTest {
     });
     server.peers().forEach(peer -> peer.push(fromBob(900, "I have it", Optional.of(700L))));
     shown.await("come by");
-    String picture = shown.picture();
-    assertTrue(picture.matches("(?s).*dave: who has the key.*I have it.*come by.*"), picture);
+    String screenText = shown.screenText();
+    assertTrue(screenText.matches("(?s).*dave: who has the key.*I have it.*come by.*"), screenText);
   }
 
   private static ServerEvent fromBob(long seq, String text, Optional<Long> replyTo) {
@@ -392,8 +395,9 @@ class TerminalScreenTest {
     server.script((_, _) -> false);
     type("second\r");
     shown.await("alice: second");
-    String picture = shown.picture();
-    assertTrue(picture.contains("alice: first") && !picture.contains("alice: a slip"), picture);
+    String screenText = shown.screenText();
+    assertTrue(
+        screenText.contains("alice: first") && !screenText.contains("alice: a slip"), screenText);
   }
 
   @Test

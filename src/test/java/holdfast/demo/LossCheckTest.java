@@ -174,8 +174,8 @@ final class LossCheckTest {
     assertEquals(List.of(), report.get().faults());
   }
 
-  private LossCheck.Report settled(Duration patience, LossCheck.Acknowledged... acknowledged)
+  private LossCheck.Report settled(Duration timeout, LossCheck.Acknowledged... acknowledged)
       throws Exception {
-    return LossCheck.compareSettled(files, List.of(acknowledged), patience);
+    return LossCheck.compareSettled(files, List.of(acknowledged), timeout);
   }
 }

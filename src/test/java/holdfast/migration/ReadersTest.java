@@ -38,12 +38,12 @@ final class ReadersTest {
   private static final String DAY = "town/2026-01-01.json";
   private static final String VERSION = "{'type':'version','version':1}\n";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private record Read(List<String> texts, Map<String, Access> access, String report) {}
 
   private Read read(Map<String, String> files) throws IOException, InterruptedException {
-    Path zip = folder.resolve("export.zip");
+    Path zip = directory.resolve("export.zip");
     try (ZipOutputStream out =
         new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(zip)))) {
       for (Map.Entry<String, String> file : files.entrySet()) {
@@ -57,7 +57,7 @@ final class ReadersTest {
   private Read read(Path export) throws IOException, InterruptedException {
     HeapBudget budget = new HeapBudget(HEAP_BYTES);
     try (Archive archive = Archive.open(export, budget);
-        Workspace workspace = new Workspace(folder.resolve("posts.db"), budget)) {
+        Workspace workspace = new Workspace(directory.resolve("posts.db"), budget)) {
       Importer.read(archive, workspace);
       List<Post> posts = new ArrayList<>();
       workspace.forEachPost(posts::add);
@@ -176,7 +176,7 @@ final class ReadersTest {
             {'type':'post','post':{'channel':'c','message':'by nobody','props':{'card':'more'},'create_at':3}}
             {'type':'wiki','wiki':{}}
             """;
-    Path file = Files.writeString(folder.resolve("bulk.json"), lines.replace('\'', '"'));
+    Path file = Files.writeString(directory.resolve("bulk.json"), lines.replace('\'', '"'));
     for (Read read : List.of(read(file), read(Map.of("outer/bulk.json", lines)))) {
       assertEquals(List.of("orphan", "by nobody\nmore"), read.texts());
       Stream.of("direct channels without", "direct posts without", "without a channel", "wiki")

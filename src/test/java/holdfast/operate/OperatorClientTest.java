@@ -28,8 +28,8 @@ final class OperatorClientTest {
 
   /// Server 2 refuses connections, and server 1 ignores the first one.
   @Test
-  void commandRetriesBeforeReportingThatNoServerAnswers(@TempDir Path folder) throws Exception {
-    try (TestServers servers = TestServers.start(folder, 1);
+  void commandRetriesBeforeReportingThatNoServerAnswers(@TempDir Path directory) throws Exception {
+    try (TestServers servers = TestServers.start(directory, 1);
         Listener busy =
             new Listener(
                 "busy",
@@ -38,7 +38,7 @@ final class OperatorClientTest {
       List<Integer> unused = FreePorts.take(3);
       Path file =
           Files.writeString(
-              folder.resolve("operator.properties"),
+              directory.resolve("operator.properties"),
               "server.1=127.0.0.1:%d:%d\nserver.2=127.0.0.1:%d:%d\n"
                   .formatted(busy.port(), unused.get(0), unused.get(1), unused.get(2)));
       try (OperatorClient client =

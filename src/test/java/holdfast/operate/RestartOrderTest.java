@@ -68,7 +68,7 @@ final class RestartOrderTest {
             Optional.empty(),
             Optional.empty());
     return new ClusterStatus(
-        List.of(new ClusterStatus.Answer(member(1), status, "")),
+        List.of(new ClusterStatus.Response(member(1), status, "")),
         Set.of(),
         Set.of(),
         Optional.empty());

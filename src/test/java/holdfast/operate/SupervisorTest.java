@@ -12,7 +12,10 @@ final class SupervisorTest {
   void backoffDoublesWithEachFailureUpToAMinute() {
     assertEquals(
         List.of(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L),
-        IntStream.rangeClosed(1, 8).mapToObj(Supervisor::pause).map(Duration::toSeconds).toList());
-    assertEquals(Duration.ofMinutes(1), Supervisor.pause(1_000));
+        IntStream.rangeClosed(1, 8)
+            .mapToObj(Supervisor::backoff)
+            .map(Duration::toSeconds)
+            .toList());
+    assertEquals(Duration.ofMinutes(1), Supervisor.backoff(1_000));
   }
 }

@@ -228,7 +228,8 @@ final class BitFlipTest {
             .orElse(cluster.directory(1).resolve("holdfast.db"));
     Path saved = cluster.directory(1).resolveSibling("saved.db");
     List<String> losses = Salvage.run(database, saved);
-    NewCluster.here(cluster.config()).begin(_ -> StateFile.verified(saved), Instant.now());
+    NewCluster.onThisMachine(cluster.config())
+        .create(_ -> StateFile.verified(saved), Instant.now());
     cluster.startAll();
     await("the start").until(() -> cluster.isServing(1));
     assertFalse(cluster.warning(1).contains("corrupt"), "the restored database must be intact");

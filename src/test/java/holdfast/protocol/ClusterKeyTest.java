@@ -33,7 +33,8 @@ final class ClusterKeyTest {
   /// need only the secret to verify that key.
   private static String key(ServerConfig config, Member server) {
     return await()
-        .until(() -> ClusterStatus.ask(config, List.of(server), TIMEOUT).key(), Optional::isPresent)
+        .until(
+            () -> ClusterStatus.query(config, List.of(server), TIMEOUT).key(), Optional::isPresent)
         .orElseThrow();
   }
 
@@ -56,7 +57,8 @@ final class ClusterKeyTest {
       ServerConfig config = servers.config();
       Path surviving = Files.move(config.directory(new ServerId(1)), tempDir.resolve("left"));
       Files.move(config.directory(new ServerId(2)), tempDir.resolve("old-2"));
-      Recovery.look(List.of(surviving)).begin(config, NewCluster.here(config), Instant.now());
+      Recovery.analyze(List.of(surviving))
+          .createCluster(config, NewCluster.onThisMachine(config), Instant.now());
       servers.restart(1);
       assertEquals(key, key(servers, 1), "the restored cluster must keep the key");
     }

@@ -419,7 +419,7 @@ final class FilesTest {
       List<Member> members = cluster.config().servers();
       await()
           .until(() ->
-              RestartOrder.next(members, members, ClusterStatus.askCluster(cluster.config()))
+              RestartOrder.next(members, members, ClusterStatus.queryCluster(cluster.config()))
                   .isPresent());
 
       Files.delete(copies.get(1).getParent());

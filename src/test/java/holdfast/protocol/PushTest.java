@@ -348,7 +348,8 @@ final class PushTest {
       servers.closeAll();
       ServerConfig config = servers.config();
       Path left = Files.move(config.directory(new ServerId(1)), tempDir.resolve("left"));
-      Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
+      Recovery.analyze(List.of(left))
+          .createCluster(config, NewCluster.onThisMachine(config), Instant.now());
       servers.restart(1);
       TestUser again = signIn(bob);
       assertNotEquals(key, ask(again, "PUSH", "{}").path("key"));

@@ -126,7 +126,8 @@ final class ReloadTest {
       ServerConfig config = servers.config();
       Path surviving = config.directory(new ServerId(servers.primary()));
       servers.closeAll();
-      Recovery.look(List.of(surviving)).begin(config, NewCluster.here(config), Instant.now());
+      Recovery.analyze(List.of(surviving))
+          .createCluster(config, NewCluster.onThisMachine(config), Instant.now());
       for (int number = 1; number <= servers.size(); number++) {
         servers.restart(number);
       }
@@ -169,7 +170,8 @@ final class ReloadTest {
   /// Bootstraps a cluster from a stopped server's directory.
   private static void restore(TestServers servers, Path backup) throws Exception {
     ServerConfig config = servers.config();
-    Recovery.look(List.of(backup)).begin(config, NewCluster.here(config), Instant.now());
+    Recovery.analyze(List.of(backup))
+        .createCluster(config, NewCluster.onThisMachine(config), Instant.now());
     for (int number = 1; number <= servers.size(); number++) {
       servers.restart(number);
     }

@@ -37,7 +37,8 @@ final class RestoredElsewhereTest {
       Path old = config.directory(new ServerId(3));
       servers.closeAll();
       Path left = Files.move(old, tempDir.resolve("left"));
-      Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
+      Recovery.analyze(List.of(left))
+          .createCluster(config, NewCluster.onThisMachine(config), Instant.now());
       Files.move(old, tempDir.resolve("restored-3"));
       Files.move(left, old);
       Files.move(config.directory(new ServerId(2)), tempDir.resolve("restored-2"));

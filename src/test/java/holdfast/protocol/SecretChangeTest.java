@@ -43,7 +43,7 @@ final class SecretChangeTest {
     ServerConfig config = servers.config();
     List<Member> asked = List.of(config.server(new ServerId(server)));
     return await()
-        .until(() -> ClusterStatus.ask(config, asked, TIMEOUT).key(), Optional::isPresent)
+        .until(() -> ClusterStatus.query(config, asked, TIMEOUT).key(), Optional::isPresent)
         .orElseThrow();
   }
 
@@ -62,7 +62,7 @@ final class SecretChangeTest {
   }
 
   private ClusterStatus status() throws Exception {
-    return ClusterStatus.askCluster(servers.config(), TIMEOUT);
+    return ClusterStatus.queryCluster(servers.config(), TIMEOUT);
   }
 
   /// Restarts the servers one by one with `secrets`. After each restart, verifies that users and
@@ -106,7 +106,7 @@ final class SecretChangeTest {
         servers.reload();
         assertEquals(
             Set.of(new ServerId(1), new ServerId(2)),
-            status().strangers(),
+            status().mismatched(),
             "they would be locked out");
         String both =
             change(NEW + "old: " + OLD, first, List.of(Set.of(new ServerId(2)), Set.of()));

@@ -34,7 +34,7 @@ final class ComposeTest {
     assertTrue(config.web().isOpen());
     assertTrue(config.encryption().plainClients());
     for (Member server : config.servers()) {
-      URI page = URI.create(config.page(server).orElseThrow());
+      URI page = URI.create(config.webUrl(server).orElseThrow());
       int port = config.web().address().orElseThrow().portFor(server.clientPort());
       String published = "\"127.0.0.1:" + page.getPort() + ":" + port + "\"";
       assertEquals("localhost", page.getHost());

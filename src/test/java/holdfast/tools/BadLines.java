@@ -222,9 +222,9 @@ public final class BadLines {
         long oneWayMs = distance.roundTripMs(one, other) / 2;
         servers
             .proxy(one, other)
-            .over(
-                new FaultProxy.Line(bytesPerSecond, oneWayMs, lossPercent),
-                new FaultProxy.Line(bytesPerSecond, oneWayMs, lossPercent));
+            .routeOver(
+                new FaultProxy.Link(bytesPerSecond, oneWayMs, lossPercent),
+                new FaultProxy.Link(bytesPerSecond, oneWayMs, lossPercent));
       }
     }
     servers.startAll();

@@ -36,10 +36,10 @@ public final class Distances {
   private static void measure(long roundTripMs, double lossPercent) throws Exception {
     try (ServerProcesses servers = ServerProcesses.createWithProxies(SERVERS)) {
       for (int one : servers.all()) {
-        FaultProxy.Line up = new FaultProxy.Line(BYTES_PER_SECOND, roundTripMs / 2, lossPercent);
-        FaultProxy.Line down = new FaultProxy.Line(BYTES_PER_SECOND, roundTripMs / 2, lossPercent);
+        FaultProxy.Link up = new FaultProxy.Link(BYTES_PER_SECOND, roundTripMs / 2, lossPercent);
+        FaultProxy.Link down = new FaultProxy.Link(BYTES_PER_SECOND, roundTripMs / 2, lossPercent);
         for (int other : servers.allBut(one)) {
-          servers.proxy(one, other).over(up, down);
+          servers.proxy(one, other).routeOver(up, down);
         }
       }
       servers.startAll();

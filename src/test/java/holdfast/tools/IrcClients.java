@@ -95,7 +95,7 @@ public final class IrcClients implements AutoCloseable {
         held = false;
       }
       if (!held) {
-        narrator.say("Logs and databases are kept in " + drill.cluster().folder());
+        narrator.say("Logs and databases are kept in " + drill.cluster().directory());
         drill.cluster().keepFiles();
       }
       return held;
@@ -114,7 +114,7 @@ public final class IrcClients implements AutoCloseable {
     }
     List<String> options = new ArrayList<>(List.of("--config", cluster.config().file().toString()));
     sets.forEach(set -> options.addAll(List.of("--set", set)));
-    IrcUsers programs = new IrcUsers(cluster.folder(), cluster.config(), options, ROOM);
+    IrcUsers programs = new IrcUsers(cluster.directory(), cluster.config(), options, ROOM);
     RoomUser dora = LibraryUser.open(names.get(0), ROOM, members.getLast(), drill.acknowledged());
     List<RoomUser> others =
         List.of(

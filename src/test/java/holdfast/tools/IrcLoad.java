@@ -78,7 +78,7 @@ public final class IrcLoad implements AutoCloseable {
       if (isAlive) {
         narrator.good("All servers are alive.");
       } else {
-        narrator.bad("FAILED: a server has ended; see " + drill.cluster().folder());
+        narrator.bad("FAILED: a server has ended; see " + drill.cluster().directory());
         drill.cluster().keepFiles();
       }
       return isAlive;

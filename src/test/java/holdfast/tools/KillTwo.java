@@ -56,7 +56,7 @@ public final class KillTwo {
       throws IOException, InterruptedException, SQLException {
     narrator.chapter(
         "Five servers in %s, %d writers. Each round kills the primary and then its successor"
-                .formatted(drill.cluster().folder(), writers)
+                .formatted(drill.cluster().directory(), writers)
             + " (kill -9), restarts both, and compares all five databases.");
     boolean held =
         rounds.run(

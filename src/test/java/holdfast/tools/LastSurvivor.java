@@ -65,7 +65,7 @@ public final class LastSurvivor {
       throws IOException, InterruptedException, SQLException {
     narrator.chapter(
         "Three servers in %s, %d writers. Each round kills two, one after the other (kill -9): the"
-                .formatted(drill.cluster().folder(), writers)
+                .formatted(drill.cluster().directory(), writers)
             + " third continues alone. Both are restarted, and all three databases are compared.");
     boolean held =
         rounds.run(
@@ -88,7 +88,7 @@ public final class LastSurvivor {
     rounds.awaitTolerated(1);
     Failover one = drill.awaitFailover(drill.killPrimary());
     rounds.awaitMessages(CALM_MESSAGES);
-    ClusterStatus.Answer pair = rounds.awaitTolerated(1);
+    ClusterStatus.Response pair = rounds.awaitTolerated(1);
     // Alternates between the primary and the backup of the remaining two.
     ServerId victim =
         round % 2 == 1 ? pair.member().id() : backup(pair.member().id(), one.killed());

@@ -73,7 +73,7 @@ final class Rounds {
   }
 
   private boolean keepFiles() {
-    narrator.say("Logs and databases are kept in " + drill.cluster().folder());
+    narrator.say("Logs and databases are kept in " + drill.cluster().directory());
     drill.cluster().keepFiles();
     return false;
   }
@@ -85,7 +85,7 @@ final class Rounds {
   }
 
   /// Waits until the cluster tolerates that many failures. Returns the primary's status.
-  ClusterStatus.Answer awaitTolerated(int failures) throws InterruptedException, DrillException {
+  ClusterStatus.Response awaitTolerated(int failures) throws InterruptedException, DrillException {
     return Poll.until(
             PATIENCE,
             () -> drill.status().primary().filter(p -> p.status().failuresTolerated() >= failures))

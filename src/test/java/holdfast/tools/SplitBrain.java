@@ -70,7 +70,7 @@ public final class SplitBrain {
   private boolean run(int number) throws IOException, InterruptedException, SQLException {
     narrator.chapter(
         "Three servers in %s. Each round kills one, disconnects the other two from each other, lets users"
-                .formatted(drill.cluster().folder())
+                .formatted(drill.cluster().directory())
             + " write on both sides, and reconnects all.");
     boolean held =
         rounds.run(
@@ -138,7 +138,7 @@ public final class SplitBrain {
     }
   }
 
-  private static boolean isPairWithout(ClusterStatus.Answer primary, ServerId third) {
+  private static boolean isPairWithout(ClusterStatus.Response primary, ServerId third) {
     return !primary.member().id().equals(third)
         && primary.status().failuresTolerated() >= 1
         && primary.status().servers().stream()

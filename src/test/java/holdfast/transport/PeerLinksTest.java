@@ -313,7 +313,8 @@ class PeerLinksTest {
       throws Exception {
     FaultProxy proxy = FaultProxy.to(two.links().port());
     open.add(proxy);
-    proxy.over(new FaultProxy.Line(bytesPerSecond, 0, 0), new FaultProxy.Line(FRAME_MAX, 0, 0));
+    proxy.routeOver(
+        new FaultProxy.Link(bytesPerSecond, 0, 0), new FaultProxy.Link(FRAME_MAX, 0, 0));
     one.links().peers(List.of(new PeerLinks.PeerAddress(2, Sockets.HOST, proxy.port())));
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
     return proxy;
@@ -325,7 +326,7 @@ class PeerLinksTest {
     silenceMax = Duration.ofSeconds(5);
     Server one = server(1);
     Server two = server(2);
-    linkThroughProxy(one, two, FRAME_MAX).stallThere();
+    linkThroughProxy(one, two, FRAME_MAX).stallUpstream();
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
   }
 

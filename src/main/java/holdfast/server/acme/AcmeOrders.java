@@ -152,7 +152,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
             config.web().url().stream(),
             views.current().servers().stream()
                 .filter(ServerStatus::up)
-                .flatMap(server -> config.page(server.member()).stream()))
+                .flatMap(server -> config.webUrl(server.member()).stream()))
         .filter(url -> AcmeState.URL.matcher(url).matches())
         .map(url -> URI.create(url).getHost())
         .distinct()
@@ -206,7 +206,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   private Optional<String> restartWarning(Optional<X509Certificate> used) {
     String outdated =
         views.current().servers().stream()
-            .filter(server -> server.up() && !server.web().equals(config.page(server.member())))
+            .filter(server -> server.up() && !server.web().equals(config.webUrl(server.member())))
             .map(ServerStatus::serverId)
             .collect(Collectors.joining(", "));
     return outdated.isEmpty() || !isFirst(used)

@@ -50,7 +50,7 @@ final class BackupDirectory {
   record Backup(Path file, Instant startTime, boolean isComplete) {}
 
   BackupDirectory(BackupConfig config, String clusterName) {
-    this.directory = config.folder();
+    this.directory = config.directory();
     this.prefix = clusterName + "-";
     this.keep = config.keep();
   }

@@ -23,20 +23,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests what `up` reports about responding servers.
-final class StartWatchTest {
-  @TempDir private Path folder;
+final class StartupMonitorTest {
+  @TempDir private Path directory;
 
   @Test
   void primaryReportedOnlyByOtherServersCountsAsReady() throws Exception {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = listener.getLocalPort();
-      Path file = folder.resolve("servers.properties");
+      Path file = directory.resolve("servers.properties");
       Files.writeString(file, "server.2=127.0.0.1:%d:1\n".formatted(port));
       ServerConfig config = ServerConfig.load(file, Map.of(), List.of());
       Member member = config.servers().getFirst();
       Thread.ofVirtual().start(() -> answer(listener, port));
       List<String> said = new ArrayList<>();
-      StartWatch watch = new StartWatch(config, said::add, _ -> "", 0);
+      StartupMonitor watch = new StartupMonitor(config, said::add, _ -> "", 0);
       watch.add(member, Optional.empty());
       assertEquals(0, watch.await(Duration.ofSeconds(10)));
       assertEquals(List.of("server 1 is primary: the cluster is ready"), said);

@@ -12,20 +12,20 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class SilentServersTest {
-  @TempDir private Path folder;
+final class UnreachableServersTest {
+  @TempDir private Path directory;
 
   private List<String> sentences(String log) throws Exception {
-    Path file = folder.resolve("servers.properties");
+    Path file = directory.resolve("servers.properties");
     Files.writeString(file, "server.1=127.0.0.1:8091:8081\nserver.2=127.0.0.1:8092:8082\n");
     ServerConfig config = ServerConfig.load(file, Map.of(), List.of());
-    Path written = folder.resolve("data/server-1/server.log");
+    Path written = directory.resolve("data/server-1/server.log");
     Files.createDirectories(written.getParent());
     Files.writeString(written, log);
     ClusterStatus nobodyAnswers =
         new ClusterStatus(List.of(), Set.of(), Set.of(), Optional.empty());
-    return SilentServers.causes(config, config.servers(), nobodyAnswers).stream()
-        .map(SilentServers.Cause::sentence)
+    return UnreachableServers.causes(config, config.servers(), nobodyAnswers).stream()
+        .map(UnreachableServers.Cause::sentence)
         .toList();
   }
 

@@ -9,20 +9,20 @@ import org.jline.utils.Signals;
 /// After SIGTERM and SIGINT the exit status is 0, so that systemd and `supervise` do not restart
 /// the process. After SIGHUP it is 129, as in a shell, so that they do: SIGHUP means that a restart
 /// was requested or that the terminal was closed.
-final class EndOnSignal implements AutoCloseable {
-  static final int HUNG_UP = 129;
+final class ShutdownOnSignal implements AutoCloseable {
+  static final int SIGHUP_STATUS = 129;
 
   private final AtomicInteger status = new AtomicInteger();
   private final ProcessEnd.Hook hook;
 
   /// @param shutdown performs the shutdown, and returns when it is complete
-  public EndOnSignal(Runnable end) {
+  public ShutdownOnSignal(Runnable shutdown) {
     hook =
         ProcessEnd.onShutdown(
             "stop",
             () -> {
               try {
-                end.run();
+                shutdown.run();
               } finally {
                 // The JVM's own exit status would be 143.
                 ProcessEnd.halt(status.get());
@@ -32,8 +32,8 @@ final class EndOnSignal implements AutoCloseable {
   }
 
   private void onHangUp() {
-    status.set(HUNG_UP);
-    System.exit(HUNG_UP);
+    status.set(SIGHUP_STATUS);
+    System.exit(SIGHUP_STATUS);
   }
 
   /// Removes the shutdown hook after the command has finished normally.

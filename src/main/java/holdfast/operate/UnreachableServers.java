@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /// Diagnoses why servers are unreachable. It can do so for servers with a different secret or
 /// version, and for servers on this machine. A running server may be unreachable for minutes after
 /// a restore, because it opens its client port only when its data is ready.
-public final class SilentServers {
+public final class UnreachableServers {
   /// Number of final log lines searched for a fatal error. Two shutdown lines follow the error;
   /// lines about peer links are not counted.
   private static final int LAST_LINES = 3;
@@ -43,7 +43,7 @@ public final class SilentServers {
       Pattern.compile(
           "(?:\\S+ ERROR \\[[^\\]]*] (?:ProcessEnd|Server): |holdfast: |(?=Terminating ))(.*)");
 
-  private SilentServers() {}
+  private UnreachableServers() {}
 
   /// Why some servers are unreachable.
   ///
@@ -53,9 +53,9 @@ public final class SilentServers {
   /// Returns the known reasons why servers among `members` are unreachable.
   public static List<Cause> causes(
       ServerConfig config, List<Member> members, ClusterStatus status) {
-    List<Cause> causes = new ArrayList<>(strangers(config, status));
+    List<Cause> causes = new ArrayList<>(mismatched(config, status));
     for (Member member : members) {
-      if (status.strangers().contains(member.id()) || status.of(member).isPresent()) {
+      if (status.mismatched().contains(member.id()) || status.of(member).isPresent()) {
         continue;
       }
       Path log = config.directory(member.id()).resolve("server.log");
@@ -71,7 +71,7 @@ public final class SilentServers {
             new Cause(
                 List.of(member.id()),
                 true,
-                "server " + member.id() + " " + known(member, status).orElse(guess)));
+                "server " + member.id() + " " + reportedReason(member, status).orElse(guess)));
       } else {
         lastError(config, member, log)
             .ifPresent(text ->
@@ -86,7 +86,7 @@ public final class SilentServers {
   }
 
   /// Returns why the other servers cannot connect to a running server, if they know.
-  private static Optional<String> known(Member member, ClusterStatus status) {
+  private static Optional<String> reportedReason(Member member, ClusterStatus status) {
     return status
         .view()
         .flatMap(view -> view.row(member))
@@ -103,7 +103,7 @@ public final class SilentServers {
           ? user
           : PidFile.of(config, member.id())
               .running()
-              .map(begun -> new LockHolder(OptionalLong.of(begun.pid())));
+              .map(started -> new LockHolder(OptionalLong.of(started.pid())));
     } catch (IOException e) {
       // The server belongs to another user.
       return Optional.empty();
@@ -112,16 +112,16 @@ public final class SilentServers {
 
   /// Explains the servers that present an unexpected key. Either their secret differs, or they run
   /// a version that derives a different key from the same secret.
-  private static List<Cause> strangers(ServerConfig config, ClusterStatus status) {
+  private static List<Cause> mismatched(ServerConfig config, ClusterStatus status) {
     Map<String, Collection<ServerId>> causes = new LinkedHashMap<>();
-    for (ServerId id : new TreeSet<>(status.strangers())) {
+    for (ServerId id : new TreeSet<>(status.mismatched())) {
       String why =
           config.servers().stream()
               .filter(member -> member.id().equals(id))
               .findFirst()
               .flatMap(member -> JoinClient.difference(config, config.dialed(member)))
               .map(different -> "is running, but " + different)
-              .orElseGet(() -> otherSecret(config, status, id));
+              .orElseGet(() -> secretMismatch(config, status, id));
       causes.computeIfAbsent(why, _ -> new TreeSet<>()).add(id);
     }
     return causes.entrySet().stream()
@@ -130,11 +130,11 @@ public final class SilentServers {
         .toList();
   }
 
-  private static String otherSecret(ServerConfig config, ClusterStatus status, ServerId id) {
+  private static String secretMismatch(ServerConfig config, ClusterStatus status, ServerId id) {
     String advice =
         status.outdated().contains(id)
             ? "it knows only the old secret. Copy the new secret there and restart it; until then, keep the `old:` line here"
-            : status.answers().isEmpty()
+            : status.responses().isEmpty()
                 ? "correct cluster.secret (or cluster.name) in the config file, or stop the servers with `down` before starting them with a new secret"
                 : "restart it once its own config file is correct";
     return "is running, but its secret differs from the one for %s: %s"
@@ -145,7 +145,7 @@ public final class SilentServers {
   /// none.
   public static Optional<String> withOldSecret(ClusterStatus status) {
     TreeSet<ServerId> servers = new TreeSet<>(status.outdated());
-    servers.removeAll(status.strangers());
+    servers.removeAll(status.mismatched());
     return servers.isEmpty()
         ? Optional.empty()
         : Optional.of(

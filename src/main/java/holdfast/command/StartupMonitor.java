@@ -6,7 +6,7 @@ import holdfast.operate.BackgroundProcess;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.PidFile;
 import holdfast.operate.Poll;
-import holdfast.operate.SilentServers;
+import holdfast.operate.UnreachableServers;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.io.IOException;
@@ -21,21 +21,21 @@ import java.util.stream.Collectors;
 
 /// Waits until servers are ready to serve clients, and prints what they are waiting for once that
 /// is known. Used by `up` and `restart`.
-final class StartWatch {
+final class StartupMonitor {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
   /// A reason for waiting is printed only after it has lasted this long, because servers do not all
   /// start at the same moment.
-  private static final Duration REASON_MIN = Duration.ofMillis(1_500);
+  private static final Duration REASON_DELAY = Duration.ofMillis(1_500);
 
   /// A server that is unreachable or has no data is reported only after this long, because both are
   /// normal during startup.
-  private static final Duration SILENT_MAX = Duration.ofSeconds(5);
+  private static final Duration DEFAULT_REASON_DELAY = Duration.ofSeconds(5);
 
   private static final int LINES_SHOWN = 5;
 
   private final ServerConfig config;
-  private final Consumer<String> say;
+  private final Consumer<String> printer;
   private final Function<ClusterStatus, String> table;
 
   /// The servers that are not ready yet. The value is present if this command started the server.
@@ -43,19 +43,22 @@ final class StartWatch {
 
   private Optional<String> reason = Optional.empty();
   private long reasonNanos;
-  private boolean isSaid;
+  private boolean isReasonPrinted;
 
   /// Exit status so far.
-  private int worst;
+  private int exitStatus;
 
-  /// @param say prints a line
+  /// @param printer prints a line
   /// @param table formats a status
-  StartWatch(
-      ServerConfig config, Consumer<String> say, Function<ClusterStatus, String> table, int worst) {
+  StartupMonitor(
+      ServerConfig config,
+      Consumer<String> printer,
+      Function<ClusterStatus, String> table,
+      int exitStatus) {
     this.config = config;
-    this.say = say;
+    this.printer = printer;
     this.table = table;
-    this.worst = worst;
+    this.exitStatus = exitStatus;
   }
 
   void add(Member member, Optional<BackgroundProcess.Started> started) {
@@ -63,34 +66,34 @@ final class StartWatch {
   }
 
   /// Waits until all servers are ready or `timeout` expires, and returns the exit status.
-  int await(Duration max) throws IOException, InterruptedException {
-    Optional<ClusterStatus> settled = Poll.until(max, this::look);
-    Optional<String> primary = settled.flatMap(StartWatch::primary);
+  int await(Duration timeout) throws IOException, InterruptedException {
+    Optional<ClusterStatus> settled = Poll.until(timeout, this::poll);
+    Optional<String> primary = settled.flatMap(StartupMonitor::primary);
     if (primary.isPresent()) {
-      say.accept(
+      printer.accept(
           "server %s is primary: %s"
               .formatted(
                   primary.get(),
-                  worst == 0
+                  exitStatus == 0
                       ? "the cluster is ready"
                       : "but some servers are not running, see above"));
       settled
           .flatMap(ClusterStatus::view)
-          .flatMap(view -> StatusTable.page(config, view.status()))
-          .ifPresent(say);
-      return worst;
+          .flatMap(view -> StatusTable.webUrlLine(config, view.status()))
+          .ifPresent(printer);
+      return exitStatus;
     }
-    ClusterStatus last = ClusterStatus.askCluster(config, STATUS_TIMEOUT);
-    say.accept(table.apply(last).stripTrailing());
+    ClusterStatus last = ClusterStatus.queryCluster(config, STATUS_TIMEOUT);
+    printer.accept(table.apply(last).stripTrailing());
     for (Map.Entry<Member, Optional<BackgroundProcess.Started>> entry : waiting.entrySet()) {
       ServerId id = entry.getKey().id();
-      say.accept(
+      printer.accept(
           last.primary().isPresent() && last.of(entry.getKey()).isPresent()
               ? "server %s is running but has not caught up yet. It continues in the background; to keep waiting: `up %s`"
                   .formatted(id, id)
               : "server %s is not ready yet. To keep waiting: `up %s`".formatted(id, id));
     }
-    return Math.max(worst, ExitStatus.FAILED);
+    return Math.max(exitStatus, ExitStatus.FAILED);
   }
 
   /// Returns the primary's ID as reported by the primary itself, or else by another server: the
@@ -98,28 +101,28 @@ final class StartWatch {
   private static Optional<String> primary(ClusterStatus status) {
     return status
         .primary()
-        .map(answer -> answer.member().id().toString())
+        .map(response -> response.member().id().toString())
         .or(() ->
-            status.answers().stream()
-                .flatMap(answer -> answer.status().primary().stream())
+            status.responses().stream()
+                .flatMap(response -> response.status().primary().stream())
                 .findFirst());
   }
 
   /// Polls once. Returns the cluster's status if every server is ready or has exited, and empty
   /// otherwise.
-  private Optional<ClusterStatus> look() throws IOException, InterruptedException {
-    ClusterStatus status = ClusterStatus.askCluster(config, STATUS_TIMEOUT);
+  private Optional<ClusterStatus> poll() throws IOException, InterruptedException {
+    ClusterStatus status = ClusterStatus.queryCluster(config, STATUS_TIMEOUT);
     for (Member member : List.copyOf(waiting.keySet())) {
       Optional<BackgroundProcess.Started> started = waiting.get(member);
-      Optional<ClusterStatus.Answer> answer = status.of(member);
+      Optional<ClusterStatus.Response> response = status.of(member);
       if (started.isPresent() && !started.get().process().isAlive()) {
         waiting.remove(member);
-        onEnded(started.get());
-      } else if (answer.isPresent() && serves(answer.get())) {
+        onExited(started.get());
+      } else if (response.isPresent() && isReady(response.get())) {
         waiting.remove(member);
-      } else if (answer.isPresent() && isNoMember(answer.get(), status)) {
+      } else if (response.isPresent() && isNonMember(response.get(), status)) {
         waiting.remove(member);
-        onNoMember(member, started);
+        onNonMember(member, started);
       }
     }
     if (waiting.isEmpty()) {
@@ -127,12 +130,12 @@ final class StartWatch {
       // on this machine are ready.
       return Optional.of(status);
     }
-    sayReason(status);
+    printReason(status);
     return Optional.empty();
   }
 
   /// Returns true if the server is a voter, knows the primary and has caught up with it.
-  private static boolean serves(ClusterStatus.Answer server) {
+  private static boolean isReady(ClusterStatus.Response server) {
     return server.status().primary().isPresent()
         && server
             .own()
@@ -142,7 +145,7 @@ final class StartWatch {
 
   /// Returns true if the primary does not know this server and the server has never been a member.
   /// A removed server needs no such check: it exits and reports the reason itself.
-  private static boolean isNoMember(ClusterStatus.Answer server, ClusterStatus status) {
+  private static boolean isNonMember(ClusterStatus.Response server, ClusterStatus status) {
     return status.primary().isPresent()
         && status.primary().get().row(server.member()).isEmpty()
         && server.own().map(own -> own.lastIndex() == 0).orElse(false);
@@ -150,14 +153,14 @@ final class StartWatch {
 
   /// Reports a server that is in the config file but not in the cluster, and stops it if this
   /// command started it.
-  private void onNoMember(Member member, Optional<BackgroundProcess.Started> started)
+  private void onNonMember(Member member, Optional<BackgroundProcess.Started> started)
       throws IOException {
-    worst = Math.max(worst, ExitStatus.REFUSED);
+    exitStatus = Math.max(exitStatus, ExitStatus.REJECTED);
     if (started.isPresent()) {
       started.get().process().destroy();
       PidFile.of(config, member.id()).delete();
     }
-    say.accept(
+    printer.accept(
         "server %s is in the config file but not a member of the cluster; it %s. To add it: `add %s %s`"
             .formatted(
                 member.id(),
@@ -166,39 +169,39 @@ final class StartWatch {
                 MemberReader.text(member)));
   }
 
-  private void onEnded(BackgroundProcess.Started server) throws IOException {
+  private void onExited(BackgroundProcess.Started server) throws IOException {
     PidFile.of(config, server.id()).delete();
     int status = server.process().exitValue();
-    worst = Math.max(worst, Math.max(ExitStatus.FAILED, status));
-    say.accept("server " + server.id() + " failed to start, exit status " + status + ":");
+    exitStatus = Math.max(exitStatus, Math.max(ExitStatus.FAILED, status));
+    printer.accept("server " + server.id() + " failed to start, exit status " + status + ":");
     for (String line : server.lastLines(LINES_SHOWN)) {
-      say.accept("  " + line);
+      printer.accept("  " + line);
     }
   }
 
   /// Prints why the servers are not ready, once per reason, if the reason persists.
-  private void sayReason(ClusterStatus status) {
+  private void printReason(ClusterStatus status) {
     boolean allAnswer = waiting.keySet().stream().allMatch(one -> status.of(one).isPresent());
     Optional<String> certain = allAnswer ? reasonOf(status) : Optional.empty();
-    Optional<String> now = certain.or(() -> Optional.of(usual(status)));
-    Duration min = certain.isPresent() ? REASON_MIN : SILENT_MAX;
+    Optional<String> now = certain.or(() -> Optional.of(defaultReason(status)));
+    Duration min = certain.isPresent() ? REASON_DELAY : DEFAULT_REASON_DELAY;
     long nanos = System.nanoTime();
     if (!now.equals(reason)) {
       reason = now;
       reasonNanos = nanos;
-      isSaid = false;
-    } else if (!isSaid && nanos - reasonNanos >= min.toNanos()) {
-      isSaid = true;
-      say.accept(now.get());
+      isReasonPrinted = false;
+    } else if (!isReasonPrinted && nanos - reasonNanos >= min.toNanos()) {
+      isReasonPrinted = true;
+      printer.accept(now.get());
     }
   }
 
-  private String usual(ClusterStatus status) {
+  private String defaultReason(ClusterStatus status) {
     List<Member> silent =
         waiting.keySet().stream().filter(one -> status.of(one).isEmpty()).toList();
     List<String> known =
-        SilentServers.causes(config, silent, status).stream()
-            .map(SilentServers.Cause::sentence)
+        UnreachableServers.causes(config, silent, status).stream()
+            .map(UnreachableServers.Cause::sentence)
             .toList();
     String ids =
         (silent.isEmpty() ? waiting.keySet() : silent)

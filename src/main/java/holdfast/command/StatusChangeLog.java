@@ -17,7 +17,7 @@ import java.util.TreeSet;
 
 /// Reports the changes between two polls of the status: servers that go down or return, and each
 /// new primary.
-final class StatusStory {
+final class StatusChangeLog {
   /// Maximum number of lines shown.
   private static final int LINES = 8;
 
@@ -29,27 +29,27 @@ final class StatusStory {
   private long term;
 
   /// When the cluster was first seen without a primary, or empty while it has one.
-  private Optional<Instant> lost = Optional.empty();
+  private Optional<Instant> primaryLostAt = Optional.empty();
 
-  private boolean hasBegun;
+  private boolean hasPreviousPoll;
 
   /// Records the status polled at `now`, and returns the most recent changes.
-  String after(ClusterStatus status, Instant now) {
-    Optional<ClusterStatus.Answer> primary = status.primary();
+  String update(ClusterStatus status, Instant now) {
+    Optional<ClusterStatus.Response> primary = status.primary();
     TreeSet<String> present = new TreeSet<>();
-    status.answers().forEach(answer -> present.add(answer.member().id().toString()));
-    primary.ifPresent(answer ->
-        answer.status().servers().stream()
+    status.responses().forEach(response -> present.add(response.member().id().toString()));
+    primary.ifPresent(response ->
+        response.status().servers().stream()
             .filter(ServerStatus::up)
             .forEach(row -> present.add(row.serverId())));
     List<String> events = new ArrayList<>();
-    if (hasBegun) {
+    if (hasPreviousPoll) {
       up.stream().filter(id -> !present.contains(id)).forEach(id -> events.add(id + " is gone"));
       present.stream().filter(id -> !up.contains(id)).forEach(id -> events.add(id + " is back"));
     }
-    primary.ifPresent(answer -> elected(answer, now, events));
-    if (primary.isEmpty() && lost.isEmpty()) {
-      lost = Optional.of(now);
+    primary.ifPresent(response -> addElection(response, now, events));
+    if (primary.isEmpty() && primaryLostAt.isEmpty()) {
+      primaryLostAt = Optional.of(now);
     }
     if (!events.isEmpty()) {
       lines.add(TIME.format(now) + " server " + String.join("; server ", events));
@@ -58,14 +58,15 @@ final class StatusStory {
       lines.removeFirst();
     }
     up = present;
-    hasBegun = true;
+    hasPreviousPoll = true;
     return lines.isEmpty() ? "" : "\n" + String.join("\n", lines) + "\n";
   }
 
-  private void elected(ClusterStatus.Answer primary, Instant now, List<String> events) {
-    if (hasBegun && primary.status().term() != term) {
+  private void addElection(ClusterStatus.Response primary, Instant now, List<String> events) {
+    if (hasPreviousPoll && primary.status().term() != term) {
       String without =
-          lost.map(since ->
+          primaryLostAt
+              .map(since ->
                   ", after " + Duration.between(since, now).toSeconds() + " s without a primary")
               .orElse("");
       events.add(
@@ -74,6 +75,6 @@ final class StatusStory {
                   primary.member().id(), Timeline.termText(primary.status().term()), without));
     }
     term = primary.status().term();
-    lost = Optional.empty();
+    primaryLostAt = Optional.empty();
   }
 }

@@ -29,13 +29,13 @@ import picocli.CommandLine.Option;
       "Example: bootstrap"
     },
     mixinStandardHelpOptions = true)
-class FoundCommand extends ConfiguredCommand {
+class BootstrapCommand extends ConfiguredCommand {
   /// The former name of this command, kept as a hidden alias.
   @Command(name = "found", hidden = true)
-  static final class Alias extends FoundCommand {}
+  static final class Alias extends BootstrapCommand {}
 
   /// Longer than the server needs to reject the request.
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
@@ -43,18 +43,18 @@ class FoundCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
-    ClusterStatus status = ClusterStatus.askCluster(config);
-    if (status.answers().isEmpty()) {
-      say("no server answers: start the servers first with `up`");
+    ClusterStatus status = ClusterStatus.queryCluster(config);
+    if (status.responses().isEmpty()) {
+      printLine("no server answers: start the servers first with `up`");
       return ExitStatus.FAILED;
     }
-    Optional<ClusterStatus.Answer> full =
-        status.answers().stream().filter(answer -> !isEmpty(answer)).findFirst();
+    Optional<ClusterStatus.Response> full =
+        status.responses().stream().filter(response -> !isEmpty(response)).findFirst();
     if (full.isPresent()) {
-      say(
+      printLine(
           "not done: server %s already belongs to a cluster; see `status`"
               .formatted(id(full.get())));
-      return ExitStatus.REFUSED;
+      return ExitStatus.REJECTED;
     }
     if (!yes) {
       printRisk(config, status);
@@ -62,27 +62,31 @@ class FoundCommand extends ConfiguredCommand {
         return ExitStatus.FAILED;
       }
     }
-    try (DirectClient link = OperatorClient.connect(config, status.answers().getFirst().member())) {
+    try (DirectClient link =
+        OperatorClient.connect(config, status.responses().getFirst().member())) {
       link.ask(
-          new ServerAdmin.FoundCluster(RequestHeader.PLAIN), OkPayload.Empty.class, ANSWER_MAX);
-      say("bootstrapped a new cluster; configured servers that start later join it automatically");
+          new ServerAdmin.FoundCluster(RequestHeader.PLAIN),
+          OkPayload.Empty.class,
+          RESPONSE_TIMEOUT);
+      printLine(
+          "bootstrapped a new cluster; configured servers that start later join it automatically");
       return 0;
     }
   }
 
-  private static boolean isEmpty(ClusterStatus.Answer answer) {
-    return answer.own().map(own -> own.lastIndex() == 0).orElse(false);
+  private static boolean isEmpty(ClusterStatus.Response response) {
+    return response.own().map(own -> own.lastIndex() == 0).orElse(false);
   }
 
-  private static String id(ClusterStatus.Answer answer) {
-    return answer.member().id().toString();
+  private static String id(ClusterStatus.Response response) {
+    return response.member().id().toString();
   }
 
   private void printRisk(ServerConfig config, ClusterStatus status) {
     List<Member> silent =
         config.servers().stream().filter(member -> status.of(member).isEmpty()).toList();
-    status.answers().getFirst().status().why().ifPresent(this::say);
-    say(
+    status.responses().getFirst().status().why().ifPresent(this::printLine);
+    printLine(
         silent.isEmpty()
             ? "all configured servers are reachable"
             : "no answer from "

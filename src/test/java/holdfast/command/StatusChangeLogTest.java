@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class StatusStoryTest {
+final class StatusChangeLogTest {
   private static final Instant START = Instant.parse("2026-12-22T00:59:37Z");
 
-  private final StatusStory story = new StatusStory();
+  private final StatusChangeLog story = new StatusChangeLog();
 
   /// Returns the responses of the servers `up`. The first one is primary if there is a term.
   private static ClusterStatus answers(long term, Integer... up) {
@@ -27,7 +27,7 @@ final class StatusStoryTest {
     OkPayload.Status status =
         TestPayloads.status(rows, primary, term, 2, 1, false, Optional.empty(), Optional.empty());
     return new ClusterStatus(
-        Arrays.stream(up).map(id -> new ClusterStatus.Answer(member(id), status, "")).toList(),
+        Arrays.stream(up).map(id -> new ClusterStatus.Response(member(id), status, "")).toList(),
         Set.of(),
         Set.of(),
         Optional.empty());
@@ -60,30 +60,30 @@ final class StatusStoryTest {
 
   @Test
   void failuresElectionsAndRecoveriesAreReported() {
-    assertEquals("", story.after(answers(14, 2, 1, 3), START));
-    assertEquals("", story.after(answers(14, 2, 1, 3), START.plusSeconds(1)));
+    assertEquals("", story.update(answers(14, 2, 1, 3), START));
+    assertEquals("", story.update(answers(14, 2, 1, 3), START.plusSeconds(1)));
     assertEquals(
         "\n00:59:39 server 2 is gone; server 1 elected, term 15\n",
-        story.after(answers(15, 1, 3), START.plusSeconds(2)));
+        story.update(answers(15, 1, 3), START.plusSeconds(2)));
     assertEquals(
         """
 
         00:59:39 server 2 is gone; server 1 elected, term 15
         00:59:41 server 2 is back
         """,
-        story.after(answers(15, 1, 2, 3), START.plusSeconds(4)));
+        story.update(answers(15, 1, 2, 3), START.plusSeconds(4)));
   }
 
   @Test
   void timeWithoutPrimaryIsReported() {
-    story.after(answers(14, 2, 1, 3), START);
-    story.after(answers(0, 1), START.plusSeconds(1));
+    story.update(answers(14, 2, 1, 3), START);
+    story.update(answers(0, 1), START.plusSeconds(1));
     assertEquals(
         """
 
         00:59:38 server 2 is gone; server 3 is gone
         00:59:42 server 3 is back; server 1 elected, term 15, after 4 s without
         """,
-        story.after(answers(15, 1, 3), START.plusSeconds(5)));
+        story.update(answers(15, 1, 3), START.plusSeconds(5)));
   }
 }
