@@ -74,7 +74,8 @@ final class Checkpointer implements AutoCloseable {
     while (!closing) {
       boolean isBusy = isWritten;
       if (isBusy) {
-        // Clearing it unconditionally could lose a commit since the line above.
+        // Clear the flag only if it was set. Otherwise a commit that has just set it could be
+        // missed.
         isWritten = false;
       }
       try {

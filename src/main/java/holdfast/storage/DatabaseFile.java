@@ -80,7 +80,7 @@ public final class DatabaseFile {
     } else if (!Files.exists(DataDirectory.withSuffix(data.main(), "-wal"))) {
       return;
     }
-    throw DataDirectory.corruptionError(data.file(DataDirectory.LOG), "it is missing");
+    throw DataDirectory.corruptionError(data.file(DataDirectory.LOG), "there is a database, but no log");
   }
 
   /// What to do about the files that the previous process has left behind.
@@ -301,7 +301,7 @@ public final class DatabaseFile {
       }
       SnapshotState state = SnapshotState.of(main);
       if (EntryId.indexOf(state.appliedId()) != state.position().index()) {
-        throw new DiskFailedException(data.main(), "its applied index is invalid");
+        throw new DiskFailedException(data.main(), "the applied index is invalid");
       }
       main.run("PRAGMA journal_mode=WAL");
     }
@@ -314,7 +314,7 @@ public final class DatabaseFile {
       ByteBuffer header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(HEADER_BYTES), HEADER_BYTES));
       if (Byte.toUnsignedInt(header.get(WRITE_VERSION_AT)) > WRITE_VERSION_MAX
           || Integer.toUnsignedLong(header.getInt(SCHEMA_FORMAT_AT)) > SCHEMA_FORMAT_MAX) {
-        throw new DiskFailedException(file, "its header is invalid");
+        throw new DiskFailedException(file, "the header is invalid");
       }
     }
   }

@@ -369,16 +369,17 @@ public final class Reads {
     return indexed((main, rows) -> new ConversationReads(main, rows).messageAt(conversation, seq));
   }
 
-  /// Returns messages of a conversation in ascending order: the nearest ones before `before`, or
-  /// after `after`, or else the newest. `more` refers to newer messages with `after`, otherwise to
-  /// older ones. Messages that `account` has hidden are left out.
+  /// Returns a page of a conversation in ascending order: the messages just before the seq
+  /// `before`, those just after the seq `after`, or the newest if neither is given. The page's
+  /// `more` refers to newer messages if `after` is given, and otherwise to older ones. Omits the
+  /// messages that `account` has hidden.
   public Page<ShownMessage> history(
       long account,
       ConversationId conversation,
       OptionalLong before,
       OptionalLong after,
       int limit) {
-    Check.that(before.isEmpty() || after.isEmpty(), "history before and after");
+    Check.that(before.isEmpty() || after.isEmpty(), "history takes before or after, not both");
     checkLimit(limit);
     return indexed((main, rows) ->
         new ConversationReads(main, rows).history(account, conversation, before, after, limit));
@@ -392,7 +393,7 @@ public final class Reads {
       OptionalLong before,
       OptionalLong after,
       int limit) {
-    Check.that(before.isEmpty() || after.isEmpty(), "timeline before and after");
+    Check.that(before.isEmpty() || after.isEmpty(), "timeline takes before or after, not both");
     checkLimit(limit);
     return indexed((main, rows) ->
         new ConversationReads(main, rows).timeline(account, conversation, before, after, limit));
@@ -437,10 +438,10 @@ public final class Reads {
         (main, rows) -> new MentionReads(main, rows, account).page(unseenOnly, before, limit));
   }
 
-  /// Returns messages with ids below `before` that match `query`, newest first: of `conversation`,
-  /// or of all conversations of `account`. Deleted messages and those that the account has hidden
-  /// are left out. A page may be short or empty and still have a `next`, because a search looks at
-  /// a limited number of messages.
+  /// Returns the messages with ids below `before` that match `query`, newest first. Searches
+  /// `conversation` if given, and otherwise all conversations of `account`. Omits deleted messages
+  /// and those that the account has hidden. A call scans a limited number of messages, so a page
+  /// may be short or empty and still have a `next`.
   public SearchPage search(
       long account,
       SearchQuery query,
@@ -602,7 +603,7 @@ public final class Reads {
   public MissedEvents missed(long account, long afterId, int afterPart, long upToId, int limit) {
     checkLimit(limit);
     awaitAnnounced();
-    Check.that(upToId <= appliedId, "missed up to %d, applied %d", upToId, appliedId);
+    Check.that(upToId <= appliedId, "missed events requested up to %d, but the applied id is %d", upToId, appliedId);
     Timelines seen = timelines;
     return indexed((main, rows) ->
         new MissedEventsScan(main, rows, rowsPerConversation)

@@ -515,7 +515,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     }
     try {
       rollback();
-      // Saves the commit index.
+      // Append an empty step to save the commit index.
       logFiles.append(logFiles.hardState(), List.of(), state.committedIndex());
       index.mergeAll();
     } catch (DiskFullException | DiskFailedException e) {

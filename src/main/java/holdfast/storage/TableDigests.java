@@ -157,7 +157,8 @@ public final class TableDigests implements AutoCloseable {
         if (i >= firstAdded && type == RawRow.Type.NULL) {
           continue;
         }
-        // SQLite would write the same digits, but more slowly.
+        // Hash an integer as its decimal digits. SQLite would convert it in the same way, but more
+        // slowly.
         byte[] value =
             type == RawRow.Type.INTEGER
                 ? Long.toString(row.integer(i)).getBytes(StandardCharsets.ISO_8859_1)

@@ -21,7 +21,8 @@ public final class DedupTableLoader {
   public static long load(Sqlite main, long since, int limit, Consumer<DedupEntry> into) {
     // Times never decrease with ascending ids, across both tables.
     long recent = Math.max(firstSince(main, "message", since), firstSince(main, "request", since));
-    // Uses the number of ids as an upper bound. An exact count would need a second scan.
+    // The range of ids is an upper bound on the number of rows. An exact count would need a second
+    // scan.
     boolean allFit = newest(main, recent, Long.MAX_VALUE, 0) - oldest(main, recent) < limit;
     long from = allFit ? recent : Math.max(recent, newest(main, recent, Long.MAX_VALUE, limit) + 1);
     Consumer<DedupEntry> ordered = new InOrder(main.number("SELECT time FROM state"), into);

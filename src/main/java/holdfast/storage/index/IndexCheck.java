@@ -178,7 +178,7 @@ public final class IndexCheck {
         add("rows and index disagree about the messages of " + key);
       }
       if (rows.firstSeq != 1 && !ConversationIndex.hasEnded(main, key.low, key.high)) {
-        add("%s begins with message %d".formatted(key, rows.firstSeq));
+        add("%s lacks the messages before seq %d".formatted(key, rows.firstSeq));
       }
     });
   }

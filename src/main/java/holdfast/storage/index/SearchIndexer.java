@@ -199,7 +199,7 @@ public final class SearchIndexer implements AutoCloseable {
       if (changesFound.size() < STEP_ROWS) {
         return toBatch(from, last, rows, changesFound, more);
       }
-      // The rows of the last command may be incomplete.
+      // The limit may have split the changes of the last command, so stop before it.
       return toBatch(from, changesFound.getLast().id() - 1, rows, changesFound, true);
     });
   }

@@ -74,7 +74,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
   /// @param fileBytes the size of a file; it is exceeded only if a single step is larger
   /// @param background whether background threads allocate and delete files
   public record Settings(int fileBytes, InstantSource clock, boolean background) {
-    /// For a log that is only read or created.
+    /// Settings for a log that is only read or created.
     public static final Settings OFFLINE = new Settings(0, InstantSource.system(), false);
   }
 
@@ -330,7 +330,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
     tail = Optional.empty();
     LogFile file = newest();
     String record =
-        "%s: dropped the last record, at byte %d".formatted(file.path, dropped.offset());
+        "%s: dropped the last record at byte %d".formatted(file.path, dropped.offset());
     switch (kindOf(dropped)) {
       case EMPTY -> {
         return;

@@ -107,7 +107,7 @@ final class CorruptDatabase implements AutoCloseable {
     StringBuilder kept = new StringBuilder("''");
     for (Schema.Definition table : definitions) {
       if (table.isTable()) {
-        // UNIQUE would need its index.
+        // Remove UNIQUE constraints, because their indexes are deleted below.
         copy.query(
                 "UPDATE sqlite_master SET type = 'table', name = ?1, tbl_name = ?1,"
                     + " sql = replace(?2, ' UNIQUE', '') WHERE (name = ?1 AND tbl_name = ?1) OR sql = ?2")

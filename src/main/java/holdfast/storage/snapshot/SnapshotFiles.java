@@ -59,7 +59,7 @@ final class SnapshotFiles {
       return 0;
     }
     String index = Files.readString(installedMarker(), StandardCharsets.US_ASCII);
-    // A crash may have left it empty.
+    // A crash may have left the file empty.
     return index.matches("[0-9]{1,18}") ? Long.parseLong(index) : 0;
   }
 

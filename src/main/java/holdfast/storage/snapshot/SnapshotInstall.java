@@ -122,7 +122,7 @@ public final class SnapshotInstall {
     } else if (own.has(position)) {
       return position;
     }
-    // No entry may have a later term than the server itself.
+    // The server's term must be at least the term of its last entry.
     HardState hardState =
         position.term() > own.hardState().term()
             ? new HardState(position.term(), Optional.empty())

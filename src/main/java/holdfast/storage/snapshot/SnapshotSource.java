@@ -53,7 +53,7 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// has to cover sending and storing the part, which may happen on this machine.
   private static final int PAUSE_FACTOR = 5;
 
-  /// Less than every key.
+  /// A value that is lower than every key.
   private static final long NO_KEY = -1;
 
   // The columns of table `message` that hold a message's conversation and seq.

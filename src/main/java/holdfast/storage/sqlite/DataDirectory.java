@@ -183,7 +183,7 @@ public final class DataDirectory implements AutoCloseable {
   public static StoreException corruptionError(Path file, String reason) {
     return new StoreException(
         Kind.REJECTED,
-        "%s is corrupt (%s): this server cannot safely continue, because it may have lost a vote. Keep the directory. If a majority of the servers is running, replace this server (`holdfast replace`); otherwise see `restore`"
+        "%s is missing or corrupt (%s): this server cannot safely continue, because it may have lost a vote. Keep the directory. If a majority of the servers is running, replace this server (`holdfast replace`); otherwise see `restore`"
             .formatted(file, reason));
   }
 

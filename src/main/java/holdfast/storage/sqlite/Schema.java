@@ -21,14 +21,14 @@ import org.slf4j.LoggerFactory;
 /// version is a [Migration], which is applied with a log entry. Code must therefore work with every
 /// version from the base version on.
 public final class Schema {
-  /// `holdfast.db`, snapshots and backups. "HOL1".
+  /// The schema of `holdfast.db`, snapshots and backups. Its application id is "HOL1".
   public static final Schema MAIN =
       new Schema(0x484F4C31, SchemaSteps.MAIN, SchemaSteps.MAIN_MIGRATIONS);
 
-  /// The full-text index, which can be rebuilt. "HOLX".
+  /// The schema of the full-text index, which can be rebuilt. Its application id is "HOLX".
   public static final Schema SEARCH = new Schema(0x484F4C58, SchemaSteps.SEARCH, List.of());
 
-  /// Writes of a lost timeline. "HOLR".
+  /// The schema of the writes rescued from a lost timeline. Its application id is "HOLR".
   public static final Schema RESCUED = new Schema(0x484F4C52, SchemaSteps.RESCUED, List.of());
 
   /// The version of [#MAIN] in release 1.1, which adds the table `reply`, among others.
@@ -61,7 +61,7 @@ public final class Schema {
     this.migrations = migrations;
   }
 
-  /// The newest version that this program reads and writes.
+  /// Returns the newest version that this program reads and writes.
   public int version() {
     return baseVersion() + migrations.size();
   }
