@@ -80,7 +80,8 @@ public final class DatabaseFile {
     } else if (!Files.exists(DataDirectory.withSuffix(data.main(), "-wal"))) {
       return;
     }
-    throw DataDirectory.corruptionError(data.file(DataDirectory.LOG), "there is a database, but no log");
+    throw DataDirectory.corruptionError(
+        data.file(DataDirectory.LOG), "there is a database, but no log");
   }
 
   /// What to do about the files that the previous process has left behind.

@@ -603,7 +603,11 @@ public final class Reads {
   public MissedEvents missed(long account, long afterId, int afterPart, long upToId, int limit) {
     checkLimit(limit);
     awaitAnnounced();
-    Check.that(upToId <= appliedId, "missed events requested up to %d, but the applied id is %d", upToId, appliedId);
+    Check.that(
+        upToId <= appliedId,
+        "missed events requested up to %d, but the applied id is %d",
+        upToId,
+        appliedId);
     Timelines seen = timelines;
     return indexed((main, rows) ->
         new MissedEventsScan(main, rows, rowsPerConversation)

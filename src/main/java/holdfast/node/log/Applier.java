@@ -47,6 +47,12 @@ public final class Applier {
   /// A committed entry that this server cannot decode. It is never skipped, because this replica
   /// would diverge from the others.
   ///
+  /// The server stops applying, rejects its clients' writes and fails its health check, but still
+  /// votes and acknowledges entries. Once another member has applied the entry, the server no
+  /// longer counts as in sync, and sends its clients to other servers. As primary, it transfers its
+  /// role only to a voter that has applied the entry, so that the role cannot circulate among
+  /// servers that are all stuck.
+  ///
   /// @param isNewer see `UnreadableCommandException.isNewer`
   public record UnreadableEntry(long index, String cause, boolean isNewer) {
     public String text() {

@@ -329,8 +329,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
     LogTail dropped = tail.orElseThrow();
     tail = Optional.empty();
     LogFile file = newest();
-    String record =
-        "%s: dropped the last record at byte %d".formatted(file.path, dropped.offset());
+    String record = "%s: dropped the last record at byte %d".formatted(file.path, dropped.offset());
     switch (kindOf(dropped)) {
       case EMPTY -> {
         return;
