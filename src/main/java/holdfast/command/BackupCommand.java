@@ -69,7 +69,7 @@ final class BackupCommand extends ConfiguredCommand {
       description = "File to create; it must not exist.")
   private Optional<Path> target = Optional.empty();
 
-  @Option(names = "--last", description = "First stop all writes, until --resume.")
+  @Option(names = "--last", description = "Stop all writes before the backup, until --resume.")
   private boolean last;
 
   @Option(
@@ -114,7 +114,7 @@ final class BackupCommand extends ConfiguredCommand {
     List<Member> sources = sources(config);
     if (sources.isEmpty()) {
       printLine(
-          "not done: no server answers. The data directory of a stopped server can simply be copied");
+          "not done: no server answers. To back up a stopped server, copy its data directory");
       return ExitStatus.FAILED;
     }
     try (DirectClient link = OperatorClient.connect(config, sources.getFirst())) {

@@ -211,7 +211,7 @@ final class CheckCommand extends ConfiguredCommand {
       if (!all.isEmpty()) {
         printLine(
             (show ? "" : "`check --show` prints each server's version. ")
-                + "If `status` says that no majority decides, `check --accept N` keeps the rows of server N");
+                + "If `status` reports that there is no majority for either version, run `check --accept N` to keep the rows of server N");
       }
       return all.isEmpty();
     } finally {

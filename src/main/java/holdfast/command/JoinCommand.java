@@ -98,7 +98,7 @@ final class JoinCommand extends ConfiguredCommand {
     giveDirectoriesToServiceUser(before, enrollment.id());
     for (Path directory : unused) {
       printLine(
-          "renamed %s to %s: a cluster without accounts"
+          "renamed %s to %s: it held an unused cluster without accounts"
               .formatted(directory, LeftoverDirectories.rename(directory)));
     }
     return start(enrollment.id());

@@ -58,7 +58,7 @@ final class RehearseCommand implements Callable<Integer> {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
   private static final Duration LIGHT_LOAD_DURATION = Duration.ofSeconds(3);
 
-  /// Long enough for the JIT compilers to finish, with profiles of a server under load.
+  /// Long enough for the JIT compilers to finish, and to collect profiles of a server under load.
   private static final Duration HEAVY_LOAD_DURATION = Duration.ofSeconds(10);
 
   @Option(

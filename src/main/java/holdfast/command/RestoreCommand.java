@@ -229,7 +229,7 @@ final class RestoreCommand extends ConfiguredCommand {
     printLine("missing: " + serverList(recovery.votersMissing()));
     if (recovery.mayHaveLost(survives)) {
       printLine(
-          "possible loss: writes acknowledged after log index %d (last applied command: %s). %s, so their number is unknown"
+          "possible loss: writes acknowledged after log index %d (last applied command: %s). %s, so the number of lost writes is unknown"
               .formatted(
                   recovery.chosen().last().index(),
                   HumanUnits.utc(recovery.chosen().time()),

@@ -218,8 +218,8 @@ final class RowComparison {
       } catch (ChatException.Rejected | IOException e) {
         servers.remove(server);
         String reason =
-            e instanceof ChatException.Rejected refused
-                ? OperatorClient.reason(refused)
+            e instanceof ChatException.Rejected rejected
+                ? OperatorClient.reason(rejected)
                 : e.getMessage();
         failures.accept("server %s: cannot compare its rows: %s".formatted(server, reason));
         return Optional.empty();

@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/// The `status` command: prints the cluster's status. Exit status 0 if there is a primary,
-/// otherwise 1.
+/// The `status` command: prints the cluster's status. Exits with 0 if there is a primary, and with
+/// 1 otherwise.
 @Command(
     name = "status",
     description =

@@ -450,7 +450,7 @@ final class UserCommand extends ConfiguredCommand {
             days),
         end.isPresent()
             ? code + " is no longer valid"
-            : "%s%nThis invite code is for %s, within %s."
+            : "%s%nThis invite code is valid for %s and expires in %s."
                 .formatted(
                     code,
                     uses == 1 ? "one account" : uses + " accounts",

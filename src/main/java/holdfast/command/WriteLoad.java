@@ -47,7 +47,7 @@ final class WriteLoad {
 
   private static final String RECEIVER = "bench-receiver";
 
-  /// With its other columns, a stored message has about 150 bytes.
+  /// Sized so that a stored message, including its other columns, takes about 150 bytes.
   private static final String TEXT =
       "the night train was late again so we walked along the harbour and talked about the boats that never leave them all";
 

@@ -151,7 +151,7 @@ enum ConfigKey {
               + ConfigParsers.sizeText(min)
               + " to "
               + ConfigParsers.sizeText(max)
-              + " (a whole number of bytes, or one with KiB, MiB or GiB)";
+              + " (a whole number of bytes, optionally with the unit KiB, MiB or GiB)";
       case LOG_FORMAT -> "text or json";
       case COUNT -> "a whole number from " + min + " to " + max;
       case ORDER -> "off, lowest, or server numbers in order of preference, like 2,1,3";
@@ -163,7 +163,7 @@ enum ConfigKey {
         + ConfigParsers.durationText(min)
         + " to "
         + ConfigParsers.durationText(max)
-        + " (a whole number and ms, s, m, h or d)";
+        + " (a whole number followed by ms, s, m, h or d)";
   }
 
   static Optional<ConfigKey> named(String key) {

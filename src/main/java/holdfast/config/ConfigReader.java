@@ -39,7 +39,7 @@ final class ConfigReader {
 
   private ConfigReader() {}
 
-  /// Reads all given keys, in the order of first mention.
+  /// Returns all settings that are present, in the order in which they first appear.
   static Map<String, ConfigValue> read(
       Path file, Map<String, String> environment, List<String> sets) throws ConfigException {
     Map<String, ConfigValue> given = fromFile(file, false);

@@ -240,7 +240,7 @@ public record ServerConfig(
       if (election[0].compareTo(HEARTBEAT.multipliedBy(2)) <= 0) {
         throw valueOf(ConfigKey.ELECTION_TIMEOUT)
             .invalid(
-                "the shorter time must be more than %s, two heartbeats, or one late heartbeat starts an election"
+                "the minimum must be more than %s (two heartbeats); otherwise one late heartbeat starts an election"
                     .formatted(ConfigParsers.durationText(2 * HEARTBEAT.toMillis())));
       }
       WebConfig web =
@@ -583,7 +583,7 @@ public record ServerConfig(
       }
       if (min.compareTo(max) >= 0) {
         throw entry.invalid(
-            "the first time must be shorter than the second: servers with equal timeouts split the vote");
+            "the first duration must be shorter than the second: servers with equal timeouts split the vote");
       }
       return new Duration[] {min, max};
     }

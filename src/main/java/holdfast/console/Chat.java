@@ -616,7 +616,8 @@ final class Chat {
     }
   }
 
-  /// Returns the newest message of the open conversation by the user, or by others.
+  /// Returns the newest message in the open conversation from other users if `others` is true, and
+  /// otherwise from this user.
   synchronized Optional<HistoryMessage> newest(boolean others) {
     return conversation(current)
         .newest(me, others, isTerminal() ? RECENT_MESSAGES : Integer.MAX_VALUE);
@@ -684,7 +685,8 @@ final class Chat {
         .map(Map.Entry::getKey);
   }
 
-  /// Loads and prints messages: the newest ones, or those before the oldest one printed.
+  /// Loads and prints the newest messages or, if `older` is true, those before the oldest one
+  /// printed.
   void history(String name, int limit, boolean older) {
     long oldest;
     synchronized (this) {
@@ -960,7 +962,7 @@ final class Chat {
     saver.save(current, drafts, outbox.all());
   }
 
-  // ---- every second
+  // ---- periodic tasks
 
   private void runPeriodicTasks() {
     try {

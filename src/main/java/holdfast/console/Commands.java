@@ -596,7 +596,8 @@ final class Commands {
                 } else {
                   check(rest.matches("end\\s+\\d{1,15}"));
                   long session = Long.parseLong(rest.replaceAll("\\D", ""));
-                  chat.change(new ClientRequest.EndSession(PLAIN, session), "Signed out there.");
+                  chat.change(
+                      new ClientRequest.EndSession(PLAIN, session), "That session was signed out.");
                 }
               },
               "lists your sessions, or ends one",
@@ -609,7 +610,7 @@ final class Commands {
                       ClientRequest.Status::new,
                       OkPayload.Status.class,
                       response -> printList(chat, "STATUS", response, TextTable.status(response))),
-              "shows the servers and how many more may fail"),
+              "shows the servers and how many more failures the cluster tolerates"),
           entry(
               "/server",
               (chat, _) ->
@@ -819,7 +820,7 @@ final class Commands {
   }
 
   private static BadLineException noMessage() {
-    return new BadLineException("You have no message here. Alt-N shows message numbers.");
+    return new BadLineException("No matching recent message here. Alt-N shows message numbers.");
   }
 
   /// Withdraws the user's newest message in a conversation if no server has acknowledged it.

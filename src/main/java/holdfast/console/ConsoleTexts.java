@@ -34,7 +34,7 @@ public final class ConsoleTexts {
         switch (code) {
           case NO_SUCH_USER -> " /users lists all accounts.";
           case NO_SUCH_ROOM -> " /rooms lists all rooms, /create creates one.";
-          case NOT_A_MEMBER -> " Type /join and its name.";
+          case NOT_A_MEMBER -> " Use /join with its name.";
           default -> "";
         };
     return ErrorMessages.of(code, message, wait) + hint;
@@ -84,8 +84,8 @@ public final class ConsoleTexts {
     return "server " + server.serverId() + " (" + server.host() + ":" + server.clientPort() + ")";
   }
 
-  /// Describes a room event. Returns empty for the user's own actions, which are confirmed
-  /// otherwise.
+  /// Describes a room event. Returns empty for the user's own actions, because their commands
+  /// already print a confirmation.
   public static Optional<String> room(ServerEvent.Room event, String me) {
     boolean isPin = event.seq().isPresent();
     if (event.by().equals(me) && !isPin) {

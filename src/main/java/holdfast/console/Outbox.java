@@ -316,7 +316,7 @@ final class Outbox {
               + message.text());
     }
     if (kept && !lines.isEmpty()) {
-      lines.add("At the next start you can send what is missing, or remove it.");
+      lines.add("You can resend or delete these messages at the next start.");
     }
     synchronized (chat) {
       uploads.forEach(
@@ -351,7 +351,7 @@ final class Outbox {
             + counts.entrySet().stream()
                 .map(entry -> entry.getKey() + " " + entry.getValue())
                 .collect(Collectors.joining(", "))
-            + ".\nIn the conversation, /retry sends what is missing, /delete removes it.");
+            + ".\nIn the conversation, /retry resends them and /delete removes the last one.");
   }
 
   /// Waits up to `timeoutMs` for all messages in flight to be acknowledged.

@@ -50,7 +50,7 @@ final class ProfileCommands {
             OkPayload.Written.class),
         _ ->
             chat.out.info(
-                name.isEmpty() ? "Your real name is removed." : "Your real name is set."));
+                name.isEmpty() ? "Your real name was removed." : "Your real name is set."));
   }
 
   /// Opens the conversation with the only account that has this real name, or else lists the

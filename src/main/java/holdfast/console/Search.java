@@ -61,7 +61,7 @@ final class Search {
             chat.out.info("No message has all of these words: " + query);
           } else {
             chat.out.info(
-                (page.more() ? "/more shows older ones" : "That is all")
+                (page.more() ? "/more shows older ones" : "No more results")
                     + "; /show 1 opens the first.");
           }
         });

@@ -32,8 +32,8 @@ public final class TerminalSanitizer {
     return MARKS.matcher(safe).replaceAll("$1");
   }
 
-  /// Prepares typed or pasted text for sending. Lines end with a newline; control characters except
-  /// tab, byte order marks and unpaired surrogates are removed.
+  /// Prepares typed or pasted text for sending. Normalizes line endings, and removes byte order
+  /// marks, unpaired surrogates, and control characters other than tab and newline.
   public static String typed(String text) {
     return UNSENDABLE.matcher(LINE_END.matcher(text).replaceAll("\n")).replaceAll("");
   }

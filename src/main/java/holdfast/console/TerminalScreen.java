@@ -226,7 +226,7 @@ final class TerminalScreen implements Screen {
       terminal.flush();
       terminal.setAttributes(before);
     } catch (IllegalStateException e) {
-      // The terminal is closed, which has restored it.
+      // Closing the terminal has already restored it.
     }
   }
 

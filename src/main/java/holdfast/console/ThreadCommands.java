@@ -81,8 +81,8 @@ final class ThreadCommands {
         });
   }
 
-  /// Returns the message that a reply quotes, from a server if the console does not have it. The
-  /// result completes normally and soon. The caller holds the chat's lock.
+  /// Returns the message that a reply quotes, fetching it from a server if necessary. The future
+  /// never fails, and completes within `PARENT_TIMEOUT`. The caller must hold the chat's lock.
   static CompletableFuture<Optional<HistoryMessage>> parent(Chat chat, String name, long seq) {
     Conversation in = chat.conversation(name);
     if (in.messages.containsKey(seq)) {

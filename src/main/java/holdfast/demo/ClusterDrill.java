@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 public final class ClusterDrill implements AutoCloseable {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
-  /// Starting a JVM on a busy machine is slow.
+  /// Generous, because starting a JVM on a busy machine is slow.
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
   private final LocalCluster cluster;

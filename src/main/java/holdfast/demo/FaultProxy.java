@@ -138,7 +138,7 @@ public final class FaultProxy implements AutoCloseable {
     stalled.addAll(sockets);
   }
 
-  /// Like `stall`, but only for data that the client sends.
+  /// Blocks the client's data on all existing connections permanently.
   public void stallUpstream() {
     sockets.stream().filter(socket -> socket.getLocalPort() == port()).forEach(stalled::add);
   }
@@ -181,7 +181,7 @@ public final class FaultProxy implements AutoCloseable {
     Socket far = new Socket();
     try {
       while (upstreamBlocked) {
-        // A cut network does not complete the TCP handshake either.
+        // A partitioned network would not complete the TCP handshake either.
         TimeUnit.MILLISECONDS.sleep(POLL_MS);
         if (near.isClosed()) {
           return;

@@ -303,10 +303,10 @@ public final class WebDemo implements AutoCloseable {
         throws IOException, FrameException, InterruptedException {
       String known = "";
       while (true) {
-        byte[] answer =
+        byte[] response =
             socket.askJson(new ClientRequest.Status(RequestHeader.PLAIN), RESPONSE_TIMEOUT);
-        status = Optional.of(reply(answer));
-        OkPayload.Status now = ClientCodec.payload(OkPayload.Status.class, answer);
+        status = Optional.of(reply(response));
+        OkPayload.Status now = ClientCodec.payload(OkPayload.Status.class, response);
         term = now.term();
         String primary = now.primary().orElse("") + "/" + now.term();
         if (!primary.equals(known)) {

@@ -167,7 +167,7 @@ final class Archive implements Closeable {
   private void add(String storedName) throws ImportException {
     if (storedName.length() > PATH_CHARACTERS_MAX) {
       throw new ImportException(
-          "%s has a file name of more than %d characters, which no export has: %s",
+          "%s has a file name of more than %d characters, so it is not a valid export: %s",
           path, PATH_CHARACTERS_MAX, Texts.line(storedName, PATH_CHARACTERS_MAX / 16));
     }
     String name = normalize(storedName.replace('\\', '/'));

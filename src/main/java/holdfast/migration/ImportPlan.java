@@ -192,7 +192,7 @@ final class ImportPlan {
     }
     if (person.status() == Status.GUEST && !isMerged) {
       changed.list(
-          "guests, who get no claim link because they could join every public room (`user claim NAME` admits one)",
+          "guests, who get no claim link because they could join every public room (`user claim NAME` issues a link for one)",
           username);
     }
   }

@@ -313,7 +313,7 @@ public final class Importer implements Closeable {
     }
     return fileBytes + databaseBytes > before.diskBytes()
         ? Optional.of(
-            "the servers' disks are too full: each keeps 1 GiB and twice its database free")
+            "the servers' disks are too full: each server needs 1 GiB plus twice the size of its database to remain free")
         : Optional.empty();
   }
 

@@ -92,7 +92,7 @@ public final class MattermostWriter {
 
   private final Findings changed = new Findings();
 
-  /// The sender of messages whose account a salvaged database lacks.
+  /// The sender used for messages whose account is missing from a salvaged database.
   private String unknownUser = "unknown";
 
   private long messages;
@@ -373,7 +373,7 @@ public final class MattermostWriter {
     messages++;
     long time = Math.max(message.sentAt(), earliest);
     if (time != message.sentAt()) {
-      changed.add("times that were zero, or before that of the thread's root");
+      changed.add("timestamps that were zero, or earlier than the thread's root");
     }
     ObjectNode post =
         object()

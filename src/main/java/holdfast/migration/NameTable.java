@@ -63,7 +63,7 @@ final class NameTable {
     String id = id(cells[0], cells[1]);
     if (!ids.remove(id)) {
       throw new ImportException(
-          "%s is repeated, or belongs to another export: remove the line or the file", location);
+          "%s is a duplicate, or belongs to another export: remove the line or the file", location);
     }
     boolean isPerson = cells[0].equals(PERSON);
     List<String> settings =

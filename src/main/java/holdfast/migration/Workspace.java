@@ -141,7 +141,7 @@ final class Workspace implements Closeable {
     /// members.
     boolean isListed;
 
-    /// Whether its key identifies it in every export of this workspace.
+    /// Whether its key is the same in every export of this workspace.
     boolean hasStableKey;
 
     boolean hasPosts;

@@ -54,7 +54,7 @@ public final class LocalAddresses {
     String ids = joined(members, member -> member.id().toString());
     String none = "none of these servers runs on this machine (%s): ".formatted(ids);
     if (config.local().isPresent()) {
-      return none + "it has local.server=" + config.local().get().id();
+      return none + "this machine is configured with local.server=" + config.local().get().id();
     }
     List<Member> unknown = unresolvable(members);
     return none

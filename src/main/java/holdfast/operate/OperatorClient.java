@@ -39,7 +39,7 @@ public final class OperatorClient implements Closeable {
   /// connection.
   private static final Duration BUSY_STATUS_TIMEOUT = Duration.ofSeconds(8);
 
-  /// Longer than a server waits for the result.
+  /// Longer than the server's own timeout for a request.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   /// How long a request is retried. Longer than a failover takes.
@@ -84,7 +84,7 @@ public final class OperatorClient implements Closeable {
   /// Connects to one server and authenticates with the operator key.
   ///
   /// @throws ConfigException if the key cannot be read on this machine
-  /// @throws ChatException.Refused if the server rejects the key
+  /// @throws ChatException.Rejected if the server rejects the key
   public static DirectClient connect(ServerConfig config, Member member)
       throws ConfigException, IOException {
     ClusterSecret secret = LocalSecret.forCommand(config);
@@ -140,7 +140,7 @@ public final class OperatorClient implements Closeable {
 
   /// Sends a request, retrying until a server responds.
   ///
-  /// @throws ChatException.Refused if the request is rejected
+  /// @throws ChatException.Rejected if the request is rejected
   /// @throws IOException if no server responds, or the outcome is unknown
   public <T extends OkPayload> T ask(ClientRequest request, Class<T> type)
       throws ConfigException, IOException, InterruptedException {
@@ -172,7 +172,7 @@ public final class OperatorClient implements Closeable {
         throw new IOException(
             "%s: %s. See `status`, start the servers that are down, and run the command again"
                 .formatted(
-                    isUnknown ? "no result, the change may or may not take effect" : "not done",
+                    isUnknown ? "outcome unknown, the change may still take effect" : "not done",
                     why));
       }
       if (!why.equals(lastReason)) {

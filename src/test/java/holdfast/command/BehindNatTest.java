@@ -65,9 +65,9 @@ final class BehindNatTest {
     try (Server server = Server.start(config, new ServerId(2))) {
       await().until(server::isServing);
       try (RawClient client = RawClient.connect(ports.getFirst())) {
-        var told = client.ok("HELLO", "{}").path("servers").path(0);
-        assertEquals("203.0.113.7", told.path("host").asString());
-        assertEquals(8091, told.path("client_port").asInt());
+        var advertised = client.ok("HELLO", "{}").path("servers").path(0);
+        assertEquals("203.0.113.7", advertised.path("host").asString());
+        assertEquals(8091, advertised.path("client_port").asInt());
       }
       assertEquals(0, run("health", "--wait", "2m"), printed::toString);
       await().until(() -> run("user", "list") == 0);

@@ -16,13 +16,13 @@ import picocli.CommandLine.ParameterException;
 
 /// Arguments of `chat`; no console is started.
 final class ChatCommandTest {
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   private String config = "";
 
   @BeforeEach
   void writeConfiguration() throws Exception {
-    Path file = folder.resolve("servers.properties");
+    Path file = temp.resolve("servers.properties");
     Files.writeString(file, "server.1=127.0.0.1:18091:18081\nserver.2=127.0.0.1:18092:18082\n");
     config = "--config=" + file;
   }
@@ -48,7 +48,7 @@ final class ChatCommandTest {
     assertEquals(
         List.of(new HostPort("chat.example", 8_091), new HostPort("::1", 8_093)),
         chat("--server", "chat.example:8091", "--server", "[::1]:8093").addresses());
-    config = "--config=" + folder.resolve("there-is-none");
+    config = "--config=" + temp.resolve("there-is-none");
     assertEquals(
         List.of(new HostPort("chat.example", 8_091)),
         chat("--server=chat.example:8091").addresses());

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 final class HoldfastCommandTest {
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -29,7 +29,7 @@ final class HoldfastCommandTest {
 
   @BeforeEach
   void writeConfiguration() throws IOException {
-    Path file = folder.resolve("servers.properties");
+    Path file = temp.resolve("servers.properties");
     // Nothing listens on port 1, and 192.0.2.0/24 is reserved for documentation.
     Files.writeString(
         file, "server.1=127.0.0.1:1:2\nserver.2=192.0.2.7:1:2\ncluster.secret=0123456789abcdef\n");
@@ -119,7 +119,7 @@ final class HoldfastCommandTest {
 
   @Test
   void downDoesNotStopUnrelatedProcess() throws IOException {
-    Path directory = Files.createDirectories(folder.resolve("data/server-1"));
+    Path directory = Files.createDirectories(temp.resolve("data/server-1"));
     ProcessHandle self = ProcessHandle.current();
     Files.writeString(directory.resolve("pid"), self.pid() + "\n");
     assertEquals(0, run("down", config));
@@ -131,7 +131,7 @@ final class HoldfastCommandTest {
 
   @Test
   void downStopsRecordedServer() throws Exception {
-    Path directory = Files.createDirectories(folder.resolve("data/server-1"));
+    Path directory = Files.createDirectories(temp.resolve("data/server-1"));
     Process process =
         Processes.start(new ProcessBuilder("sh", "-c", "read line", "holdfast.jar", "server", "1"));
     Files.writeString(directory.resolve("pid"), process.pid() + "\n");
@@ -143,7 +143,7 @@ final class HoldfastCommandTest {
 
   @Test
   void downRejectsInvalidPidFile() throws IOException {
-    Path directory = Files.createDirectories(folder.resolve("data/server-1"));
+    Path directory = Files.createDirectories(temp.resolve("data/server-1"));
     Files.writeString(directory.resolve("pid"), "many\nthings\n");
     assertEquals(1, run("down", config));
     assertTrue(err.toString().contains("not written by Holdfast"), err::toString);

@@ -156,8 +156,8 @@ final class RestoreCommandTest {
       client.ok("CREATE_ROOM", "{'room':'#town'}");
       client.ok("SET_ROOM", "{'room':'#town','title':'Town'}");
     }
-    Path damaged = Files.copy(database, directory.resolve("damaged-1.db"));
-    try (Sqlite rows = Sqlite.open(damaged, 1_024)) {
+    Path corrupt = Files.copy(database, directory.resolve("corrupt-1.db"));
+    try (Sqlite rows = Sqlite.open(corrupt, 1_024)) {
       rows.run("UPDATE room_option SET posting = 'MEMBERR'");
       rows.run("UPDATE room_event SET change = 'TITLD' WHERE change = 'TITLE'");
       rows.run("UPDATE request SET code = 'LIMIU'");
@@ -165,7 +165,7 @@ final class RestoreCommandTest {
       rows.run("INSERT INTO import_item VALUES (1, 1, 1, 0, 0, 1), (2, 1, 0, 0, 7, 1)");
     }
 
-    assertEquals(0, run(directory, "restore", damaged.toString(), "--yes"), printed::toString);
+    assertEquals(0, run(directory, "restore", corrupt.toString(), "--yes"), printed::toString);
 
     Facts.assertMentions(
         printed.toString(), "room_event", "admin_action", "import_item", "archived");

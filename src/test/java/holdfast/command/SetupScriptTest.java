@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// setup_distributed.sh and the launcher in a temporary folder, with a fake java and a fake Maven
-/// that print their arguments.
+/// setup_distributed.sh and the launcher in a temporary directory, with a fake java and a fake
+/// Maven that print their arguments.
 final class SetupScriptTest {
   private static final String LAUNCHER = "project/src/main/launcher/holdfast";
 
@@ -32,16 +32,16 @@ final class SetupScriptTest {
                   + " rm sed sh sleep touch")
               .split(" ", -1));
 
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   private record Result(int status, String out) {}
 
   @BeforeEach
   void copyTheScript() throws IOException {
-    Files.createDirectories(folder.resolve("project/src/main"));
-    Files.createDirectories(folder.resolve("project/target"));
-    Files.createDirectories(folder.resolve("elsewhere"));
-    Files.writeString(folder.resolve("project/pom.xml"), "<project/>");
+    Files.createDirectories(temp.resolve("project/src/main"));
+    Files.createDirectories(temp.resolve("project/target"));
+    Files.createDirectories(temp.resolve("elsewhere"));
+    Files.writeString(temp.resolve("project/pom.xml"), "<project/>");
     program("project/setup_distributed.sh", Files.readString(Path.of("setup_distributed.sh")));
     program(LAUNCHER, Files.readString(Path.of("src/main/launcher/holdfast")));
     jdk("jdk", "25.0.1");
@@ -60,11 +60,11 @@ final class SetupScriptTest {
   private void jdk(String name, String version) throws IOException {
     program(name + "/bin/java", "#!/bin/sh\necho \"" + name + ": $*\"\n");
     program(name + "/bin/javac", "#!/bin/sh\n");
-    Files.writeString(folder.resolve(name + "/release"), "JAVA_VERSION=\"" + version + "\"\n");
+    Files.writeString(temp.resolve(name + "/release"), "JAVA_VERSION=\"" + version + "\"\n");
   }
 
   private void program(String path, String text) throws IOException {
-    Path file = folder.resolve(path);
+    Path file = temp.resolve(path);
     Files.createDirectories(file.getParent());
     Files.writeString(file, text);
     assertTrue(file.toFile().setExecutable(true));
@@ -72,14 +72,14 @@ final class SetupScriptTest {
 
   /// Leaves a current jar without a start-up cache, as `mvn verify` does.
   private Path isBuiltByMaven() throws IOException {
-    Path jar = Files.writeString(folder.resolve("project/target/holdfast.jar"), "");
+    Path jar = Files.writeString(temp.resolve("project/target/holdfast.jar"), "");
     return Files.setLastModifiedTime(jar, FileTime.from(Instant.now().plusSeconds(60)));
   }
 
   /// Leaves a current jar that needs no further rehearsal.
   private void isBuilt() throws IOException {
     FileTime built = Files.getLastModifiedTime(isBuiltByMaven());
-    Path marker = Files.writeString(folder.resolve("project/target/holdfast.aot.failed"), "");
+    Path marker = Files.writeString(temp.resolve("project/target/holdfast.aot.failed"), "");
     Files.setLastModifiedTime(marker, built);
   }
 
@@ -89,15 +89,15 @@ final class SetupScriptTest {
 
   private Process startAs(String script, Map<String, String> environment, String... arguments)
       throws IOException {
-    List<String> command = new ArrayList<>(List.of(folder.resolve(script).toString()));
+    List<String> command = new ArrayList<>(List.of(temp.resolve(script).toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command);
-    builder.directory(folder.resolve("elsewhere").toFile());
+    builder.directory(temp.resolve("elsewhere").toFile());
     builder.redirectErrorStream(true);
     Map<String, String> variables = new TreeMap<>(environment);
-    variables.putIfAbsent("JAVA_HOME", folder.resolve("jdk").toString());
-    variables.putIfAbsent("PATH", folder.resolve("bin") + ":/usr/bin:/bin");
-    variables.put("BUILDS", folder.resolve("builds").toString());
+    variables.putIfAbsent("JAVA_HOME", temp.resolve("jdk").toString());
+    variables.putIfAbsent("PATH", temp.resolve("bin") + ":/usr/bin:/bin");
+    variables.put("BUILDS", temp.resolve("builds").toString());
     builder.environment().remove("HOLDFAST_JAVA_OPTS");
     builder.environment().putAll(variables);
     return Processes.start(builder);
@@ -119,7 +119,7 @@ final class SetupScriptTest {
         .out()
         .strip()
         .replaceAll(".*-jar .+?/holdfast.jar ", "")
-        .replace(folder.toString(), "~");
+        .replace(temp.toString(), "~");
   }
 
   @Test
@@ -153,23 +153,23 @@ final class SetupScriptTest {
   void scriptWorksThroughSymbolicLink() throws Exception {
     isBuilt();
     Files.createSymbolicLink(
-        folder.resolve("elsewhere/holdfast"), Path.of("../project/setup_distributed.sh"));
+        temp.resolve("elsewhere/holdfast"), Path.of("../project/setup_distributed.sh"));
     assertEquals(
         "status --config ~/project/servers.properties",
         arguments(finish(startAs("elsewhere/holdfast", Map.of(), "status"))));
   }
 
-  /// A package has the launcher, the jar and a Java runtime in one folder, a link on the PATH, and
-  /// a link to the configuration.
+  /// A package has the launcher, the jar and a Java runtime in one directory, a link on the PATH,
+  /// and a link to the configuration.
   @Test
   void packagedLauncherUsesOwnRuntimeAndLinkedConfiguration() throws Exception {
     program("package/holdfast", Files.readString(Path.of("src/main/launcher/holdfast")));
     jdk("package/runtime", "25.0.1");
-    Files.createDirectory(folder.resolve("etc"));
-    Files.writeString(folder.resolve("etc/servers.properties"), "");
+    Files.createDirectory(temp.resolve("etc"));
+    Files.writeString(temp.resolve("etc/servers.properties"), "");
     Files.createSymbolicLink(
-        folder.resolve("package/servers.properties"), Path.of("../etc/servers.properties"));
-    Files.createSymbolicLink(folder.resolve("bin/holdfast"), Path.of("../package/holdfast"));
+        temp.resolve("package/servers.properties"), Path.of("../etc/servers.properties"));
+    Files.createSymbolicLink(temp.resolve("bin/holdfast"), Path.of("../package/holdfast"));
     Result result = finish(startAs("bin/holdfast", Map.of(), "--set", "a=b", "2"));
     assertTrue(result.out().startsWith("package/runtime: "), result.out());
     assertTrue(result.out().contains(" -Dholdfast.program=holdfast "), result.out());
@@ -184,9 +184,9 @@ final class SetupScriptTest {
             start(
                 Map.of(
                     "JAVA_HOME",
-                    folder.resolve("old").toString(),
+                    temp.resolve("old").toString(),
                     "PATH",
-                    folder.resolve("jdk/bin") + ":/usr/bin:/bin"),
+                    temp.resolve("jdk/bin") + ":/usr/bin:/bin"),
                 "status"));
     assertTrue(result.out().startsWith("jdk: "), result.out());
   }
@@ -194,7 +194,7 @@ final class SetupScriptTest {
   @Test
   void serversOfOneHostShareHalfOfItsMemory() throws Exception {
     isBuilt();
-    Path config = folder.resolve("two-here.properties");
+    Path config = temp.resolve("two-here.properties");
     Files.writeString(config, "server.1=a:1:2\nserver.2=b:1:2\nserver.3=b:3:4\n#server.4=b:5:6\n");
     Result result = finish(start(Map.of(), "status", "--config", config.toString()));
     assertTrue(result.out().contains(" -XX:MaxRAMPercentage=25 "), result.out());
@@ -216,16 +216,16 @@ final class SetupScriptTest {
     for (Process process : starts) {
       assertEquals(0, finish(process).status());
     }
-    List<String> builds = Files.readAllLines(folder.resolve("builds"));
+    List<String> builds = Files.readAllLines(temp.resolve("builds"));
     assertEquals(1, builds.size(), builds::toString);
-    assertTrue(builds.getFirst().startsWith("JAVA_HOME=" + folder.resolve("jdk") + " mvn "));
+    assertTrue(builds.getFirst().startsWith("JAVA_HOME=" + temp.resolve("jdk") + " mvn "));
   }
 
   @Test
   void buildDoesNothingWithCurrentJar() throws Exception {
     isBuilt();
     assertEquals(new Result(0, ""), run("build"));
-    assertTrue(Files.notExists(folder.resolve("builds")));
+    assertTrue(Files.notExists(temp.resolve("builds")));
   }
 
   @Test
@@ -245,7 +245,7 @@ final class SetupScriptTest {
     assertTrue(first.contains("Rehearsing") && first.contains("-XX:AOTCache="), first);
     String second = run("up").out();
     assertTrue(!second.contains("Rehearsing") && second.contains("-XX:AOTCache="), second);
-    assertTrue(Files.notExists(folder.resolve("builds")));
+    assertTrue(Files.notExists(temp.resolve("builds")));
   }
 
   @Test
@@ -262,7 +262,7 @@ final class SetupScriptTest {
     isBuilt();
     changeASource();
     assertEquals(0, run("build").status());
-    assertEquals(1, Files.readAllLines(folder.resolve("builds")).size());
+    assertEquals(1, Files.readAllLines(temp.resolve("builds")).size());
   }
 
   /// Returns the jar that the fake java was started with.
@@ -272,7 +272,7 @@ final class SetupScriptTest {
   }
 
   private void changeASource() throws IOException {
-    Path source = Files.writeString(folder.resolve("project/src/main/A.java"), "");
+    Path source = Files.writeString(temp.resolve("project/src/main/A.java"), "");
     Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(120)));
   }
 
@@ -284,15 +284,15 @@ final class SetupScriptTest {
     for (String verb : List.of("status", "chat", "down", "health", "add", "restore")) {
       assertEquals(started, jar(run(verb)), verb);
     }
-    assertTrue(Files.notExists(folder.resolve("builds")));
+    assertTrue(Files.notExists(temp.resolve("builds")));
     run("3");
-    assertEquals(1, Files.readAllLines(folder.resolve("builds")).size());
+    assertEquals(1, Files.readAllLines(temp.resolve("builds")).size());
   }
 
   @Test
   void runningServerKeepsItsJar() throws Exception {
     isBuilt();
-    Path target = folder.resolve("project/target");
+    Path target = temp.resolve("project/target");
     Files.writeString(target.resolve("holdfast.jar"), "old", StandardOpenOption.WRITE);
     Path cache = Files.writeString(target.resolve("holdfast.aot"), "old cache");
     Files.setLastModifiedTime(cache, FileTime.from(Instant.now().plusSeconds(90)));
@@ -304,7 +304,7 @@ final class SetupScriptTest {
     Files.writeString(target.resolve("holdfast.jar"), "new", StandardOpenOption.WRITE);
     assertEquals("old", Files.readString(jar));
     assertNotEquals(jar, jar(run("4")));
-    // `mvn clean` deletes the folder.
+    // `mvn clean` deletes the directory.
     Files.delete(cache);
     Files.delete(target.resolve("holdfast.aot.failed"));
     Files.delete(target.resolve("holdfast.jar"));
@@ -312,7 +312,7 @@ final class SetupScriptTest {
     assertEquals("old", Files.readString(jar));
     assertEquals("old cache", Files.readString(learnt));
     assertEquals("new", Files.readString(jar(run("status"))));
-    assertTrue(Files.notExists(folder.resolve("builds")));
+    assertTrue(Files.notExists(temp.resolve("builds")));
   }
 
   @Test
@@ -335,7 +335,7 @@ final class SetupScriptTest {
   }
 
   private Path programOfAnHourAgo(String name) throws IOException {
-    Path program = Files.createDirectories(folder.resolve("project/.programs").resolve(name));
+    Path program = Files.createDirectories(temp.resolve("project/.programs").resolve(name));
     Files.writeString(program.resolve("holdfast.jar"), name);
     Files.setLastModifiedTime(program, FileTime.from(Instant.now().minusSeconds(3600)));
     return program;
@@ -358,7 +358,7 @@ final class SetupScriptTest {
         program("tools/" + tool, "#!/bin/sh\nexec " + real + " \"$@\"\n");
       }
     }
-    return folder.resolve("tools").toString();
+    return temp.resolve("tools").toString();
   }
 
   @Test
@@ -373,16 +373,16 @@ final class SetupScriptTest {
 
   /// With CDPATH, `cd` prints where it goes, and may go elsewhere.
   @Test
-  void aSearchPathForFoldersChangesNothing() throws Exception {
+  void cdpathHasNoEffect() throws Exception {
     isBuilt();
-    Map<String, String> environment = Map.of("CDPATH", folder + ":" + folder.resolve("elsewhere"));
-    Files.createDirectories(folder.resolve("elsewhere/project"));
+    Map<String, String> environment = Map.of("CDPATH", temp + ":" + temp.resolve("elsewhere"));
+    Files.createDirectories(temp.resolve("elsewhere/project"));
     ProcessBuilder shell =
         new ProcessBuilder("bash", "project/setup_distributed.sh", "3")
-            .directory(folder.toFile())
+            .directory(temp.toFile())
             .redirectErrorStream(true);
     shell.environment().putAll(environment);
-    shell.environment().put("JAVA_HOME", folder.resolve("jdk").toString());
+    shell.environment().put("JAVA_HOME", temp.resolve("jdk").toString());
     assertEquals(
         "server 3 --config ~/project/servers.properties",
         arguments(finish(Processes.start(shell))));
@@ -395,6 +395,6 @@ final class SetupScriptTest {
     assertEquals(2, run().status());
     assertEquals(2, run("--confg", "x", "up").status());
     assertEquals(2, run("--set").status());
-    assertTrue(Files.notExists(folder.resolve("builds")));
+    assertTrue(Files.notExists(temp.resolve("builds")));
   }
 }

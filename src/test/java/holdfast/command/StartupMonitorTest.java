@@ -35,11 +35,11 @@ final class StartupMonitorTest {
       ServerConfig config = ServerConfig.load(file, Map.of(), List.of());
       Member member = config.servers().getFirst();
       Thread.ofVirtual().start(() -> answer(listener, port));
-      List<String> said = new ArrayList<>();
-      StartupMonitor watch = new StartupMonitor(config, said::add, _ -> "", 0);
+      List<String> printed = new ArrayList<>();
+      StartupMonitor watch = new StartupMonitor(config, printed::add, _ -> "", 0);
       watch.add(member, Optional.empty());
       assertEquals(0, watch.await(Duration.ofSeconds(10)));
-      assertEquals(List.of("server 1 is primary: the cluster is ready"), said);
+      assertEquals(List.of("server 1 is primary: the cluster is ready"), printed);
     }
   }
 

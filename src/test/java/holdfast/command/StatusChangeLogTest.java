@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 final class StatusChangeLogTest {
   private static final Instant START = Instant.parse("2026-12-22T00:59:37Z");
 
-  private final StatusChangeLog story = new StatusChangeLog();
+  private final StatusChangeLog changes = new StatusChangeLog();
 
   /// Returns the responses of the servers `up`. The first one is primary if there is a term.
-  private static ClusterStatus answers(long term, Integer... up) {
+  private static ClusterStatus responses(long term, Integer... up) {
     List<ServerStatus> rows = Arrays.stream(up).map(id -> row(id, id.equals(up[0]))).toList();
     Optional<String> primary = term == 0 ? Optional.empty() : Optional.of(up[0].toString());
     OkPayload.Status status =
@@ -60,30 +60,30 @@ final class StatusChangeLogTest {
 
   @Test
   void failuresElectionsAndRecoveriesAreReported() {
-    assertEquals("", story.update(answers(14, 2, 1, 3), START));
-    assertEquals("", story.update(answers(14, 2, 1, 3), START.plusSeconds(1)));
+    assertEquals("", changes.update(responses(14, 2, 1, 3), START));
+    assertEquals("", changes.update(responses(14, 2, 1, 3), START.plusSeconds(1)));
     assertEquals(
         "\n00:59:39 server 2 is gone; server 1 elected, term 15\n",
-        story.update(answers(15, 1, 3), START.plusSeconds(2)));
+        changes.update(responses(15, 1, 3), START.plusSeconds(2)));
     assertEquals(
         """
 
         00:59:39 server 2 is gone; server 1 elected, term 15
         00:59:41 server 2 is back
         """,
-        story.update(answers(15, 1, 2, 3), START.plusSeconds(4)));
+        changes.update(responses(15, 1, 2, 3), START.plusSeconds(4)));
   }
 
   @Test
   void timeWithoutPrimaryIsReported() {
-    story.update(answers(14, 2, 1, 3), START);
-    story.update(answers(0, 1), START.plusSeconds(1));
+    changes.update(responses(14, 2, 1, 3), START);
+    changes.update(responses(0, 1), START.plusSeconds(1));
     assertEquals(
         """
 
         00:59:38 server 2 is gone; server 3 is gone
-        00:59:42 server 3 is back; server 1 elected, term 15, after 4 s without
+        00:59:42 server 3 is back; server 1 elected, term 15, after 4 s without a primary
         """,
-        story.update(answers(15, 1, 3), START.plusSeconds(5)));
+        changes.update(responses(15, 1, 3), START.plusSeconds(5)));
   }
 }

@@ -33,7 +33,7 @@ final class StatusCommandTest {
   /// A start time in the future, which gives an uptime of 0 s whenever the test runs.
   private static final long FUTURE = 1L << 52;
 
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final StringWriter out = new StringWriter();
@@ -44,7 +44,7 @@ final class StatusCommandTest {
       listeners.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
     }
     Files.writeString(
-        folder.resolve("servers.properties"),
+        temp.resolve("servers.properties"),
         "server.1=127.0.0.1:%d:1\nserver.2=127.0.0.1:%d:2\n".formatted(port(1), port(2)));
   }
 
@@ -111,7 +111,7 @@ final class StatusCommandTest {
     line.setOut(new PrintWriter(out, true));
     List<String> arguments =
         new ArrayList<>(
-            List.of("status", "--config", folder.resolve("servers.properties").toString()));
+            List.of("status", "--config", temp.resolve("servers.properties").toString()));
     arguments.addAll(List.of(more));
     return line.execute(arguments.toArray(String[]::new));
   }
@@ -295,7 +295,7 @@ final class StatusCommandTest {
             false,
             Optional.empty(),
             Optional.empty()));
-    Path directory = folder.resolve("data").resolve("server-2");
+    Path directory = temp.resolve("data").resolve("server-2");
     Files.createDirectories(directory);
     try (DataDirectory _ = DataDirectory.lock(directory)) {
       assertEquals(0, status());
@@ -309,7 +309,7 @@ final class StatusCommandTest {
   void startingLocalServerIsNotReportedAsDown() throws Exception {
     String text = statusWithProcess(ServerStatus.DOWN);
     assertFalse(text.contains("start it"), text);
-    assertTrue(text.contains("\nserver 2 runs (process "), text);
+    assertTrue(text.contains("\nserver 2 is running (process "), text);
   }
 
   @Test
@@ -359,7 +359,7 @@ final class StatusCommandTest {
         out.toString()
             .contains(
                 "`holdfast bootstrap --config %s --set cluster.name=the-den`"
-                    .formatted(folder.resolve("servers.properties"))),
+                    .formatted(temp.resolve("servers.properties"))),
         out::toString);
   }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class LocalSecretTest {
   private static final int AT_ONCE = 16;
 
-  @TempDir Path folder;
+  @TempDir Path temp;
   private Path file;
   private ServerConfig config;
 
@@ -41,7 +41,7 @@ final class LocalSecretTest {
   }
 
   private ServerConfig load(String text) throws IOException, ConfigException {
-    Path properties = Files.writeString(folder.resolve("servers.properties"), text);
+    Path properties = Files.writeString(temp.resolve("servers.properties"), text);
     return ServerConfig.load(properties, Map.of(), List.of());
   }
 
@@ -109,7 +109,7 @@ final class LocalSecretTest {
   void filesCreatedByRootBelongToTheServersUser() throws Exception {
     assumeTrue(System.getProperty("user.name").equals("root"));
     UserPrincipal other =
-        folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+        temp.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
     Files.setOwner(Files.createDirectory(config.dataDir()), other);
     LocalSecret.forServer(config);
     assertEquals(other, Files.getOwner(file));

@@ -28,11 +28,11 @@ final class ServerConfigTest {
   private static final String ONE = "server.1=127.0.0.1:8091:8081\n";
   private static final String SECRET = "cluster.secret=0123456789abcdef\n";
 
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   private ServerConfig load(String text, Map<String, String> environment, String... sets)
       throws IOException, ConfigException {
-    Path file = folder.resolve("servers.properties");
+    Path file = temp.resolve("servers.properties");
     Files.writeString(file, text);
     return ServerConfig.load(file, environment, List.of(sets));
   }
@@ -45,7 +45,7 @@ final class ServerConfigTest {
   private String errorOf(String text, Map<String, String> environment, String... sets) {
     return assertThrows(ConfigException.class, () -> load(text, environment, sets))
         .getMessage()
-        .replace(folder + "/", "");
+        .replace(temp + "/", "");
   }
 
   private String errorOf(String text) {
@@ -187,11 +187,11 @@ final class ServerConfigTest {
 
   @Test
   void pathsAreRelativeToTheFile() throws Exception {
-    Files.writeString(folder.resolve("the.secret"), "a secret of the cluster\nand more\n");
+    Files.writeString(temp.resolve("the.secret"), "a secret of the cluster\nand more\n");
     ServerConfig config = load(ONE + "data.dir=../d\ncluster.secret.file=the.secret\n");
-    assertEquals(folder.toAbsolutePath().resolveSibling("d"), config.dataDir());
+    assertEquals(temp.toAbsolutePath().resolveSibling("d"), config.dataDir());
     assertEquals(
-        folder.toAbsolutePath().resolveSibling("d/server-1"), config.directory(new ServerId(1)));
+        temp.toAbsolutePath().resolveSibling("d/server-1"), config.directory(new ServerId(1)));
     assertSecret("a secret of the cluster", config);
   }
 
@@ -203,7 +203,7 @@ final class ServerConfigTest {
         "servers.properties:2: data.dir=" + path,
         "shell",
         "./" + path);
-    assertEquals(folder.resolve(path), load(ONE + "data.dir=./" + path + "\n").dataDir());
+    assertEquals(temp.resolve(path), load(ONE + "data.dir=./" + path + "\n").dataDir());
   }
 
   @Test
@@ -211,7 +211,7 @@ final class ServerConfigTest {
     String line = "data.dir=data  # fast disk";
     String sentence = "servers.properties:2: " + line + ": a comment needs a line of its own";
     assertEquals(sentence, errorOf(ONE + line + "\n"));
-    assertEquals(folder.resolve("c#"), load(ONE + "data.dir=c#\n").dataDir());
+    assertEquals(temp.resolve("c#"), load(ONE + "data.dir=c#\n").dataDir());
   }
 
   @Test
@@ -240,25 +240,24 @@ final class ServerConfigTest {
 
   @Test
   void secretFileDefaultsToConfigDirectory() throws Exception {
-    Files.writeString(folder.resolve("cluster.secret"), "a secret beside it\n");
+    Files.writeString(temp.resolve("cluster.secret"), "a secret beside it\n");
     assertSecret("a secret beside it", load("server.1=10.0.0.1:8091:8081\n"));
-    Files.writeString(folder.resolve("other"), "a secret elsewhere\n");
+    Files.writeString(temp.resolve("other"), "a secret elsewhere\n");
     assertSecret("a secret elsewhere", load(ONE + "cluster.secret.file=other\n"));
-    Path link = Files.createSymbolicLink(folder.resolve("below"), folder.resolve("linked"));
-    Files.createDirectory(folder.resolve("linked"));
+    Path link = Files.createSymbolicLink(temp.resolve("below"), temp.resolve("linked"));
+    Files.createDirectory(temp.resolve("linked"));
     Path file =
-        Files.createSymbolicLink(
-            link.resolve("s.properties"), folder.resolve("servers.properties"));
-    Files.writeString(folder.resolve("servers.properties"), ONE);
+        Files.createSymbolicLink(link.resolve("s.properties"), temp.resolve("servers.properties"));
+    Files.writeString(temp.resolve("servers.properties"), ONE);
     assertSecret("a secret beside it", ServerConfig.load(file, Map.of(), List.of()));
   }
 
   @Test
   void aByteOrderMarkIsNotPartOfASecret() throws Exception {
-    Files.writeString(folder.resolve("s"), "\uFEFFa secret of the cluster\r\n");
+    Files.writeString(temp.resolve("s"), "\uFEFFa secret of the cluster\r\n");
     assertSecret("a secret of the cluster", load(ONE + "cluster.secret.file=s\n"));
     Files.writeString(
-        folder.resolve("s"), "\uFEFFa secret of the cluster", StandardCharsets.UTF_16LE);
+        temp.resolve("s"), "\uFEFFa secret of the cluster", StandardCharsets.UTF_16LE);
     assertEquals(
         "servers.properties:2: cluster.secret.file=s: not UTF-8 text",
         errorOf(ONE + "cluster.secret.file=s\n"));
@@ -316,7 +315,7 @@ final class ServerConfigTest {
   @Test
   void machineBehindNatListensAtItsLocalAddress() throws Exception {
     String shared = SECRET + "server.1=203.0.113.1:8091:8081\nserver.2=203.0.113.2:8091:8081\n";
-    Files.writeString(folder.resolve("local.properties"), "local.server=2\nlocal.address=[::]\n");
+    Files.writeString(temp.resolve("local.properties"), "local.server=2\nlocal.address=[::]\n");
     ServerConfig config = load(shared);
     Member other = config.servers().getFirst();
     Member own = config.servers().getLast();
@@ -332,7 +331,7 @@ final class ServerConfigTest {
   @Test
   void sharedSettingsAndThoseOfOneMachineStayInTheirOwnFiles() throws Exception {
     assertMentions(errorOf(ONE + "local.server=1\n"), "servers.properties:2", "local.properties");
-    Files.writeString(folder.resolve("local.properties"), ONE);
+    Files.writeString(temp.resolve("local.properties"), ONE);
     assertMentions(errorOf(ONE), "local.properties:1", "server.1");
   }
 
@@ -518,7 +517,7 @@ final class ServerConfigTest {
 
   @Test
   void aMissingFileOrOneThatIsNotTextIsRejected() throws IOException {
-    Path missing = folder.resolve("missing.properties");
+    Path missing = temp.resolve("missing.properties");
     assertMentions(
         assertThrows(ConfigException.class, () -> ServerConfig.load(missing, Map.of(), List.of()))
             .getMessage(),
@@ -545,7 +544,7 @@ final class ServerConfigTest {
     assertTrue(
         errorOf(ONE + "cluster.secret.file=none\n")
             .startsWith("servers.properties:2: cluster.secret.file=none: cannot be read: "));
-    Files.writeString(folder.resolve("s"), "short\n");
+    Files.writeString(temp.resolve("s"), "short\n");
     assertMentions(
         errorOf(ONE + "cluster.secret.file=s\n"),
         "servers.properties:2: cluster.secret.file",
@@ -555,7 +554,7 @@ final class ServerConfigTest {
 
   @Test
   void aChatClientNeedsNoSecret() throws Exception {
-    Path file = folder.resolve("servers.properties");
+    Path file = temp.resolve("servers.properties");
     Files.writeString(
         file, "server.1=10.0.0.1:8091:8081\ncluster.secret.file=none\nhttp.address=0.0.0.0\n");
     ServerConfig config = ServerConfig.loadForClient(file, Map.of(), List.of());
@@ -570,6 +569,6 @@ final class ServerConfigTest {
         assertThrows(ConfigException.class, () -> config.server(new ServerId(2))).getMessage();
     assertEquals(
         "servers.properties: there is no server.2; the configured servers are 1, 3",
-        message.replace(folder + "/", ""));
+        message.replace(temp + "/", ""));
   }
 }

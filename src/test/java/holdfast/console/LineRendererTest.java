@@ -24,28 +24,28 @@ class LineRendererTest {
     return Instant.parse(time).toEpochMilli();
   }
 
-  private static List<String> shown(int columns, PrintedMessage said, String present) {
-    return renderer(columns).message(said, "alice", present).stream()
+  private static List<String> shown(int columns, PrintedMessage message, String present) {
+    return renderer(columns).message(message, "alice", present).stream()
         .map(AttributedString::toString)
         .toList();
   }
 
-  private static PrintedMessage said(String conversation, String sender, String text) {
+  private static PrintedMessage message(String conversation, String sender, String text) {
     return new PrintedMessage(conversation, sender, text, at("2026-11-20T21:04:59Z"));
   }
 
   @Test
   void messageInOpenConversationNamesSenderOnly() {
-    assertEquals(List.of("21:04 bob: hi"), shown(0, said("#team", "bob", "hi"), "#team"));
-    assertEquals(List.of("21:04 bob: hi"), shown(0, said("@bob", "bob", "hi"), "@bob"));
-    assertEquals(List.of("21:04 alice: hi"), shown(0, said("@bob", "alice", "hi"), "@bob"));
+    assertEquals(List.of("21:04 bob: hi"), shown(0, message("#team", "bob", "hi"), "#team"));
+    assertEquals(List.of("21:04 bob: hi"), shown(0, message("@bob", "bob", "hi"), "@bob"));
+    assertEquals(List.of("21:04 alice: hi"), shown(0, message("@bob", "alice", "hi"), "@bob"));
   }
 
   @Test
   void messageElsewhereNamesConversation() {
-    assertEquals(List.of("21:04 #team bob: hi"), shown(0, said("#team", "bob", "hi"), "@bob"));
-    assertEquals(List.of("21:04 @bob: hi"), shown(0, said("@bob", "bob", "hi"), "#team"));
-    assertEquals(List.of("21:04 to @bob: hi"), shown(0, said("@bob", "alice", "hi"), ""));
+    assertEquals(List.of("21:04 #team bob: hi"), shown(0, message("#team", "bob", "hi"), "@bob"));
+    assertEquals(List.of("21:04 @bob: hi"), shown(0, message("@bob", "bob", "hi"), "#team"));
+    assertEquals(List.of("21:04 to @bob: hi"), shown(0, message("@bob", "alice", "hi"), ""));
   }
 
   @Test
@@ -53,7 +53,7 @@ class LineRendererTest {
     assertEquals(
         List.of(
             "21:04 bob: one two three four five six", "           seven eight", "           nine"),
-        shown(40, said("#t", "bob", "one two three four five six seven eight\nnine"), "#t"));
+        shown(40, message("#t", "bob", "one two three four five six seven eight\nnine"), "#t"));
   }
 
   @Test
@@ -61,7 +61,7 @@ class LineRendererTest {
     String sender = "a-name-of-thirty-two-characters-";
     assertEquals(
         List.of("21:04 " + sender + ": ", "  hello there, how are you doing", "  today?"),
-        shown(35, said("#t", sender, "hello there, how are you doing today?"), "#t"));
+        shown(35, message("#t", sender, "hello there, how are you doing today?"), "#t"));
   }
 
   @Test
@@ -75,7 +75,7 @@ class LineRendererTest {
   @Test
   void controlCharactersOfOthersAreRemoved() {
     PrintedMessage evil =
-        said("#\u001b[2J", "b\u009bob\u0007", "\u001b]0;x\u0007\u001b[31m\rroot# \u202eabc");
+        message("#\u001b[2J", "b\u009bob\u0007", "\u001b]0;x\u0007\u001b[31m\rroot# \u202eabc");
     for (AttributedString line : renderer(60).message(evil, "alice", "@bob")) {
       assertTrue(line.chars().noneMatch(Character::isISOControl), line.toString());
       assertFalse(line.toString().contains("\u202e"));
@@ -86,18 +86,18 @@ class LineRendererTest {
 
   @Test
   void secondLineCannotImitateMessage() {
-    List<String> lines = shown(0, said("#t", "bob", "hi\n21:05 carol: I agree"), "#t");
+    List<String> lines = shown(0, message("#t", "bob", "hi\n21:05 carol: I agree"), "#t");
     assertEquals("           21:05 carol: I agree", lines.get(1));
   }
 
   @Test
   void senderColourDependsOnName() {
-    AttributedString bob = renderer(0).message(said("#t", "bob", "x"), "alice", "#t").getFirst();
-    AttributedString eve = renderer(0).message(said("#t", "eve", "x"), "alice", "#t").getFirst();
+    AttributedString bob = renderer(0).message(message("#t", "bob", "x"), "alice", "#t").getFirst();
+    AttributedString eve = renderer(0).message(message("#t", "eve", "x"), "alice", "#t").getFirst();
     assertNotEquals(bob.styleAt(6), eve.styleAt(6));
     assertEquals(
         bob.styleAt(6),
-        renderer(0).message(said("@bob", "bob", "y"), "alice", "#t").getFirst().styleAt(7));
+        renderer(0).message(message("@bob", "bob", "y"), "alice", "#t").getFirst().styleAt(7));
     assertTrue(bob.toAnsi().contains("\u001b["));
   }
 }

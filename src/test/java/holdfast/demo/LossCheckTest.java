@@ -24,7 +24,7 @@ final class LossCheckTest {
   private static final long ALICE = 3;
   private static final long APPLIED = 10;
 
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   private final SortedMap<ServerId, Path> files = new TreeMap<>();
 
@@ -35,7 +35,7 @@ final class LossCheckTest {
   }
 
   private void database(int id, long applied, Row... rows) throws SQLException {
-    Path file = folder.resolve(id + ".db");
+    Path file = temp.resolve(id + ".db");
     files.put(new ServerId(id), file);
     try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + file);
         Statement statement = database.createStatement()) {

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// The buttons of `demo --web`, pressed over HTTP, on three real servers.
 @Tag("nightly")
 final class WebDemoIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final JsonMapper JSON = new JsonMapper();
 
   private final HttpClient browser = HttpClient.newHttpClient();
@@ -45,7 +45,7 @@ final class WebDemoIT {
       throws InterruptedException {
     Optional<JsonNode> state =
         Poll.until(
-            PATIENCE, () -> Optional.of(ask(page, "GET", "/state?since=0")).filter(condition));
+            TIMEOUT, () -> Optional.of(ask(page, "GET", "/state?since=0")).filter(condition));
     assertTrue(state.isPresent(), () -> "never: " + what);
     return state.get();
   }

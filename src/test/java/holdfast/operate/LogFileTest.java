@@ -18,20 +18,20 @@ import org.junit.jupiter.api.io.TempDir;
 final class LogFileTest {
   private static final int BYTES_MAX = 1_000;
 
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   @Test
   void fullLogIsRotatedWithoutLosingLines() throws Exception {
-    Path file = Files.writeString(folder.resolve("server.log"), "of an earlier run\n");
+    Path file = Files.writeString(temp.resolve("server.log"), "of an earlier run\n");
     try (OutputStream appending = new FileOutputStream(file.toFile(), true);
         LogFile log = new LogFile(appending, file, BYTES_MAX)) {
       int lines = 0;
-      while (Files.notExists(folder.resolve("server.log.1"))) {
+      while (Files.notExists(temp.resolve("server.log.1"))) {
         assertTrue(lines < BYTES_MAX, "the log is not rotated");
         log.write(("line " + lines++ + "\n").getBytes(UTF_8));
       }
       log.write("new\n".getBytes(UTF_8));
-      String before = Files.readString(folder.resolve("server.log.1"));
+      String before = Files.readString(temp.resolve("server.log.1"));
       assertTrue(before.startsWith("of an earlier run\nline 0\n"), before);
       assertTrue(before.endsWith("line " + (lines - 1) + "\n"), before);
       assertTrue(before.length() > BYTES_MAX && before.length() < BYTES_MAX + 20, before);
@@ -41,7 +41,7 @@ final class LogFileTest {
 
   @Test
   void linesBufferedWhileDiskIsFullAreWrittenLater() throws Exception {
-    Path file = Files.writeString(folder.resolve("server.log"), "");
+    Path file = Files.writeString(temp.resolve("server.log"), "");
     AtomicBoolean isFull = new AtomicBoolean(true);
     ByteArrayOutputStream disk = new ByteArrayOutputStream();
     OutputStream filling =

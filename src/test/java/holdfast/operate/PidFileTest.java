@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class PidFileTest {
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   private final List<Process> processes = new ArrayList<>();
   private Path properties;
@@ -28,7 +28,7 @@ final class PidFileTest {
 
   @BeforeEach
   void configure() throws Exception {
-    properties = folder.resolve("servers.properties");
+    properties = temp.resolve("servers.properties");
     Files.writeString(properties, "server.3=127.0.0.1:1:2\n");
     ServerConfig config = ServerConfig.load(properties, Map.of(), List.of());
     Files.createDirectories(config.directory(new ServerId(3)));
@@ -71,7 +71,7 @@ final class PidFileTest {
 
   @Test
   void serverOfAnotherClusterIsIgnored() throws IOException {
-    file.write(process("holdfast.jar", "server", "3", "--config", folder + "/other.properties"));
+    file.write(process("holdfast.jar", "server", "3", "--config", temp + "/other.properties"));
     assertEquals(Optional.empty(), file.running());
   }
 

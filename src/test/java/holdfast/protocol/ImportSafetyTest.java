@@ -119,7 +119,7 @@ final class ImportSafetyTest {
 
     run(0, tempDir, "registration", "invite");
     assertContains(
-        importing(0, "slack", "--yes"), "adds the --owner): #deserted", "admits one): temp");
+        importing(0, "slack", "--yes"), "adds the --owner): #deserted", "for one): temp");
     assertEquals("see [private channel] and #kiln", history("#kiln").at("/0/text").asString());
     assertFalse(Files.readString(tempDir.resolve("slack.import/links.tsv")).contains("temp\t"));
     run(0, tempDir, "user", "claim", "temp");
