@@ -67,7 +67,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: holdfast, severity: warning}
             exp_annotations:
-              summary: The next server that fails stops all writes, or loses files. Run `status`, and start the servers that are down.
+              summary: One more server failure would stop all writes or lose files. Run `status`, and start the servers that are down.
               runbook: docs/OPERATING.md#when-something-is-wrong
       - {alertname: HoldfastMemberDown, eval_time: 6m, exp_alerts: []}
       - alertname: HoldfastMemberDown
@@ -75,7 +75,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: holdfast, server: "3", severity: warning}
             exp_annotations:
-              summary: Server 3 does not answer the primary. Start it; if its disk or machine is lost, replace it with `holdfast replace`.
+              summary: Server 3 is not responding to the primary. Start it; if its disk or machine is lost, replace it with `holdfast replace`.
               runbook: docs/OPERATING.md#a-disk-is-lost
 
   - name: a single server tolerates no failure, which is no news
@@ -108,7 +108,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: holdfast, instance: a, severity: warning}
             exp_annotations:
-              summary: One in a hundred disk syncs of a takes 300ms or more. Find out what else uses the disk, or replace it.
+              summary: The 99th percentile of fsync time on a is 300ms. Find out what else uses the disk, or replace it.
               runbook: docs/OPERATING.md#disks
 
   - name: one disk is nearly full, the other will be within hours
