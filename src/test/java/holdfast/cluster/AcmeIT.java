@@ -31,13 +31,13 @@ import org.shredzone.acme4j.util.CSRBuilder;
 import org.shredzone.acme4j.util.CertificateUtils;
 import org.shredzone.acme4j.util.KeyPairUtils;
 
-/// Servers get a certificate from Pebble, the authority that Let's Encrypt tests with (Debian's
-/// package `pebble`; the test is skipped without it).
+/// Tests that servers get a certificate from Pebble, the test CA of Let's Encrypt. Skipped without
+/// Debian's package `pebble`.
 @Tag("nightly")
 final class AcmeIT {
   private static final String NAME = "chat.example.org";
 
-  /// Only the proxy knows this name.
+  /// The CA's host name. Only the proxy can resolve it.
   private static final String AUTHORITY = "acme.test";
 
   private static final int RSA_BITS = 2048;
@@ -57,15 +57,15 @@ final class AcmeIT {
         }
       };
 
-  /// Of the page at each server, and of Pebble, its management, the DNS, and the management of
-  /// that.
+  /// In this order: the servers' web port, Pebble's port and management port, and the DNS server's
+  /// port and management port.
   private final List<Integer> ports = FreePorts.take(5);
 
   private final List<Process> programs = new ArrayList<>();
 
-  /// The authority asks server 2, and server 1 orders the certificate, through a proxy.
+  /// Server 1 orders the certificate through a proxy, and the CA sends its challenge to server 2.
   @Test
-  void theFirstOrderWaitsForTheRollingRestartAndAnOperatorCanForceAnother() throws Exception {
+  void firstOrderWaitsForTheRollingRestartAndAnOperatorCanForceAnother() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM);
         TunnelProxy proxy = new TunnelProxy(ports.get(1))) {
       startAuthority(servers);
@@ -127,7 +127,7 @@ final class AcmeIT {
     servers.configure(number, Stream.concat(always, Stream.of(more)).toArray(String[]::new));
   }
 
-  /// Starts Pebble, and a DNS in which every name leads to server 2.
+  /// Starts Pebble, and a DNS server that resolves every name to server 2.
   private void startAuthority(ServerProcesses servers)
       throws IOException, GeneralSecurityException {
     String pebble = Programs.require("pebble").toString();
@@ -169,7 +169,7 @@ final class AcmeIT {
     programs.add(Processes.start(builder.redirectOutput(log.toFile())));
   }
 
-  /// Writes Pebble's configuration, and a certificate that servers trust it by.
+  /// Writes Pebble's configuration and certificate, and a trust store for the servers.
   private Path configuration(Path folder) throws IOException, GeneralSecurityException {
     Instant from = Instant.now().minus(Duration.ofDays(1));
     Instant to = from.plus(Duration.ofDays(3));
@@ -215,7 +215,7 @@ final class AcmeIT {
         () -> shown(server).getIssuerX500Principal().getName().contains("Pebble"));
   }
 
-  /// What a browser is shown.
+  /// Returns the certificate that a server presents to browsers.
   private X509Certificate shown(int server) throws IOException {
     try {
       SSLContext context = SSLContext.getInstance("TLS");

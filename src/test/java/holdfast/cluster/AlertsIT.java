@@ -26,14 +26,14 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A real Prometheus watches five servers, of which one dies, one gets a full disk and one a slow
-/// disk. Its rules run sixty times as fast: a minute there is a second here.
+/// Tests the alert rules with a real Prometheus that monitors five servers. One server is killed,
+/// one gets a full disk and one a slow disk. The rules run 60 times faster: minutes become seconds.
 @Tag("nightly")
 final class AlertsIT {
   private static final int SERVERS = 5;
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// Minutes and hours in a rule, and the seconds of an hour.
+  /// Matches durations in minutes or hours, and the constant 3600 (seconds per hour).
   private static final Pattern TIME = Pattern.compile("\\b(\\d+)([mh])\\b|\\b3600\\b");
 
   private static final Map<String, String> FASTER = Map.of("m", "s", "h", "m");
@@ -56,7 +56,7 @@ final class AlertsIT {
           Writers.start(
               2, "#watched", servers.clientPorts(), List.of(servers.clientPort(primary)))) {
         ServerProcesses.await(
-            "all servers are watched",
+            "all servers are scraped",
             () -> ask("query", "sum(up) == " + SERVERS).path("result").size() == 1);
         writers.awaitMore(100);
         assertEquals(Set.of(), firing());
@@ -112,7 +112,7 @@ final class AlertsIT {
             .redirectOutput(folder.resolve("prometheus.log").toFile()));
   }
 
-  /// The data of an answer of Prometheus.
+  /// Calls Prometheus' HTTP API and returns the `data` field of the response.
   private JsonNode ask(String what, String query) throws IOException, InterruptedException {
     URI uri =
         URI.create(
@@ -127,7 +127,7 @@ final class AlertsIT {
     return answer.path("data");
   }
 
-  /// The alerts that fire, each with the server it is about.
+  /// Returns the firing alerts, each as its name followed by the affected server.
   private Set<String> firing() throws IOException, InterruptedException {
     Set<String> firing = new TreeSet<>();
     for (JsonNode alert : ask("alerts", "").path("alerts")) {
@@ -140,7 +140,7 @@ final class AlertsIT {
     return firing;
   }
 
-  /// Every panel of the dashboard has something to show.
+  /// Asserts that every query of the dashboard returns data.
   private void assertDashboardShows(int clientPort) throws IOException, InterruptedException {
     JsonNode dashboard = JSON.readTree(Files.readString(Path.of("docs/deploy/grafana.json")));
     for (JsonNode panel : dashboard.path("panels")) {
@@ -154,7 +154,7 @@ final class AlertsIT {
         ServerProcesses.await(
             panel.path("title").asString() + ": " + query,
             () -> {
-              // Something must be refused, too.
+              // The error panel needs at least one rejected request.
               try (RawClient nobody = RawClient.connect(clientPort)) {
                 nobody.error("NOT_LOGGED_IN", "ROOMS", "{}");
               }

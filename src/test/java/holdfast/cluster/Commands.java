@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Runs operators' commands as separate processes, from the jar, in a cluster's folder.
+/// Runs CLI commands from the jar as separate processes, in a cluster's working directory.
 public final class Commands {
   private Commands() {}
 
@@ -53,7 +53,7 @@ public final class Commands {
     return okWith(TestJvm.JAR, servers, arguments);
   }
 
-  /// As `ok`, with a jar that may be of another version.
+  /// Like `ok`, but runs `jar`, which may be another version.
   public static String okWith(Path jar, ServerProcesses servers, String... arguments)
       throws IOException, InterruptedException {
     Said said = run(start(jar, servers, arguments));

@@ -22,15 +22,15 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The console in a real terminal with real servers, one of which is killed. Whole screens are
-/// compared as text, with times and server numbers normalized.
+/// Tests the console in a real terminal against real servers, one of which is killed. Whole screens
+/// are compared as text, with times and server numbers normalized.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 final class ConsoleIT {
   private static final Path PICTURES = Path.of("src/test/resources/holdfast/console");
   private static final String PASSWORD = "correct horse";
 
-  /// More than are printed when a room is opened.
+  /// More messages than the console prints when it opens a room.
   private static final int MESSAGES = 60;
 
   private static final Pattern ON_SERVER = Pattern.compile("on server ([0-9]+)");
@@ -56,7 +56,7 @@ final class ConsoleIT {
     return TerminalSession.chat(servers, columns, rows, environment, options);
   }
 
-  /// Registers in the login dialog, which explains the rules.
+  /// Registers an account in the sign-in dialog, after trying an invalid name.
   private static void signUp(TerminalSession terminal, String name) throws Exception {
     terminal.await("name:");
     terminal.line("/register no!name");
@@ -78,7 +78,7 @@ final class ConsoleIT {
         return Integer.parseInt(on.group(1));
       }
     }
-    throw new AssertionError("on no server:\n" + String.join("\n", screen));
+    throw new AssertionError("the screen names no server:\n" + String.join("\n", screen));
   }
 
   /// Normalizes a screen: replaces times and server numbers.
@@ -89,8 +89,8 @@ final class ConsoleIT {
         + "\n";
   }
 
-  /// Compares the screen with a stored picture. `-Dpictures.rewrite=true` rewrites the pictures;
-  /// check the diff then.
+  /// Compares the screen with its golden file. `-Dpictures.rewrite=true` rewrites the golden files;
+  /// review the diff afterwards.
   private static void assertPicture(String name, TerminalSession terminal) throws Exception {
     Path file = PICTURES.resolve(name + ".txt");
     if (Boolean.getBoolean("pictures.rewrite")) {
@@ -100,7 +100,7 @@ final class ConsoleIT {
     String expected = Files.readString(file);
     List<String> last = terminal.screen();
     try {
-      last = terminal.await("the picture " + file, screen -> alike(screen).equals(expected));
+      last = terminal.await("the screen in " + file, screen -> alike(screen).equals(expected));
     } catch (AssertionError e) {
       assertEquals(expected, alike(terminal.screen()), e.getMessage());
     }
@@ -110,7 +110,7 @@ final class ConsoleIT {
   @ParameterizedTest
   @CsvSource({"80, 24, ann, ben, true", "40, 20, eve, fay, false"})
   @Order(1)
-  void conversationLooksLikeStoredPicture(
+  void conversationMatchesGoldenScreen(
       int columns, int rows, String one, String two, boolean colour) throws Exception {
     Map<String, String> environment = colour ? Map.of() : Map.of("NO_COLOR", "1");
     String room = "#trip-" + one;
@@ -130,7 +130,7 @@ final class ConsoleIT {
       second.await("Hello!");
       second.line("hi @" + one + ", how about the sea?");
       first.await("about the sea?");
-      // A direct message while the receiver writes in another conversation.
+      // Send a direct message while its recipient is typing in another conversation.
       first.type("The sea is");
       second.type("/query " + one.substring(0, 2) + "\t");
       second.await("/query " + one);
@@ -179,14 +179,14 @@ final class ConsoleIT {
       for (int columns : List.of(120, 50, 80)) {
         reader.resize(columns, columns / 4);
         reader.await(
-            "the line and the status line at " + columns,
+            "the input and status lines at " + columns + " columns",
             screen ->
                 screen.size() == columns / 4
                     && shows(screen, "#long> half a line")
                     && screen.stream().anyMatch(line -> line.contains("#long on server")));
       }
       reader.press("C-c");
-      // The input history works.
+      // Search the input history.
       reader.press("C-r");
       reader.type("joi");
       reader.await("/join #long");
@@ -198,7 +198,7 @@ final class ConsoleIT {
 
   @Test
   @Order(2)
-  void messagesAreEditedAndFound() throws Exception {
+  void messagesCanBeEditedDeletedAndSearched() throws Exception {
     try (TerminalSession writer = chat(80, 24, Map.of());
         TerminalSession reader = chat(80, 24, Map.of())) {
       signUp(writer, "mia");
@@ -209,7 +209,7 @@ final class ConsoleIT {
       reader.await("You are in #lab.");
       writer.line("the hotle is booked");
       reader.await("the hotle is booked");
-      // Until its own server has answered, the console would replace the message instead.
+      // Wait for the acknowledgement: until then, /edit would replace the pending message instead.
       writer.await("mia: the hotle is booked");
       writer.line("/edit the hotel is booked");
       reader.await("the hotel is booked (edited)");
@@ -247,7 +247,7 @@ final class ConsoleIT {
 
   @Test
   @Order(2)
-  void onlyTheDocumentedKeysEndTheConsole() throws Exception {
+  void onlyTheDocumentedKeysExitTheConsole() throws Exception {
     try (TerminalSession terminal = chat(80, 24, Map.of())) {
       signUp(terminal, "olaf");
       for (String key : "Space a b c d e f g k o q r s t u v w x y z \\ ] ^ _".split(" ", -1)) {

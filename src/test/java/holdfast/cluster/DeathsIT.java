@@ -16,16 +16,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// Real servers are killed, paused, stopped, and restarted all at once, while clients write.
+/// Kills, pauses, stops and restarts real servers while clients write.
 @Tag("slow")
 final class DeathsIT {
   private static final String ROOM = "#ledger";
 
-  /// The pause after the successor serves: four election timeouts.
+  /// How long the old primary stays paused after its successor is elected: four election timeouts.
   private static final long PAUSE_MS = 5_000;
 
-  /// The primary keeps running, and remembers the sequence numbers of the killed server's
-  /// connections.
+  /// The primary keeps running, so it still remembers the sequence numbers of the killed server's
+  /// sessions.
   @Test
   void restartedBackupForwardsWrites() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3)) {
@@ -81,11 +81,12 @@ final class DeathsIT {
         servers.signal(paused, "STOP");
         int successor = servers.awaitPrimary(servers.allBut(paused));
         writers.awaitMore(20);
-        // There is no event to wait for: any lease that the paused server may have trusted must
-        // expire.
+        // Sleep, since there is no event to wait for: any lease that the paused server might rely
+        // on must expire.
         Thread.sleep(PAUSE_MS);
         long acknowledged = writers.lastSeq();
-        // These requests are in the paused server's socket: it reads them first when it resumes.
+        // These requests wait in the paused server's socket, so it reads them first when it
+        // resumes.
         List<String> asked = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
           asked.add(
@@ -100,7 +101,8 @@ final class DeathsIT {
             answered++;
             long seq = reply.path("payload").path("messages").get(0).path("seq").asLong();
             assertTrue(
-                seq >= acknowledged, "a linearizable read gave " + seq + " after " + acknowledged);
+                seq >= acknowledged,
+                "a linearizable read returned seq " + seq + " after " + acknowledged);
           } else {
             assertTrue(reply.path("payload").path("retry").asBoolean(), reply::toString);
           }
@@ -116,7 +118,7 @@ final class DeathsIT {
                 + paused
                 + ": "
                 + successor
-                + " followed, longest gap "
+                + " took over, longest gap "
                 + writers.longestGapMs()
                 + " ms, "
                 + terms
@@ -129,7 +131,7 @@ final class DeathsIT {
   }
 
   @Test
-  void killingAllServersLosesNothingAndAWipedServerIsRefused() throws Exception {
+  void killingAllServersLosesNothingAndAWipedServerIsRejected() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3)) {
       servers.startAll();
       servers.awaitPrimary();

@@ -15,19 +15,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// A server's disk fills up. Needs permission to mount a small tmpfs.
+/// Tests servers whose disk fills up. Requires permission to mount a small tmpfs.
 @Tag("slow")
 final class DiskFullIT {
   private static final String ROOM = "#ledger";
 
-  /// Disk sizes without and with room to allocate log files in advance.
+  /// Disk sizes. Only the larger disk has enough space to preallocate log files.
   private static final String SMALL = "size=12m";
 
   private static final String LARGER = "size=256m";
   private static final int BALLAST_STEP_BYTES = 64 << 10;
   private static final String HERE = "{'conversation':'@alice','limit':1}";
 
-  /// Requests that write but send no message.
+  /// Writes other than SEND.
   private static final List<Asked> KINDS =
       List.of(
           new Asked("CREATE_ROOM", "{'room':'#one'}"),
@@ -55,7 +55,8 @@ final class DiskFullIT {
     void tell(ServerProcesses servers) throws Exception;
   }
 
-  /// Gives each server a small disk of its own. Skips the test without permission to mount.
+  /// Runs `scenario` with a small tmpfs for each server. Skips the test if mounting is not
+  /// permitted.
   private static void onDisks(int count, String size, Story story) throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(count, ServerProcesses.CALM)) {
       boolean mounted = true;
@@ -83,16 +84,16 @@ final class DiskFullIT {
     onDisks(3, SMALL, DiskFullIT::assertRecovery);
   }
 
-  /// It cannot store anything, so the others must not count on it.
+  /// The backup cannot store entries, so it must not count towards `failures_tolerated`.
   @Tag("nightly")
   @Test
   void backupWithAFullDiskCountsAsDownUntilSpaceIsFree() throws Exception {
     onDisks(3, LARGER, DiskFullIT::assertCountsAsDown);
   }
 
-  /// A single server, so that no other can become primary.
+  /// Uses a single server, so that no other server can become primary.
   @Test
-  void singleServerWithAFullDiskRefusesWritesAndServesReads() throws Exception {
+  void singleServerWithAFullDiskRejectsWritesAndServesReads() throws Exception {
     onDisks(1, SMALL, DiskFullIT::assertRefusals);
   }
 
@@ -109,11 +110,11 @@ final class DiskFullIT {
       int full = servers.awaitPrimary();
       Path ballast = servers.directory(full).resolve("ballast");
       fill(ballast);
-      // Whether it transfers its role, answers DISK_FULL or steps down: the writers get their
-      // answers.
+      // The writes must succeed, whether the primary transfers its role, responds with DISK_FULL or
+      // steps down.
       writers.awaitMore(50);
       servers.awaitPrimary(servers.allBut(full));
-      // It still answers reads and STATUS.
+      // The server with the full disk still serves reads and STATUS.
       servers.status(full);
       try (RawClient reader = RawClient.connect(servers.clientPort(full))) {
         reader.ok("LOGIN", credentials("writer0"));
@@ -121,7 +122,7 @@ final class DiskFullIT {
         assertEquals(1, page.path("messages").size(), page::toString);
       }
       Files.delete(ballast);
-      assertTrue(servers.isAlive(full), "a server must outlive a full disk");
+      assertTrue(servers.isAlive(full), "a server must survive a full disk");
       writers.awaitMore(10);
       servers.awaitPrimary();
       writers.stop();
@@ -135,7 +136,8 @@ final class DiskFullIT {
     int primary = servers.awaitPrimary();
     int full = primary % servers.all().size() + 1;
     assertTrue(
-        Files.size(servers.directory(full).resolve("log/0000000001")) > 1 << 20, "not allocated");
+        Files.size(servers.directory(full).resolve("log/0000000001")) > 1 << 20,
+        "log file is not preallocated");
     List<Integer> port = List.of(servers.clientPort(primary));
     try (Writers writers = Writers.start(3, ROOM, servers.clientPorts(), port)) {
       awaitTolerated(servers, primary, 1);
@@ -144,7 +146,7 @@ final class DiskFullIT {
       awaitTolerated(servers, primary, 0);
       writers.awaitMore(50);
       Files.delete(ballast);
-      assertTrue(servers.isAlive(full), "a server must outlive a full disk");
+      assertTrue(servers.isAlive(full), "a server must survive a full disk");
       awaitTolerated(servers, primary, 1);
       writers.awaitMore(10);
       writers.stop();
@@ -165,9 +167,10 @@ final class DiskFullIT {
     return "{'username':'%s','password':'%s'}".formatted(name, Writer.PASSWORD);
   }
 
-  /// The server decides how long the disk stays full: a checkpoint may free space for some writes.
-  /// A write whose log entry is on disk is acknowledged, but the database may roll it back. Reads
-  /// then get BEHIND if they overlap the rollback, or if their connection has seen the write.
+  /// Asserts that a full disk rejects writes but serves reads. The disk may not stay full: a
+  /// checkpoint can free space for some writes. A write is acknowledged once its log entry is on
+  /// disk, but the database may then roll it back. Reads get BEHIND if they overlap the rollback,
+  /// or if their connection has seen the write.
   private static void assertRefusals(ServerProcesses servers) throws Exception {
     servers.startAll();
     int port = servers.clientPort(servers.awaitPrimary());
@@ -192,8 +195,8 @@ final class DiskFullIT {
         ServerProcesses.await("reads on a full disk", () -> servesReads(port));
       }
       Files.delete(ballast);
-      assertTrue(servers.isAlive(1), "a server must outlive a full disk");
-      ServerProcesses.await("room again", () -> next(writer, number).equals("OK"));
+      assertTrue(servers.isAlive(1), "a server must survive a full disk");
+      ServerProcesses.await("writes succeed again", () -> next(writer, number).equals("OK"));
       assertEquals("OK", next(writer, number));
       JsonNode page = writer.ok("HISTORY", HERE);
       assertEquals(
@@ -202,8 +205,8 @@ final class DiskFullIT {
     }
   }
 
-  /// Sends the next message and returns the result. OK; DISK_FULL; or TIMEOUT for the write that
-  /// fills the disk, which may still take effect, though its repeat does not.
+  /// Sends the next message and returns OK, DISK_FULL or TIMEOUT. The write that fills the disk
+  /// gets TIMEOUT and may still take effect; its retry is not applied a second time.
   private static String next(RawClient writer, AtomicInteger number) throws IOException {
     String code = write(writer, number.get());
     assertTrue(List.of("OK", "TIMEOUT", "DISK_FULL").contains(code), code);
@@ -213,7 +216,7 @@ final class DiskFullIT {
     return code;
   }
 
-  /// Returns OK or the code of the ERROR.
+  /// Sends a message and returns OK or the error code.
   private static String write(RawClient client, int number) throws IOException {
     String payload = "{'to':'@alice','text':'%d %s'}".formatted(number, "x".repeat(4_000));
     JsonNode reply = client.ask("SEND", payload, "'request_id':'%d'".formatted(number));

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Servers at an address reachable from other machines, with only a secret configured. All
-/// connections between servers and from clients pass through a proxy that records the bytes.
+/// Tests servers that listen on a non-loopback address and have no TLS settings besides the cluster
+/// secret. All peer and client connections pass through proxies that record the traffic.
 @Tag("slow")
 final class EncryptionIT {
   private static final String SECRET = "0123456789abcdef0123456789abcdef";
@@ -50,10 +50,10 @@ final class EncryptionIT {
   private final List<Tap> clientTaps = new ArrayList<>();
   private InetAddress here;
 
-  /// Of server 1.
+  /// The metrics port of server 1.
   private int httpPort;
 
-  /// Forwards all bytes and keeps a copy.
+  /// A proxy that records all bytes that it forwards.
   private static final class Tap implements AutoCloseable {
     private final ServerSocket listener;
     private final int target;
@@ -70,7 +70,7 @@ final class EncryptionIT {
         try {
           forward(listener.accept());
         } catch (IOException e) {
-          // Closed.
+          // The listener was closed.
         }
       }
     }
@@ -81,7 +81,7 @@ final class EncryptionIT {
         Thread.ofVirtual().start(() -> copy(near, far));
         Thread.ofVirtual().start(() -> copy(far, near));
       } catch (IOException e) {
-        // The server has not started yet. The client must not wait for it here.
+        // The server has not started yet. Close the connection, so that the client retries.
         near.close();
       }
     }
@@ -249,7 +249,7 @@ final class EncryptionIT {
   }
 
   @Test
-  void metricsSayWhenTheCertificateEnds() throws Exception {
+  void metricsReportWhenTheCertificateExpires() throws Exception {
     URI metrics = URI.create("http://127.0.0.1:%d/metrics".formatted(httpPort));
     ServerProcesses.await(
         "the metrics",

@@ -17,7 +17,7 @@ final class FaultShim {
   private final Path folder;
   private final Path library;
 
-  /// The present faults of each process, by server; 0 for operators' commands.
+  /// The current faults of each server. Key 0 stands for CLI commands.
   private final Map<Integer, String> present = new TreeMap<>();
 
   private Duration later = Duration.ZERO;
@@ -27,7 +27,7 @@ final class FaultShim {
     this.library = library;
   }
 
-  /// Compiles the library in `folder`; empty without a C compiler.
+  /// Compiles the library in `directory`. Returns empty if there is no C compiler.
   static Optional<FaultShim> compile(Path folder) throws IOException, InterruptedException {
     Path source = folder.resolve("faults.c");
     Path library = folder.resolve("faults.so");
@@ -59,7 +59,7 @@ final class FaultShim {
     return folder.resolve("faults-" + server);
   }
 
-  /// The environment variables for a server's process.
+  /// Returns the environment variables for a server's process.
   Map<String, String> environment(int server) throws IOException {
     if (!present.containsKey(server)) {
       set(server, "");
@@ -67,7 +67,8 @@ final class FaultShim {
     return Map.of("LD_PRELOAD", library.toString(), "FAULTS", faults(server).toString());
   }
 
-  /// Sets the faults of `server`, such as "sync 200" or "clock 172800". Replaces earlier ones.
+  /// Sets the faults of `server`, such as "sync 200" or "clock 172800", replacing any earlier
+  /// faults.
   void set(int server, String faults) throws IOException {
     present.put(server, faults);
     Path next = folder.resolve("faults-next-" + server);
@@ -77,7 +78,7 @@ final class FaultShim {
   }
 
   /// Advances all wall clocks, as if the machines had been suspended for `time`. Monotonic clocks
-  /// do not advance then.
+  /// are not affected.
   void pass(Duration time) throws IOException {
     later = later.plus(time);
     for (Map.Entry<Integer, String> one : present.entrySet()) {

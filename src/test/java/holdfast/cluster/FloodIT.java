@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A server with the JVM flags of the launcher, and processes that attack it.
+/// Floods a server from other processes. The server runs with the launcher's JVM flags.
 @Tag("slow")
 @Tag("floods")
 @Isolated
@@ -51,9 +51,10 @@ final class FloodIT {
         Integer.toString(kind.isForWeb() ? server.webPort() : server.clientPort()));
   }
 
-  /// Connects to the port that is flooded.
+  /// Connects to the flooded port.
   ///
-  /// @param from the client's address at the web port, where the flood comes from 127.0.0.1
+  /// @param from the client's source address, if it connects to the web port; the flood comes from
+  ///   127.0.0.1
   private RawClient connect(Flood.Kind kind, String from) throws IOException {
     return kind.isForWeb()
         ? RawClient.connectByWebFrom(from, "http://127.0.0.1:" + server.webPort())
@@ -75,9 +76,9 @@ final class FloodIT {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void aFloodDoesNotDisturbSignedInUsers(Flood.Kind kind) throws Exception {
+  void floodDoesNotDisturbSignedInUsers(Flood.Kind kind) throws Exception {
     server = new LaunchedServer(folder);
-    assumeTrue(!kind.needsTls() || server.encrypts(), "no TLS here");
+    assumeTrue(!kind.needsTls() || server.encrypts(), "TLS needs a non-loopback address");
     try (RawClient ann = connect(kind, "127.0.0.1")) {
       ann.ok("REGISTER", Flood.ACCOUNT);
       ann.ok("LOGIN", Flood.ACCOUNT);
@@ -98,13 +99,13 @@ final class FloodIT {
       }
       Arrays.sort(nanos);
       System.out.printf(
-          "%s: a reply took %d ms (median), %d ms (99%%), %d ms (most)%n",
+          "%s: response time %d ms (median), %d ms (p99), %d ms (max)%n",
           kind,
           TimeUnit.NANOSECONDS.toMillis(nanos[MESSAGES / 2]),
           TimeUnit.NANOSECONDS.toMillis(nanos[MESSAGES * 99 / 100]),
           TimeUnit.NANOSECONDS.toMillis(nanos[MESSAGES - 1]));
       ServerProcesses.await(
-          "a newcomer gets in",
+          "a new client signs in",
           () -> {
             try (RawClient newcomer = connect(kind, "127.0.0.2")) {
               newcomer.ok("LOGIN", Flood.ACCOUNT);

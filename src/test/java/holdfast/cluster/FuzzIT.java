@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A few seconds of what `test-scripts/fuzz.sh` does for hours.
+/// Runs the port fuzzer of `test-scripts/fuzz.sh` for a few seconds.
 @Tag("slow")
 final class FuzzIT {
   private static final long SECONDS = 6;

@@ -16,13 +16,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A guest whose server is killed goes on at another one, and leaves nothing to the next guest of
-/// the same name.
+/// Tests that a guest fails over when its server is killed, and that a later guest with the same
+/// name inherits nothing.
 @Tag("nightly")
 final class GuestsIT {
   private static final String PASSWORD = "correct horse";
 
-  /// A client that tries the server `first` before the others.
+  /// Returns a client that tries server `first` before the others.
   private static ChatClient client(ServerProcesses servers, int first) {
     List<HostPort> all =
         servers.all().stream()
@@ -47,7 +47,8 @@ final class GuestsIT {
     ChatClient.await(client.ask(request, OkPayload.Written.class));
   }
 
-  /// Bob's server may hear a moment later than others that the guest is gone.
+  /// Waits until bob is the only member. His server may learn later than others that the guest has
+  /// left.
   private static void awaitAlone(ChatClient bob) throws InterruptedException {
     ServerProcesses.await(
         "the guest to be gone",
@@ -61,7 +62,7 @@ final class GuestsIT {
   }
 
   @Test
-  void guestsSurviveTheirServersAndVanishWhenTheyLeave() throws Exception {
+  void guestsSurviveServerFailureAndAreRemovedWhenTheyLeave() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
@@ -118,7 +119,7 @@ final class GuestsIT {
                 .code()
                 .name());
       }
-      // Nobody says that this one has left.
+      // The second guest has disconnected without signing out, and must be removed too.
       try (ChatClient watcher = client(servers, 1)) {
         ChatClient.await(watcher.login("bob", PASSWORD));
         awaitAlone(watcher);

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
-/// Compares a room's messages on all servers with the acknowledged writes: none lost, none
-/// duplicated, none reordered, equal on all servers.
+/// Checks a room's messages on all servers against the acknowledged writes. No message may be lost,
+/// duplicated or reordered, and all servers must agree.
 public final class Histories {
   private static final int PAGE = 200;
 
@@ -26,7 +26,7 @@ public final class Histories {
   /// A message as reported by a server.
   record Said(long seq, String sender, String text, long time) {}
 
-  /// Reads the whole room from server `number`, which must have every acknowledged write.
+  /// Returns all messages of the room, read from server `number` with linearizable reads.
   public static List<Said> read(ServerProcesses servers, int number, String who, String room)
       throws InterruptedException {
     List<Said> all = new ArrayList<>();
@@ -68,8 +68,8 @@ public final class Histories {
         message.path("time").asLong());
   }
 
-  /// Fails unless each of these servers has every acknowledged message exactly once, at its
-  /// position.
+  /// Fails unless each server in `among` has every acknowledged message exactly once, with its
+  /// acknowledged `seq`.
   public static void check(
       ServerProcesses servers, List<Integer> among, Collection<Writer> writers, String room)
       throws InterruptedException, IOException {
@@ -83,8 +83,8 @@ public final class Histories {
     }
   }
 
-  /// Like `check`, after a split in which both sides accepted writes: the messages of one side may
-  /// have new positions.
+  /// Like `check`, but after a split in which both sides accepted writes. The messages of one side
+  /// may have a new `seq`.
   static void checkAfterSplit(
       ServerProcesses servers, List<Integer> among, Collection<Writer> writers, String room)
       throws InterruptedException, IOException {
@@ -92,7 +92,7 @@ public final class Histories {
     List<Said> first = read(servers, among.getFirst(), reader, room);
     Set<String> texts = new HashSet<>();
     for (Said said : first) {
-      assertTrue(texts.add(said.text()), () -> "twice: " + said);
+      assertTrue(texts.add(said.text()), () -> "duplicate: " + said);
     }
     for (Writer writer : writers) {
       for (Writer.Acknowledged acknowledged : writer.acknowledged()) {
@@ -111,11 +111,11 @@ public final class Histories {
     for (int i = 0; i < all.size(); i++) {
       Said said = all.get(i);
       assertEquals(i + 1, said.seq(), "a gap: " + said);
-      assertTrue(said.time() >= time, () -> "time went back: " + said);
+      assertTrue(said.time() >= time, () -> "time went backwards: " + said);
       time = said.time();
       int number = Integer.parseInt(said.text().substring(said.text().indexOf(' ') + 1));
-      // Each writer sends one message at a time and repeats it until acknowledged, so its numbers
-      // have no gaps either.
+      // Each writer sends one message at a time and retries it until it is acknowledged, so the
+      // numbers in its texts have no gaps either.
       int before = last.getOrDefault(said.sender(), 0);
       assertEquals(before + 1, number, "lost, duplicated or reordered: " + said);
       last.put(said.sender(), number);
@@ -125,7 +125,7 @@ public final class Histories {
   private static void checkAcknowledged(List<Said> all, Collection<Writer> writers) {
     Map<String, Long> stored = new HashMap<>();
     for (Said said : all) {
-      assertNull(stored.put(said.text(), said.seq()), () -> "twice: " + said);
+      assertNull(stored.put(said.text(), said.seq()), () -> "duplicate: " + said);
     }
     for (Writer writer : writers) {
       for (Writer.Acknowledged acknowledged : writer.acknowledged()) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// One server's disk is slow, blocked or full, while the others work.
+/// Tests clusters in which a server's disk is slow, blocked or full.
 @Tag("slow")
 final class IllDiskIT {
   private static final String ALICE = "{'username':'alice','password':'correct horse'}";
@@ -54,7 +54,7 @@ final class IllDiskIT {
 
   @Tag("nightly")
   @Test
-  void primaryWithASlowDiskTransfersItsRoleForGood() throws Exception {
+  void primaryWithASlowDiskTransfersItsRoleAndDoesNotRegainIt() throws Exception {
     withThree((servers, shim) -> {
       int slow = servers.awaitPrimary();
       try (RawClient client = signedIn(servers, slow)) {
@@ -80,14 +80,15 @@ final class IllDiskIT {
   }
 
   @Test
-  void serverWithABlockedDiskAnswersInTimeAndSendsItsClientsAway() throws Exception {
+  void serverWithABlockedDiskRespondsInTimeAndRedirectsItsClients() throws Exception {
     withThree((servers, shim) -> {
       int hanging = servers.awaitPrimary();
       try (RawClient writer = signedIn(servers, hanging);
           RawClient reader = signedIn(servers, hanging)) {
         shim.set(hanging, "hang 1");
         writer.send("SEND", NOTE, "'request_id':'a'");
-        // The first ERROR asks the client to leave, the last one says that the outcome is unknown.
+        // The first ERROR tells the client to use another server. The last one reports that the
+        // outcome is unknown.
         String last = "";
         for (Optional<JsonNode> frame = writer.nextOrEnd();
             frame.isPresent();
@@ -113,7 +114,7 @@ final class IllDiskIT {
     });
   }
 
-  /// Virtual threads share one carrier thread per processor, which file I/O would block.
+  /// Virtual threads share one carrier thread per core, which file I/O would block.
   @Test
   void uploadsToABlockedDiskDelayNeitherPingNorStatus() throws Exception {
     withThree((servers, shim) -> {
@@ -131,7 +132,7 @@ final class IllDiskIT {
               .get(i)
               .send("UPLOAD", "{'file':'%032x','size':3,'at':0,'data':'AAAA'}".formatted(i));
         }
-        // This syncs a directory. Requests behind it on the same connection are still read.
+        // This SEND fsyncs a directory. Later requests on the same connection must still be read.
         sender.send("SEND", FileClient.message("@alice", uploaded, "a.txt"));
         sender.ok("PING", "{}");
         sender.ok("STATUS", "{}");
@@ -150,7 +151,7 @@ final class IllDiskIT {
 
   @Tag("nightly")
   @Test
-  void backupWithAFullDiskRefusesReadsThatWouldGoBackInTime() throws Exception {
+  void backupWithAFullDiskRejectsReadsThatWouldGoBackInTime() throws Exception {
     withThree((servers, shim) -> {
       int full = servers.allBut(servers.awaitPrimary()).getFirst();
       try (RawClient client = signedIn(servers, full)) {
@@ -176,14 +177,15 @@ final class IllDiskIT {
             "the server sends its clients elsewhere",
             () -> outcome(client.ask("SEND", NOTE)).equals("SHUTTING_DOWN"));
         shim.set(full, "");
-        ServerProcesses.await("room again", () -> outcome(client.ask("SEND", NOTE)).equals("OK"));
+        ServerProcesses.await(
+            "writes succeed again", () -> outcome(client.ask("SEND", NOTE)).equals("OK"));
       }
     });
   }
 
-  /// Browsers try the next address of a name only if this one refuses.
+  /// Browsers try a host's next address only if the connection to this one is refused.
   @Test
-  void thePortForBrowsersIsClosedWhileTheDiskIsFull() throws Exception {
+  void webPortIsClosedWhileTheDiskIsFull() throws Exception {
     try (ServerProcesses servers =
         ServerProcesses.create(3, ServerProcesses.CALM, "web.address=127.0.0.1:0")) {
       FaultShim shim = servers.withFaults();
@@ -209,7 +211,7 @@ final class IllDiskIT {
   private static int webPort(ServerProcesses servers, int number) throws InterruptedException {
     AtomicInteger port = new AtomicInteger();
     ServerProcesses.await(
-        "the address of the page",
+        "the web address",
         () -> {
           String web =
               servers
@@ -231,7 +233,7 @@ final class IllDiskIT {
   }
 
   @Test
-  void aUsedUpQuotaOnAllServersIsADiskFull() throws Exception {
+  void exhaustedQuotaOnAllServersIsReportedAsDiskFull() throws Exception {
     withThree((servers, shim) -> {
       signedIn(servers, 1).close();
       for (int number : servers.all()) {
@@ -241,7 +243,7 @@ final class IllDiskIT {
         awaitOutcome(servers, number, "DISK_FULL");
       }
       for (int number : servers.all()) {
-        assertTrue(servers.isAlive(number), "a server must outlive a used-up quota");
+        assertTrue(servers.isAlive(number), "a server must survive an exhausted quota");
         shim.set(number, "");
       }
       awaitOutcome(servers, 1, "OK");
@@ -250,7 +252,7 @@ final class IllDiskIT {
 
   @Tag("nightly")
   @Test
-  void aPrimaryWhoseBackupsHaveFullDisksSaysSo() throws Exception {
+  void primaryReportsDiskFullIfAllBackupsHaveFullDisks() throws Exception {
     withThree((servers, shim) -> {
       int primary = servers.awaitPrimary();
       try (RawClient client = signedIn(servers, primary)) {
@@ -262,7 +264,8 @@ final class IllDiskIT {
         for (int number : servers.allBut(primary)) {
           shim.set(number, "");
         }
-        ServerProcesses.await("room again", () -> outcome(client.ask("SEND", NOTE)).equals("OK"));
+        ServerProcesses.await(
+            "writes succeed again", () -> outcome(client.ask("SEND", NOTE)).equals("OK"));
       }
     });
   }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/// A `kill -9` in the middle of an operator's command. Afterwards the command is repeated until it
-/// succeeds, which the documents call safe.
+/// A `kill -9` in the middle of a CLI command. The command is then retried until it succeeds, which
+/// is documented to be safe.
 ///
-/// @param afterMs time from the start of the command
+/// @param afterMs the delay from the start of the command to the kill
 record Interruption(Victim victim, int afterMs) {
-  /// Commands take longer than this on a busy machine, and at least a third of it on a quiet one.
+  /// Commands take longer than this on a busy machine, and at least a third as long on an idle one.
   private static final int AFTER_MS_MAX = 2_000;
 
   private static final int UNKNOWN = 1;
@@ -20,7 +20,7 @@ record Interruption(Victim victim, int afterMs) {
 
   static final Interruption NONE = new Interruption(Victim.NOTHING, 0);
 
-  /// What is killed.
+  /// The process to kill.
   enum Victim {
     NOTHING,
     COMMAND,
@@ -36,9 +36,9 @@ record Interruption(Victim victim, int afterMs) {
     return victim != Victim.NOTHING;
   }
 
-  /// Runs a command of a running cluster.
+  /// Runs a command against a running cluster, interrupts it, and retries it until it succeeds.
   ///
-  /// @param subject the server that the command is about, which is not killed
+  /// @param subject the server that the command applies to; it is never killed
   void run(TortureCluster cluster, int subject, String... command)
       throws IOException, InterruptedException {
     if (happens()) {
@@ -46,7 +46,7 @@ record Interruption(Victim victim, int afterMs) {
     }
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(ServerProcesses.PATIENCE_SECONDS);
     Commands.Said said = Commands.run(cluster.servers, command);
-    // Without an interruption there is no reason for a refusal.
+    // Without an interruption, retry only if the outcome is unknown: a rejection is a failure.
     while (said.status() != 0
         && (happens() || said.status() == UNKNOWN)
         && System.nanoTime() - end < 0) {
@@ -55,12 +55,13 @@ record Interruption(Victim victim, int afterMs) {
     }
     if (said.status() != 0) {
       throw new AssertionError(
-          "%s ends with status %d: %s"
+          "%s exited with status %d: %s"
               .formatted(String.join(" ", command), said.status(), said.text()));
     }
   }
 
-  /// Starts a command and kills the victim. Returns when both have ended; a server runs again.
+  /// Starts a command and kills the victim. Returns once the command has exited. A killed server is
+  /// restarted.
   void interrupt(TortureCluster cluster, int subject, String... command)
       throws IOException, InterruptedException {
     Process process =
@@ -77,7 +78,7 @@ record Interruption(Victim victim, int afterMs) {
       process.destroyForcibly();
     }
     if (!process.waitFor(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-      throw new AssertionError(Arrays.toString(command) + " does not end");
+      throw new AssertionError(Arrays.toString(command) + " did not exit");
     }
   }
 

@@ -3,8 +3,8 @@ package holdfast.cluster;
 import holdfast.util.Cases;
 import org.junit.jupiter.api.Test;
 
-/// Starts three servers from the jar and kills the primary under load: once in `mvn verify`, where
-/// this is the only test with real servers, and repeatedly in the full run.
+/// Starts three servers from the jar and kills the primary under load. `mvn verify` runs one round,
+/// as its only test with real servers. The full test run has several rounds.
 final class KillPrimaryIT {
   private static final String ROOM = "#ledger";
   private static final int ROUNDS = Integer.getInteger("holdfast.rounds", Cases.of(2));

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Runs the check of test-scripts/kill-two-of-five.sh with few rounds.
+/// Runs a few rounds of `test-scripts/kill-two-of-five.sh`.
 @Tag("nightly")
 final class KillTwoIT {
   private static final int ROUNDS = Integer.getInteger("holdfast.rounds", Cases.of(3));

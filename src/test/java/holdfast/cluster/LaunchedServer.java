@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A server of its own with the JVM flags of the launcher, and other programs that run beside it.
+/// Runs a single server with the launcher's JVM flags, and other Java processes alongside it.
 public final class LaunchedServer implements AutoCloseable {
   private static final Path LAUNCHER = Path.of("src/main/launcher/holdfast");
   private static final String SECRET = "a secret of this test that nobody can guess";
@@ -32,7 +32,7 @@ public final class LaunchedServer implements AutoCloseable {
   private final List<Integer> ports = FreePorts.take(3);
   private final Process server;
 
-  /// Starts a server with the smallest heap that the launcher gives.
+  /// Starts a server with the smallest heap that the launcher configures.
   public LaunchedServer(Path folder) throws IOException, InterruptedException {
     this(folder, "-Xmx240m");
   }
@@ -59,7 +59,8 @@ public final class LaunchedServer implements AutoCloseable {
         });
   }
 
-  /// Only a server that other machines can reach encrypts.
+  /// Returns a non-loopback address if there is one. A server on the loopback interface does not
+  /// use TLS.
   private static InetAddress reachableAddress() throws IOException {
     return NetworkInterface.networkInterfaces()
         .flatMap(NetworkInterface::inetAddresses)
@@ -77,7 +78,7 @@ public final class LaunchedServer implements AutoCloseable {
     return flags;
   }
 
-  /// Starts a program of this class path.
+  /// Starts a main class from the tests' class path.
   Process java(List<String> flags, String main, String... arguments) throws IOException {
     List<String> all = new ArrayList<>(flags);
     all.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
@@ -122,12 +123,12 @@ public final class LaunchedServer implements AutoCloseable {
     return ports.get(1);
   }
 
-  /// On the loopback.
+  /// Returns the web port, which is bound to the loopback interface.
   int webPort() {
     return ports.getLast();
   }
 
-  /// Knows the server by its secret.
+  /// Returns a trust policy that authenticates the server by its cluster secret.
   public static ServerTrust trust() {
     return OperatorClient.trust("holdfast", new ClusterSecret(SECRET));
   }
@@ -144,7 +145,7 @@ public final class LaunchedServer implements AutoCloseable {
     return Files.readString(log(0));
   }
 
-  /// The bytes of all objects in use, after a garbage collection.
+  /// Returns the size of all live objects on the server's heap, after a garbage collection.
   public long heapBytes() throws IOException {
     Process histogram =
         Processes.start(

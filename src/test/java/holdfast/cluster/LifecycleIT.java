@@ -14,13 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Starting, observing and stopping servers on a machine where other tools do that, too.
+/// Tests the commands that start, monitor and stop servers, including servers that other tools have
+/// started.
 @Tag("slow")
 final class LifecycleIT {
   @Test
   void upAndDownIgnoreServersStartedByOthers() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(2, ServerProcesses.CALM)) {
-      // Started as by systemd.
+      // Start the server directly, as systemd would.
       servers.start(1);
       ServerProcesses.await("server 1 answers", () -> servers.hello(1).isPresent());
       String up = Commands.ok(servers, "up");
@@ -36,7 +37,7 @@ final class LifecycleIT {
   }
 
   @Test
-  void upDoesNotTakeAnotherClusterForItsOwn() throws Exception {
+  void upDoesNotMistakeAnotherClusterForItsOwn() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(1, ServerProcesses.CALM)) {
       servers.start(1);
       servers.awaitPrimary();
@@ -51,7 +52,7 @@ final class LifecycleIT {
 
   @Tag("nightly")
   @Test
-  void serverInTheFileOnlyIsNotAMember() throws Exception {
+  void serverListedOnlyInTheConfigFileIsNotAMember() throws Exception {
     try (ServerProcesses servers = ServerProcesses.createForMore(1, 2, ServerProcesses.CALM)) {
       servers.start(1);
       servers.awaitPrimary();
@@ -73,7 +74,7 @@ final class LifecycleIT {
 
   @Tag("nightly")
   @Test
-  void statusFindsAPrimaryThatIsNotInTheFile() throws Exception {
+  void statusFindsAPrimaryThatIsNotInTheConfigFile() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
       servers.startAll();
       int backup = servers.awaitPrimary() % 3 + 1;
@@ -87,7 +88,7 @@ final class LifecycleIT {
     }
   }
 
-  /// Whether this process ignores SIGHUP. Its child processes inherit that.
+  /// Returns whether this process ignores SIGHUP, in which case its child processes do too.
   private static boolean ignoresHangUps() throws IOException {
     Path status = Path.of("/proc/self/status");
     return Files.exists(status)
@@ -96,9 +97,10 @@ final class LifecycleIT {
             .anyMatch(line -> (Long.parseUnsignedLong(line.substring(7).strip(), 16) & 1) != 0);
   }
 
-  /// systemd does not restart a service that ends with status 0.
+  /// The status must be nonzero because systemd does not restart a service that exits with status
+  /// 0.
   @Test
-  void sighupStopsAServerInOrderWithANonzeroStatus() throws Exception {
+  void sighupStopsAServerGracefullyWithANonzeroStatus() throws Exception {
     assumeFalse(ignoresHangUps(), "these tests run under nohup, and so would the server");
     try (ServerProcesses servers = ServerProcesses.create(1)) {
       servers.start(1);
@@ -110,7 +112,8 @@ final class LifecycleIT {
     }
   }
 
-  /// Its files are still open, but cannot be found again.
+  /// The server could keep writing to its open files, but the data would be lost at the next
+  /// restart.
   @Test
   void removedDataDirectoryStopsTheServer() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(1)) {

@@ -16,17 +16,17 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Real servers join a running cluster and return at another address while clients write.
+/// Tests that real servers join a running cluster, or change their address, while clients write.
 @Tag("slow")
 final class MembersIT {
   private static final String ROOM = "#ledger";
 
-  /// Its ports are used by a server that moves.
+  /// An unused server number. A server that changes its address takes these ports.
   private static final int SPARE = 6;
 
   @Tag("nightly")
   @Test
-  void afterTwoServersJoinTwoFoundersMayFail() throws Exception {
+  void afterTwoServersJoinTwoOriginalMembersMayFail() throws Exception {
     try (ServerProcesses servers = ServerProcesses.createForMore(3, 5)) {
       servers.startAll();
       servers.awaitPrimary();
@@ -66,7 +66,7 @@ final class MembersIT {
 
   @Tag("nightly")
   @Test
-  void joinedServerRestartsByItsIdAndReturnsAtAnotherAddress() throws Exception {
+  void joinedServerRestartsByItsIdAndRejoinsAtAnotherAddress() throws Exception {
     try (ServerProcesses servers = ServerProcesses.createForMore(3, SPARE)) {
       servers.startAll();
       servers.awaitPrimary();
@@ -124,7 +124,8 @@ final class MembersIT {
         assertTrue(servers.logText(1).contains("was removed from the cluster"));
         servers.awaitVoters(List.of(2, 3, 4), List.of(2, 3, 4));
         servers.awaitPrimary(List.of(2, 3, 4));
-        assertEquals(before, Files.readString(servers.file(2)), "the file is the operator's");
+        assertEquals(
+            before, Files.readString(servers.file(2)), "servers must not edit the config file");
         writers.awaitMore(20);
         writers.stop();
         writers.check(servers, List.of(2, 3, 4));
@@ -141,7 +142,7 @@ final class MembersIT {
   }
 
   @Test
-  void joinWithALostDiskOrAUsedIdOrAddressIsRefused() throws Exception {
+  void joinWithALostDiskOrAUsedIdOrAddressIsRejected() throws Exception {
     try (ServerProcesses servers = ServerProcesses.createForMore(3, 4)) {
       servers.startAll();
       servers.awaitPrimary();

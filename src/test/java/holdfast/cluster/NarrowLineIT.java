@@ -9,7 +9,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Real servers in three places, each behind a line of 10 Mbit/s, 80 ms apart.
+/// Tests real servers at three sites, with 10 Mbit/s links and a round-trip time of 80 ms.
 @Tag("nightly")
 final class NarrowLineIT {
   private static final long BYTES_PER_SECOND = 10_000_000 / 8;
@@ -27,7 +27,7 @@ final class NarrowLineIT {
   }
 
   @Test
-  void longTextsOnNarrowLinesCauseNoElection() throws Exception {
+  void longMessagesOnSlowLinksCauseNoElection() throws Exception {
     try (ServerProcesses servers =
         ServerProcesses.createWithProxies(3, ServerProcesses.CALM, "request.timeout=30s")) {
       narrow(servers);

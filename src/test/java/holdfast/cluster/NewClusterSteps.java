@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/// The steps of `Torture` that make a new cluster of what the old one had: `restore` of a backup
-/// and of a directory, which may be interrupted. Then the servers start in any order, and one or
-/// two of the three start empty.
+/// The steps of `Torture` that create a new cluster with `restore`, from a backup or from a data
+/// directory. The command may be interrupted. The three servers then start in random order, one or
+/// two of them without data.
 final class NewClusterSteps {
   private static final String BACKUP = "torture.backup";
 
-  /// The longest pause between the starts of two servers.
+  /// Maximum delay between the starts of two servers.
   private static final int BETWEEN_STARTS_MS_MAX = 1_500;
 
   private final TortureCluster cluster;
@@ -24,7 +24,7 @@ final class NewClusterSteps {
   private final Interruption interruption;
   private final boolean inOrder;
 
-  /// Decides the order of starts.
+  /// Determines the order in which servers start.
   private final Random order;
 
   NewClusterSteps(TortureCluster cluster, Interruption interruption, boolean inOrder, int seed) {
@@ -35,7 +35,8 @@ final class NewClusterSteps {
     this.order = new Random(seed);
   }
 
-  /// Makes a backup of a running cluster. An interrupted one leaves no file, or a complete one.
+  /// Backs up the running cluster. An interrupted backup must leave either no file or a complete
+  /// one.
   void backUp() throws IOException, InterruptedException {
     Path file = servers.folder().resolve(BACKUP);
     Files.deleteIfExists(file);
@@ -50,14 +51,14 @@ final class NewClusterSteps {
     Commands.ok(servers, "backup", BACKUP);
   }
 
-  /// Starts a server with the backup, and lets it check the tables.
+  /// Verifies the backup file with the `check` command.
   void tryBackup() throws IOException, InterruptedException {
     Commands.ok(servers, "check", BACKUP);
   }
 
   /// Restores a backup.
   ///
-  /// @param straggles whether a server of the old cluster starts, too
+  /// @param withStraggler whether to start one server of the old cluster as well
   void restore(boolean straggles) throws IOException, InterruptedException {
     cluster.endWriting();
     cluster.awaitLevel();
@@ -66,7 +67,7 @@ final class NewClusterSteps {
     replace(straggles, "restore", BACKUP, "--yes");
   }
 
-  /// Recovers from the directory of one server.
+  /// Restores the cluster from the data directory of one server.
   void recover(int survivor) throws IOException, InterruptedException {
     cluster.endWriting();
     cluster.awaitLevel();
@@ -83,7 +84,7 @@ final class NewClusterSteps {
       boolean isNew =
           Files.exists(servers.folder().resolve("data").resolve("restore-ready"))
               || putAside("server-").size() > before;
-      // A second call for a directory would find the new cluster in place of the old one.
+      // A restore from a directory cannot be retried once it has replaced that directory.
       boolean repeatable = !isNew || command[1].equals(BACKUP);
       if (!inOrder || !repeatable) {
         startWhatIsThere(isNew);
@@ -94,7 +95,8 @@ final class NewClusterSteps {
     beginFromSome(straggles);
   }
 
-  /// Starts all servers after an interrupted command: they have the old data, or all the new.
+  /// Starts all servers after an interrupted restore. Either all have the old data, or all have the
+  /// new data.
   private void startWhatIsThere(boolean isNew) throws IOException, InterruptedException {
     if (isNew) {
       cluster.begunAnew();
@@ -140,7 +142,7 @@ final class NewClusterSteps {
     }
   }
 
-  /// The directories that `restore` renamed.
+  /// Returns the old data directories that `restore` has renamed.
   private List<Path> putAside(String prefix) throws IOException {
     try (Stream<Path> files = Files.list(servers.folder().resolve("data"))) {
       return files

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// A server that may open only a few files, with more clients than that.
+/// Tests a server that has a low limit on open files, and more clients than that limit.
 @Tag("nightly")
 final class OpenFilesIT {
   private static final int FILES_MAX = 1_024;
   private static final int CLIENTS_MAX = 512;
 
-  /// More clients than it has files.
+  /// Additional connections, which bring the total above the limit on open files.
   private static final int SURPLUS = 600;
 
   @Test
@@ -38,7 +38,7 @@ final class OpenFilesIT {
       int taken = 1;
       boolean full = false;
       while (!full) {
-        assertTrue(taken <= CLIENTS_MAX, "more clients than announced");
+        assertTrue(taken <= CLIENTS_MAX, "more clients than the limit");
         RawClient client = RawClient.connect(servers.clientPort(1));
         open.add(client);
         client.frame("{'type':'PING'}");
@@ -56,7 +56,8 @@ final class OpenFilesIT {
       }
       servers.start(2);
       servers.start(3);
-      // Not through `first`: after ten seconds without a login it may have lost its place.
+      // Read the log instead of asking `first`, which may be evicted after ten seconds without a
+      // login.
       ServerProcesses.await(
           "server 1 knows a primary", () -> servers.logText(1).contains(" is primary"));
       ServerProcesses.await("server 2 knows a primary", () -> hasPrimary(servers, 2));

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Operators' commands as separate processes: transfer, backup, check, restore, supervise.
+/// Tests the commands `transfer`, `backup`, `check`, `restore` and `supervise` as separate
+/// processes.
 @Tag("slow")
 final class OperatorsIT {
   private static final String ROOM = "#ledger";
@@ -27,7 +28,7 @@ final class OperatorsIT {
 
   @Tag("nightly")
   @Test
-  void transfersUnderLoadRefuseNoWrite() throws Exception {
+  void transfersUnderLoadRejectNoWrite() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
@@ -40,7 +41,7 @@ final class OperatorsIT {
           int target = primary % 3 + 1;
           long before = servers.term(primary);
           Commands.Said said = Commands.run(servers, "transfer", Integer.toString(target));
-          // A transfer may be refused only during an election that it has not caused.
+          // A transfer may be rejected only during an election that it did not cause.
           boolean hadElection =
               said.text().contains("no primary") && servers.term(servers.awaitPrimary()) > before;
           assertTrue(said.status() == 0 || hadElection, said.text());
@@ -49,7 +50,7 @@ final class OperatorsIT {
           writers.awaitMore(10);
         }
         writers.stop();
-        // A busy machine may have elections of its own, during which writes are refused.
+        // A busy machine may cause unrelated elections, during which writes are rejected.
         if (isUndisturbed && servers.term(servers.awaitPrimary()) == term + HAND_OVERS) {
           assertEquals(refusals, writers.refusals());
         }
@@ -64,7 +65,7 @@ final class OperatorsIT {
   }
 
   @Test
-  void restoredBackupFoundsAClusterThatOldServersCannotJoin() throws Exception {
+  void restoredBackupBootstrapsAClusterThatOldServersCannotJoin() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
       servers.startAll();
       servers.awaitPrimary();
@@ -82,10 +83,12 @@ final class OperatorsIT {
         assertTrue(inServer >= inBackup, inServer + " on server 2, " + inBackup + " in the backup");
 
         assertEquals(
-            3, Commands.run(servers, "restore", "monday.backup", "--yes").status(), "servers run");
+            3,
+            Commands.run(servers, "restore", "monday.backup", "--yes").status(),
+            "servers still run");
         servers.stopAll();
         Commands.Said asked = Commands.run(servers, "restore", "monday.backup");
-        assertEquals(1, asked.status(), "nobody says yes");
+        assertEquals(1, asked.status(), "restore was not confirmed");
         assertTrue(asked.text().contains("would be lost: "), asked.text());
         Commands.ok(servers, "restore", "monday.backup", "--yes");
         // Server 3 still belongs to the old cluster.
@@ -132,7 +135,7 @@ final class OperatorsIT {
         writers.awaitMore(30);
         writers.stop();
         servers.stopAll();
-        // The primary and a backup that is behind are left.
+        // Only the primary and a lagging backup keep their data.
         List<String> left = new ArrayList<>(List.of("restore"));
         for (int number : servers.all()) {
           if (number == primary || number == behind) {
@@ -190,7 +193,7 @@ final class OperatorsIT {
         long pid = pid(servers, 1);
         assertEquals(0, Commands.run(servers, "health", "1").status());
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
-        ServerProcesses.await("server 1 comes back", () -> pid(servers, 1) != pid);
+        ServerProcesses.await("server 1 restarts", () -> pid(servers, 1) != pid);
         assertEquals(0, Commands.run(servers, "health", "1", "--wait", "2m").status());
         ServerProcesses.await("the preferred server is primary", () -> servers.awaitPrimary() == 1);
       } finally {

@@ -12,21 +12,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// Network partitions between real servers, made with proxies: cut in both directions, in one
-/// direction, or slow.
+/// Tests real servers behind proxies that partition the network in one or both directions, or delay
+/// it.
 @Tag("slow")
 final class PartitionIT {
   private static final String ROOM = "#ledger";
 
-  /// Duration of a partition: longer than the longest election timeout. This is the subject of the
-  /// test, not a wait.
+  /// How long a partition lasts: longer than the longest election timeout.
   private static final long CUT_MS = 4_000;
 
   private static List<Integer> ports(ServerProcesses servers, List<Integer> numbers) {
     return numbers.stream().map(servers::clientPort).toList();
   }
 
-  /// A server in a minority must refuse writes and linearizable reads.
+  /// Asserts that a server in a minority rejects writes and linearizable reads.
   private static void assertServesNothing(RawClient client) throws IOException {
     JsonNode write = client.ask("SEND", "{'to':'" + ROOM + "','text':'writer9 1'}");
     assertEquals("ERROR", write.path("type").asString(), "acknowledged by a minority: " + write);
@@ -46,8 +45,8 @@ final class PartitionIT {
       long term = servers.term(old);
       List<Integer> majority = servers.allBut(old);
       try (Writers writers = Writers.start(3, ROOM, ports(servers, majority))) {
-        // The old primary may have a write in its log that it never acknowledged. It must not count
-        // as one of the writers', so it goes to another room.
+        // The old primary may log a write that it never acknowledges. Use another room, so that the
+        // check of the writers' messages does not see it.
         try (RawClient cutOff = RawClient.connect(servers.clientPort(old))) {
           cutOff.ok("LOGIN", "{'username':'writer0','password':'%s'}".formatted(Writer.PASSWORD));
           cutOff.ok("CREATE_ROOM", "{'room':'#lonely'}");
@@ -80,7 +79,7 @@ final class PartitionIT {
         writers.stop();
         writers.check(servers, servers.all());
         long terms = servers.term(healed) - term;
-        System.out.println("cut-off primary: " + terms + " terms");
+        System.out.println("isolated primary: " + terms + " terms");
         servers.passed();
       }
     }
@@ -98,19 +97,19 @@ final class PartitionIT {
         servers.isolate(cut);
         writers.awaitMore(20);
         Thread.sleep(CUT_MS);
-        // It repeats the pre-vote, which does not raise its term.
+        // The isolated server keeps retrying the pre-vote, which does not raise its term.
         assertTrue(
             servers.term(cut) <= servers.term(servers.awaitPrimary(servers.allBut(cut))),
-            "the term of a server that was cut off: " + servers.term(cut));
+            "the term of the isolated server: " + servers.term(cut));
         servers.heal();
         ServerProcesses.await(
-            "server " + cut + " follows again",
+            "server " + cut + " knows the primary again",
             () -> servers.hello(cut).map(h -> h.path("primary").isString()).orElse(false));
         writers.awaitMore(20);
         writers.stop();
         writers.check(servers, servers.all());
         long terms = servers.term(servers.awaitPrimary()) - term;
-        System.out.println("cut-off backup: " + terms + " terms");
+        System.out.println("isolated backup: " + terms + " terms");
         servers.passed();
       }
     }
@@ -147,7 +146,7 @@ final class PartitionIT {
         writers.stop();
         writers.check(servers, servers.all());
         long terms = servers.term(last) - term;
-        System.out.println("one-way cuts: " + terms + " terms");
+        System.out.println("one-way partitions: " + terms + " terms");
         servers.passed();
       }
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// All kinds of membership changes in sequence, under load: five servers become seven and five
+/// Tests every kind of membership change under load: five servers grow to seven and shrink to five
 /// again.
 @Tag("nightly")
 final class RenewalIT {
@@ -24,7 +24,7 @@ final class RenewalIT {
 
   private static final int TEXT_BYTES = 4_000;
 
-  /// Time for a joining server: one second more per this many MiB.
+  /// A joining server's timeout is extended by the time that it needs at this copy rate.
   private static final int MIB_A_SECOND = 2;
 
   /// Messages in flight while the database is filled. More would cause elections on a busy machine.
@@ -76,10 +76,10 @@ final class RenewalIT {
     }
   }
 
-  /// The joining server's log begins with memberships that do not contain the current primary, and
-  /// is longer than the replication window.
+  /// The new server's log starts with memberships that do not include the current primary, and is
+  /// longer than the send window.
   @Test
-  void joiningServerAcceptsAPrimaryThatTheStartOfItsLogDoesNotContain() throws Exception {
+  void joiningServerAcceptsAPrimaryThatIsNotInTheFirstMemberships() throws Exception {
     try (ServerProcesses servers = ServerProcesses.createForMore(3, 5)) {
       servers.startAll();
       servers.awaitPrimary();
@@ -109,7 +109,7 @@ final class RenewalIT {
     System.out.println(what + ": longest gap so far " + writers.longestGapMs() + " ms");
   }
 
-  /// Sends messages from one account to itself, many in flight at once.
+  /// Fills the database with messages from one account, keeping many in flight.
   private static void fill(int port, int mebibytes) throws Exception {
     String text = "x".repeat(TEXT_BYTES);
     try (RawClient client = RawClient.connect(port)) {
@@ -131,7 +131,8 @@ final class RenewalIT {
     }
   }
 
-  /// A slow disk or processor may cost a message: the log becomes long all the same.
+  /// Asserts OK or a retryable error. On a slow machine a few messages may fail, which still leaves
+  /// the log long enough.
   private static void taken(JsonNode reply) {
     boolean mayRepeat = reply.path("payload").path("retry").asBoolean();
     assertTrue(mayRepeat || reply.path("type").asString().equals("OK"), reply::toString);

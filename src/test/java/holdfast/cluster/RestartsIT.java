@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Servers restart after snapshots, joins and restores: a fixed selection of the random steps in
-/// `Torture`.
+/// Tests that servers restart after a snapshot, a join and a restore, with a fixed selection of the
+/// steps of `Torture`.
 @Tag("nightly")
 final class RestartsIT {
   private static final List<TortureStep> STEPS =
       List.of(
           new TortureStep(Kind.AWAY_FOR_LONG, 3, 0, true, Interruption.NONE),
-          // Its log is compacted by then.
+          // The log has been compacted before this step.
           new TortureStep(Kind.JOIN, 1, 0, true, Interruption.NONE),
           new TortureStep(Kind.RESTORE_WITH_A_STRAGGLER, 1, 0, false, Interruption.NONE));
 

@@ -12,18 +12,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import tools.jackson.databind.JsonNode;
 
-/// A member of a room that reads its events at one server after the other, over TCP and over
-/// WebSockets. It resumes with the cursor of the last event, so each message must come once and in
-/// order.
+/// A room member that reads events from each server in turn, over TCP and WebSockets. It resumes at
+/// the cursor of the last event, and checks that each message arrives exactly once and in order.
 public final class RoomFollower implements AutoCloseable {
   private static final String NAME = "follower";
 
-  /// After so many events it continues at the next server.
+  /// The number of events to read before switching to the next server.
   private static final int EVENTS_PER_CONNECTION = 50;
 
   private static final int PATIENCE_MS = 5_000;
 
-  /// The limit for requests that hash a password.
+  /// Timeout for requests that hash a password.
   private static final int HASHING_MS = 20_000;
 
   private static final long BACKOFF_MS = 50;
@@ -63,7 +62,7 @@ public final class RoomFollower implements AutoCloseable {
     }
   }
 
-  /// Uses the WebSocket of a server from now on, too.
+  /// Registers a server's web address, so that the follower also connects to it by WebSocket.
   public void addWeb(int port, String address) {
     webs.put(port, address);
   }
@@ -79,16 +78,16 @@ public final class RoomFollower implements AutoCloseable {
         try (RawClient client = connect(port)) {
           follow(client);
         } catch (IOException | AssertionError e) {
-          // This server is being replaced: the next one has the events.
+          // This server is probably restarting. Continue at the next one.
           Thread.sleep(BACKOFF_MS);
         }
       }
     } catch (InterruptedException e) {
-      // Closed.
+      // The follower was closed.
     }
   }
 
-  /// Every other round over WebSockets.
+  /// Connects to a server. Every second pass over the servers uses WebSockets.
   private RawClient connect(int port) throws IOException {
     String web = webs.get(port);
     if (web == null || connections / ports.size() % 2 == 0) {
@@ -104,19 +103,19 @@ public final class RoomFollower implements AutoCloseable {
     JsonNode login =
         client.ok("LOGIN", json("{'token':'%s','cursor':'%s'}".formatted(token, cursor)));
     if (login.path("reset").asBoolean()) {
-      failure = Optional.of("the cursor " + cursor + " is not known any more");
+      failure = Optional.of("the cursor " + cursor + " was reset");
     }
     for (int i = 0; i < EVENTS_PER_CONNECTION && !stopping && failure.isEmpty(); i++) {
       JsonNode event = client.push();
       JsonNode payload = event.path("payload");
       if (!payload.has("cursor")) {
-        // The server shuts down.
+        // The server is shutting down.
         return;
       }
       if (event.path("type").asString().equals("MESSAGE")) {
         long seq = payload.path("seq").asLong();
         if (lastSeq > 0 && seq != lastSeq + 1) {
-          failure = Optional.of("after message " + lastSeq + " came " + event);
+          failure = Optional.of("message " + lastSeq + " was followed by " + event);
           return;
         }
         lastSeq = seq;
@@ -125,7 +124,7 @@ public final class RoomFollower implements AutoCloseable {
     }
   }
 
-  /// Waits until the message `seq` has arrived, with all before it.
+  /// Waits until all messages up to `seq` have arrived.
   public void awaitMessage(long seq) throws InterruptedException {
     ServerProcesses.await(
         "the follower at message " + seq + ", after " + lastSeq,
@@ -135,7 +134,7 @@ public final class RoomFollower implements AutoCloseable {
     }
   }
 
-  /// How often it has connected by WebSocket.
+  /// Returns the number of WebSocket connections made so far.
   public int webConnections() {
     return webConnections.get();
   }

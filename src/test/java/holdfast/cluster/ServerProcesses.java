@@ -25,23 +25,23 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import tools.jackson.databind.JsonNode;
 
-/// Runs servers as separate processes, from the jar, in a temporary folder and on free ports of
-/// 127.0.0.1. Each has its own `servers.properties`, for settings of its own. After a failed test
-/// the folder is kept and its name printed.
+/// Runs servers from the jar as separate processes, in a temporary directory and on free ports of
+/// 127.0.0.1. Each server has its own config file. After a failed test, the directory is kept and
+/// its path is printed.
 public final class ServerProcesses implements AutoCloseable {
   /// Timeout for every wait. No test asserts a duration.
   static final long PATIENCE_SECONDS = 120;
 
-  /// For tests that do not measure failover: long timeouts, so that a busy machine causes no
-  /// elections.
+  /// A long election timeout, so that a busy machine causes no elections. For tests that do not
+  /// measure failover.
   public static final String CALM = "election.timeout=1500ms-3000ms";
 
-  /// Returned in place of an exit status: the process still runs.
+  /// Returned instead of an exit status if the process is still running.
   static final int STAYS = -1;
 
   private static final int STAY_SECONDS = 5;
 
-  /// A wait polls less and less often, since each look costs the servers processor time.
+  /// The poll interval grows by this step, since each poll costs the servers CPU time.
   private static final long POLL_STEP_MS = 10;
 
   private static final long POLL_MAX_MS = 250;
@@ -50,7 +50,7 @@ public final class ServerProcesses implements AutoCloseable {
   private final Path folder;
   private final int count;
 
-  /// Servers 1 to `first` are named in the configuration files; the others join.
+  /// Servers 1 to `initialCount` are listed in the config files; the others join later.
   private final int first;
 
   private final List<Integer> clientPorts;
@@ -60,7 +60,7 @@ public final class ServerProcesses implements AutoCloseable {
   /// Injects faults into every server started from now on.
   private Optional<FaultShim> shim = Optional.empty();
 
-  /// The program of every server started from now on.
+  /// The jar for every server started from now on.
   private Path jar = TestJvm.JAR;
 
   private final Map<List<Integer>, FaultProxy> proxies = new HashMap<>();
@@ -80,14 +80,14 @@ public final class ServerProcesses implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(this::killAll));
   }
 
-  /// Prepares a folder with a configuration for `count` servers, without starting them.
+  /// Creates a directory with config files for `count` servers, without starting them.
   ///
   /// @param lines additional lines of servers.properties
   public static ServerProcesses create(int count, String... lines) throws IOException {
     return createForMore(count, count, lines);
   }
 
-  /// Reserves ports for `count` servers. The configuration files name the `first` ones.
+  /// Reserves ports for `count` servers, and lists the first `initialCount` in the config files.
   static ServerProcesses createForMore(int first, int count, String... lines) throws IOException {
     ServerProcesses made =
         new ServerProcesses(
@@ -103,7 +103,7 @@ public final class ServerProcesses implements AutoCloseable {
     return createWithProxiesForMore(count, count, lines);
   }
 
-  /// Like `createForMore`, with proxies between the `first` servers.
+  /// Like `createWithSpares`, with proxies between the initial servers.
   static ServerProcesses createWithProxiesForMore(int first, int count, String... lines)
       throws IOException {
     ServerProcesses made =
@@ -156,8 +156,8 @@ public final class ServerProcesses implements AutoCloseable {
     configureAll();
   }
 
-  /// Writes all configuration files again, with the `first` servers: operators' commands change the
-  /// one that they are given.
+  /// Rewrites all config files with the initial servers. This undoes the edits that CLI commands
+  /// make to them.
   void configureAll() throws IOException {
     for (int reader = 1; reader <= count; reader++) {
       configure(reader, lines.toArray(String[]::new));
@@ -176,7 +176,7 @@ public final class ServerProcesses implements AutoCloseable {
     return folder;
   }
 
-  /// The temporary folder that the servers use.
+  /// Returns the servers' `java.io.tmpdir`.
   Path temporary() {
     return folder.resolve("temporary");
   }
@@ -205,7 +205,7 @@ public final class ServerProcesses implements AutoCloseable {
     return proxies.get(List.of(from, to));
   }
 
-  /// Cuts `one` off from all others, in both directions.
+  /// Disconnects server `one` from all others, in both directions.
   void isolate(int one) {
     proxies.forEach((pair, proxy) -> {
       if (pair.contains(one)) {
@@ -214,7 +214,7 @@ public final class ServerProcesses implements AutoCloseable {
     });
   }
 
-  /// Narrows the lines between `one` and all others, for connections made from now on.
+  /// Limits the bandwidth between server `one` and all others. Applies to new connections only.
   public void narrow(int one, long bytesPerSecond) {
     FaultProxy.Link in = new FaultProxy.Link(bytesPerSecond, 0, 0);
     FaultProxy.Link out = new FaultProxy.Link(bytesPerSecond, 0, 0);
@@ -242,7 +242,7 @@ public final class ServerProcesses implements AutoCloseable {
     run(number, List.of(), "server", Integer.toString(number));
   }
 
-  /// Starts a server with environment variables, each NAME=VALUE.
+  /// Starts a server with environment variables, each given as NAME=VALUE.
   void startWith(int number, String... variables) throws IOException {
     List<String> env = new ArrayList<>(List.of("env"));
     env.addAll(Arrays.asList(variables));
@@ -256,7 +256,7 @@ public final class ServerProcesses implements AutoCloseable {
     run(number, shell, "server", Integer.toString(number));
   }
 
-  /// Starts server `number` at an address that the cluster does not know, through the member
+  /// Starts server `number` at an address that is new to the cluster, and joins through the member
   /// `seed`.
   public void join(int number, int seed) throws IOException {
     join(number, seed, clientPort(number), peerPort(number));
@@ -305,13 +305,13 @@ public final class ServerProcesses implements AutoCloseable {
         .orElseThrow(() -> Programs.missing("gcc cannot compile faults.c"));
   }
 
-  /// Like `withFaults`, but empty without a C compiler.
+  /// Like `withFaults`, but returns empty if there is no C compiler.
   Optional<FaultShim> withFaultsIfPossible() throws IOException, InterruptedException {
     shim = FaultShim.compile(Files.createDirectories(temporary()));
     return shim;
   }
 
-  /// Operators' commands have the servers' clocks.
+  /// Returns the environment for CLI commands, which gives them the same wall clock as the servers.
   Map<String, String> environmentOfCommands() throws IOException {
     return shim.isPresent() ? shim.get().environment(0) : Map.of();
   }
@@ -322,7 +322,7 @@ public final class ServerProcesses implements AutoCloseable {
     }
   }
 
-  /// Kills a server with SIGKILL and waits for its end.
+  /// Kills a server with SIGKILL and waits for it to exit.
   public void kill(int number) throws InterruptedException {
     processes.get(number).destroyForcibly();
     awaitExit(number);
@@ -355,17 +355,17 @@ public final class ServerProcesses implements AutoCloseable {
     return processes.get(number).isAlive();
   }
 
-  /// Waits for a server's end and returns its exit status.
+  /// Waits for a server to exit and returns its exit status.
   public int awaitExit(int number) throws InterruptedException {
     Process process = processes.get(number);
     if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-      throw new AssertionError("server " + number + " does not end; see " + log(number));
+      throw new AssertionError("server " + number + " did not exit; see " + log(number));
     }
     return process.exitValue();
   }
 
-  /// Returns a server's exit status, or STAYS if it still runs after a time in which several
-  /// elections could have happened.
+  /// Returns a server's exit status, or `STILL_RUNNING` if it has not exited after several election
+  /// timeouts.
   int awaitExitOrStay(int number) throws InterruptedException {
     Process process = processes.get(number);
     return process.waitFor(STAY_SECONDS, TimeUnit.SECONDS) ? process.exitValue() : STAYS;
@@ -377,7 +377,8 @@ public final class ServerProcesses implements AutoCloseable {
     boolean holds() throws IOException, InterruptedException;
   }
 
-  /// Waits until `condition` holds. An IOException counts as "not yet": a server is not reachable.
+  /// Waits until `condition` holds. An IOException counts as false, since a server may not be
+  /// reachable yet.
   public static void await(String what, Condition condition) throws InterruptedException {
     await(what, PATIENCE_SECONDS, condition);
   }
@@ -398,7 +399,7 @@ public final class ServerProcesses implements AutoCloseable {
     }
   }
 
-  /// The payload of HELLO; empty if the server does not answer.
+  /// Returns the payload of the server's response to HELLO, or empty if it does not respond.
   public Optional<JsonNode> hello(int number) {
     try (RawClient client = RawClient.connect(clientPort(number))) {
       client.setTimeoutMs(ANSWER_MS);
@@ -415,8 +416,9 @@ public final class ServerProcesses implements AutoCloseable {
     }
   }
 
-  /// Waits until all of `among` name the same primary, which is one of them, and have applied a
-  /// command: a primary that ends before its first one is on other disks has founded no cluster.
+  /// Waits until all servers in `among` agree on a primary among themselves, and returns its
+  /// number. Each must also have applied a command: the cluster is not bootstrapped until its first
+  /// entry is replicated.
   public int awaitPrimary(List<Integer> among) throws InterruptedException {
     int[] found = {0};
     await(
@@ -450,7 +452,8 @@ public final class ServerProcesses implements AutoCloseable {
     awaitVoters(voters, among, PATIENCE_SECONDS);
   }
 
-  /// Like above, with a longer timeout for servers that must receive much data first.
+  /// Like the other overload, with a custom timeout for servers that must receive a lot of data
+  /// first.
   void awaitVoters(List<Integer> voters, List<Integer> among, long seconds)
       throws InterruptedException {
     await(
@@ -488,7 +491,7 @@ public final class ServerProcesses implements AutoCloseable {
     return Files.readString(log(number));
   }
 
-  /// Marks the test as passed, so that the folder is deleted.
+  /// Marks the test as passed, so that `close` deletes the directory.
   public void passed() {
     passed = true;
   }

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Servers that are too far behind for the log, or whose tables differ, get a snapshot, even if
-/// servers are killed meanwhile.
+/// Tests that a server gets a snapshot if it is too far behind or its tables differ, even if
+/// servers are killed during the transfer.
 @Tag("slow")
 final class SnapshotIT {
   private static final String ROOM = "#ledger";
@@ -164,7 +164,7 @@ final class SnapshotIT {
   }
 
   @Test
-  void backupThatMissedMuchCatchesUpBySnapshotUnderLoad() throws Exception {
+  void laggingBackupCatchesUpBySnapshotUnderLoad() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, KEEP, ServerProcesses.CALM)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
@@ -203,7 +203,7 @@ final class SnapshotIT {
           servers.kill(away);
         }
         servers.start(away);
-        // During the installation, if it can be caught there.
+        // Try to kill the server while it installs the snapshot.
         ServerProcesses.await(
             "the snapshot is ready",
             () ->
@@ -233,8 +233,8 @@ final class SnapshotIT {
         servers.start(away);
         awaitArriving(servers, away, 1 << 20);
         servers.kill(primary);
-        // Two of three servers are left, and one lacks nearly everything. Without it there is no
-        // quorum.
+        // Two of three servers remain, so there is no quorum until the lagging one has installed
+        // the snapshot.
         writers.awaitMore(20);
         assertTrue(
             hasInstalled(servers, away), "writes were possible before the snapshot was installed");
@@ -267,7 +267,7 @@ final class SnapshotIT {
         String forged = "SELECT count(*) FROM message WHERE text = 'forged'";
         assertTrue(number(servers, damaged, forged) > 0);
         servers.start(damaged);
-        // All must report a digest, which happens at every thousandth entry.
+        // Write enough for all servers to report a digest, which they do every 1,000 entries.
         flood(servers, primary, 2_500, 10);
         awaitInstalled(servers, damaged);
         flood(servers, primary, 1_200, 10);

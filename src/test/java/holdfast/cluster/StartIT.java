@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Starts that must be refused with a message and an exit code, and damaged files. The other
-/// servers continue.
+/// Tests that a server with a bad configuration or corrupt files exits with a clear message and
+/// status, while the other servers continue.
 @Tag("slow")
 final class StartIT {
   private static final String ROOM = "#ledger";
@@ -89,7 +89,7 @@ final class StartIT {
   }
 
   @Test
-  void nonAsciiPathWithoutALocaleIsRefusedWithAdvice() throws Exception {
+  void nonAsciiPathWithoutALocaleIsRejectedWithAdvice() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(1, "data.dir=données")) {
       servers.startWith(1, "LC_ALL=C");
       assertEquals(2, servers.awaitExit(1));
@@ -128,7 +128,7 @@ final class StartIT {
   private static void flip(Path file) throws IOException {
     Random random = new Random(17);
     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
-      assertTrue(bytes.length() > 3 * 4096, "too short to damage: " + bytes.length());
+      assertTrue(bytes.length() > 3 * 4096, "too short to corrupt: " + bytes.length());
       for (long page = 4096; page < bytes.length(); page += 4096) {
         for (int i = 0; i < 40; i++) {
           bytes.seek(page + random.nextInt(i < 8 ? 16 : 4096));
@@ -140,7 +140,7 @@ final class StartIT {
     }
   }
 
-  /// Flips a bit.
+  /// Flips one bit of the byte at offset `at`.
   private static void flip(Path file, long at) throws IOException {
     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
       bytes.seek(at);
@@ -156,14 +156,15 @@ final class StartIT {
     }
   }
 
-  /// Moves all data into the database file itself, as an orderly shutdown does.
+  /// Moves all data from the write-ahead log into the database file, as a clean shutdown does.
   private static void checkpoint(Path directory) throws Exception {
     sql(directory.resolve("holdfast.db"), "PRAGMA wal_checkpoint(TRUNCATE)");
   }
 
-  /// Stops a backup with a signal and damages its directory in each of these ways. Its start must
-  /// fail and name a file that begins with the first of `blamed`, and must not change these files.
-  /// With its undamaged directory it starts. The other servers serve meanwhile.
+  /// Stops a backup with `signal` and applies each corruption to its directory in turn. Each time,
+  /// the server must fail to start, name the first path in `blamed`, and leave all files in
+  /// `blamed` unchanged. Finally it must start with its intact directory. The other servers keep
+  /// serving throughout.
   private static void refusedWhenDamaged(
       String signal, Damage beforehand, List<String> blamed, List<Damage> damages)
       throws Exception {
@@ -186,7 +187,7 @@ final class StartIT {
         damage.to(directory);
         Map<Path, ByteBuffer> before = contents(directory, blamed);
         refused(servers, victim, 4, directory.resolve(blamed.getFirst()).toString());
-        assertEquals(before, contents(directory, blamed), "a refused file was written to");
+        assertEquals(before, contents(directory, blamed), "a rejected file was modified");
         writer.awaitMore(3);
       }
       DeathsIT.remove(directory);
@@ -214,7 +215,7 @@ final class StartIT {
 
   @Tag("nightly")
   @Test
-  void foreignDatabaseIsRefusedByName() throws Exception {
+  void foreignDatabaseIsRejectedWithItsFileName() throws Exception {
     refusedWhenDamaged(
         "TERM",
         StartIT::checkpoint,
@@ -248,7 +249,7 @@ final class StartIT {
             d -> flip(d.resolve(first), 5_000)));
   }
 
-  /// The log still has every entry.
+  /// The logs are not compacted, so they still have every entry.
   @Tag("nightly")
   @Test
   void lostDatabasesOfAllServersAreRebuiltFromTheirLogs() throws Exception {
@@ -276,7 +277,7 @@ final class StartIT {
 
   @Tag("nightly")
   @Test
-  void aDamagedSearchIndexIsRebuilt() throws Exception {
+  void corruptSearchIndexIsRebuilt() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(1)) {
       servers.start(1);
       servers.awaitPrimary();
@@ -325,7 +326,7 @@ final class StartIT {
 
   @Tag("nightly")
   @Test
-  void serverWithAnotherSecretIsNotLinkedAndTheLogSaysWhy() throws Exception {
+  void serverWithADifferentSecretIsRejectedAndTheLogSaysWhy() throws Exception {
     String secret = "cluster.secret=0123456789abcdef0123456789abcdef";
     try (ServerProcesses servers = ServerProcesses.create(3, secret)) {
       servers.startAll();
@@ -346,13 +347,13 @@ final class StartIT {
         assertTrue(!log.contains("0123456789abcdef") && !log.contains("another secret"), log);
       }
       writer.awaitMore(10);
-      // It does not know the account, so it can only answer that it is behind.
+      // Server 3 does not have the account, so it can only respond that it is behind.
       try (RawClient stranger = RawClient.connect(servers.clientPort(3))) {
         String login = "{'username':'writer0','password':'%s'}".formatted(Writer.PASSWORD);
         String reply = stranger.ask("LOGIN", login).toString();
         assertTrue(reply.contains("BEHIND") || reply.contains("NO_PRIMARY"), reply);
       }
-      // With the right secret it becomes a member.
+      // With the right secret, server 3 rejoins the cluster.
       writer.stop();
       servers.kill(3);
       servers.configure(3, secret);
@@ -386,10 +387,10 @@ final class StartIT {
           try (RawClient stranger = RawClient.connect(servers.peerPort(number))) {
             stranger.bytes((RawClient.json(line) + "\n").getBytes(StandardCharsets.UTF_8));
             while (stranger.nextOrEnd().isPresent()) {
-              // A handshake may begin or be refused; the connection ends.
+              // Discard any handshake frames until the server closes the connection.
             }
           } catch (IOException e) {
-            // A closed connection is fine, too.
+            // A reset connection is acceptable too.
           }
         }
       }

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// The last survivor on real servers: the checks of test-scripts/kill-two-of-three.sh and
-/// split-brain.sh with few rounds, and what operators and clients see.
+/// Tests `survivor.takeover` on real servers. Runs a few rounds of `kill-two-of-three.sh` and
+/// `split-brain.sh`, and checks what operators and clients see.
 @Tag("slow")
 final class SurvivorIT {
   private static final String ROOM = "#ledger";
@@ -57,7 +57,7 @@ final class SurvivorIT {
 
   private static void awaitRescued(ServerProcesses servers) throws InterruptedException {
     ServerProcesses.await(
-        "nothing is left to be logged again in " + servers.folder(),
+        "all rescued writes are replayed in " + servers.folder(),
         () ->
             !servers
                 .status(servers.awaitPrimary())
@@ -66,7 +66,7 @@ final class SurvivorIT {
                 .contains("being replayed"));
   }
 
-  /// Reads a room from all three servers, which must agree.
+  /// Returns the texts of a room, after checking that all three servers agree on them.
   private static List<String> everywhere(ServerProcesses servers, String who, String room)
       throws InterruptedException {
     List<Histories.Said> first = Histories.read(servers, 1, who, room);
@@ -133,7 +133,7 @@ final class SurvivorIT {
     }
   }
 
-  /// Kills the third server and cuts the other two apart, so that each continues alone.
+  /// Kills server 3 and disconnects the other two from each other, so that each continues alone.
   private static ServerProcesses split() throws Exception {
     ServerProcesses servers = ServerProcesses.createWithProxies(3, LastSurvivor.TAKEOVER);
     servers.startAll();
@@ -141,7 +141,7 @@ final class SurvivorIT {
     servers.kill(3);
     servers.awaitVoters(List.of(1, 2), List.of(1, 2));
     ServerProcesses.await(
-        "both know that they are two",
+        "the two-voter membership is committed",
         () -> servers.status(1).path("failures_tolerated").asInt() == 1);
     servers.isolate(1);
     awaitSolo(servers, 1);
@@ -151,7 +151,7 @@ final class SurvivorIT {
 
   @Tag("nightly")
   @Test
-  void nameRegisteredOnBothSidesStaysWithOneAndTheOtherSidesWritesAreListed() throws Exception {
+  void nameRegisteredOnBothSidesGoesToTheWinnerAndTheLosersWritesAreListed() throws Exception {
     try (ServerProcesses servers = split()) {
       for (int side : List.of(1, 2)) {
         try (RawClient client = RawClient.connect(servers.clientPort(side))) {
@@ -163,9 +163,9 @@ final class SurvivorIT {
       servers.heal();
       servers.start(3);
       servers.awaitVoters(servers.all(), servers.all());
-      // Of two timelines with the same number, the one with the higher founder id wins.
+      // Of two timelines with the same number, the one whose creator has the higher id wins.
       ServerProcesses.await(
-          "server 1 has brought in what it could, in " + servers.folder(),
+          "server 1 has finished replaying, in " + servers.folder(),
           () -> unreplayable(servers, 1) == 3);
       assertEquals(List.of("on side 2"), everywhere(servers, "bob", ROOM));
       JsonNode status = servers.status(servers.awaitPrimary());
@@ -177,7 +177,7 @@ final class SurvivorIT {
       Commands.ok(servers, "survivor", "unreplayable", "1", "--forget", "--yes");
       assertEquals(0, unreplayable(servers, 1));
       ServerProcesses.await(
-          "nobody is warned any more, in " + servers.folder(),
+          "the warning is gone, in " + servers.folder(),
           () ->
               !servers
                   .status(servers.awaitPrimary())
@@ -214,11 +214,11 @@ final class SurvivorIT {
       servers.kill(2);
       servers.start(3);
       awaitWhy(servers, 3, "survivor continue 3");
-      // There is no event to wait for: it must not continue alone, however long it waits.
+      // Sleep, since there is no event to wait for: server 3 must never continue alone.
       Thread.sleep(ALONE_MS);
       assertFalse(servers.status(3).path("solo").asBoolean());
       assertTrue(servers.status(3).path("primary").isNull());
-      // One of the two servers that knew of the reduced membership may.
+      // Server 2 knows the two-voter membership, so it may continue alone.
       servers.start(2);
       awaitSolo(servers, 2);
       servers.passed();

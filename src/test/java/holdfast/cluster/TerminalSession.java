@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Runs a program in a real terminal (tmux, one tmux server per program), types into it and reads
-/// its screen. It always ends with its test: when closed, when the test's process ends, and, since
-/// the terminal watches that process, when it is killed.
+/// Runs a program in a real terminal (one tmux server per program), types into it and reads its
+/// screen. The terminal never outlives its test: it exits on `close`, at JVM shutdown, and when it
+/// notices that the JVM was killed.
 public final class TerminalSession implements AutoCloseable {
   private static final AtomicInteger NUMBERS = new AtomicInteger();
 
-  /// Interval at which the terminal checks the process that started it.
+  /// Interval at which the terminal checks that this JVM is still running.
   private static final int WATCH_SECONDS = 2;
 
   private final Path socket;
@@ -30,8 +30,8 @@ public final class TerminalSession implements AutoCloseable {
 
   /// Starts a program.
   ///
-  /// @param folder for tmux's socket
-  /// @param environment additional variables
+  /// @param directory where tmux creates its socket
+  /// @param environment additional environment variables
   public static TerminalSession start(
       Path folder, int columns, int rows, Map<String, String> environment, List<String> command)
       throws IOException, InterruptedException {
@@ -45,7 +45,7 @@ public final class TerminalSession implements AutoCloseable {
     String watch =
         "(while kill -0 %d 2>/dev/null; do sleep %d; done; tmux -S '%s' kill-server) & "
             .formatted(ProcessHandle.current().pid(), WATCH_SECONDS, session.socket);
-    // After a failure, the screen stays to be inspected.
+    // The final `cat` keeps the screen open after the program has exited.
     session.tmux(
         "new-session",
         "-d",
@@ -57,7 +57,7 @@ public final class TerminalSession implements AutoCloseable {
     return session;
   }
 
-  /// Starts the console with these servers.
+  /// Starts the console, connected to `servers`.
   static TerminalSession chat(
       ServerProcesses servers,
       int columns,
@@ -67,7 +67,7 @@ public final class TerminalSession implements AutoCloseable {
       throws IOException, InterruptedException {
     Map<String, String> all = new LinkedHashMap<>(Map.of("LC_ALL", "C.UTF-8", "TZ", "UTC"));
     all.put("TERM", "xterm-256color");
-    // A console of its own: nobody is signed in on it.
+    // A new state directory, so that the console has no saved session.
     all.put("XDG_STATE_HOME", Files.createTempDirectory(servers.folder(), "state").toString());
     all.putAll(environment);
     List<String> command = TestJvm.command("-Dstdout.encoding=UTF-8");
@@ -111,12 +111,12 @@ public final class TerminalSession implements AutoCloseable {
     tmux("resize-window", "-x", Integer.toString(columns), "-y", Integer.toString(rows));
   }
 
-  /// The screen as text, without trailing blanks.
+  /// Returns the lines of the screen, without trailing spaces.
   public List<String> screen() throws IOException, InterruptedException {
     return tmux("capture-pane", "-p").lines().map(String::stripTrailing).toList();
   }
 
-  /// The screen with colour codes.
+  /// Returns the screen with its colour escape codes.
   public String coloured() throws IOException, InterruptedException {
     return tmux("capture-pane", "-p", "-e", "-N");
   }
@@ -152,7 +152,7 @@ public final class TerminalSession implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(ending);
     } catch (IllegalStateException e) {
-      // It is still running.
+      // The JVM is already shutting down.
     }
   }
 
@@ -160,7 +160,7 @@ public final class TerminalSession implements AutoCloseable {
     try {
       tmux("kill-server");
     } catch (IOException e) {
-      // It has already ended.
+      // The tmux server has already exited.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -13,21 +13,21 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 
-/// The cluster of `Torture`: its members, its writers, and the messages it must have.
+/// The cluster that `Torture` runs: its members, its writers, and their acknowledged messages.
 public final class TortureCluster implements AutoCloseable {
-  /// Servers named in the configuration files; the others join.
+  /// The number of servers listed in the config files; the others join later.
   static final int FIRST = 3;
 
   static final int MEMBERS_MAX = 5;
 
-  /// Server ids; none is used twice.
+  /// The number of available server ids. No id is reused.
   private static final int NUMBERS = 60;
 
   private static final int WRITERS = 2;
 
   private static final int JOIN_ATTEMPTS_MAX = 10;
 
-  /// Bytes written to exceed the log: three times `log.keep`, in batches.
+  /// Enough messages to write three times `log.keep`.
   private static final int FLOOD_MESSAGES = 400;
 
   private static final int FLOOD_IN_FLIGHT = 40;
@@ -50,7 +50,7 @@ public final class TortureCluster implements AutoCloseable {
   final Optional<FaultShim> faults;
   private final TreeSet<Integer> members = new TreeSet<>(List.of(1, 2, 3));
 
-  /// The members, running or not.
+  /// The members that are not running.
   private final Set<Integer> down = new HashSet<>();
 
   private final List<Load> loads = new ArrayList<>();
@@ -69,14 +69,14 @@ public final class TortureCluster implements AutoCloseable {
 
   /// Starts a cluster whose faults will be drawn from `random`.
   ///
-  /// @param survives whether `survivor.takeover` is on
+  /// @param takeoverEnabled whether `survivor.takeover` is on
   public static TortureCluster start(SplittableRandom random, boolean survives)
       throws IOException, InterruptedException {
     ServerProcesses servers =
         ServerProcesses.createWithProxiesForMore(
             FIRST,
             NUMBERS,
-            // The log is kept while a member has no vote, and needs space for that.
+            // The log is not compacted while a member is not a voter, so it needs more space.
             survives ? "log.keep=16MiB" : "log.keep=1MiB",
             "survivor.takeover=" + (survives ? "6s" : "off"));
     Optional<FaultShim> faults = servers.withFaultsIfPossible();
@@ -98,8 +98,8 @@ public final class TortureCluster implements AutoCloseable {
     return among.get(random.nextInt(among.size()));
   }
 
-  /// A server named in the configuration files must remain, so that commands and joining servers
-  /// find the cluster.
+  /// Returns whether a server may be removed. At least one server listed in the config files must
+  /// remain, so that commands and joining servers can find the cluster.
   boolean mayGo(int number) {
     return members.stream().anyMatch(other -> other <= FIRST && other != number);
   }
@@ -108,7 +108,7 @@ public final class TortureCluster implements AutoCloseable {
     return ++numbersUsed;
   }
 
-  /// Joins server `number`. Repeats it, since a busy machine may need several attempts.
+  /// Joins server `number` to the cluster. Retries, since a busy machine may need several attempts.
   public void join(int number, int seed) throws IOException, InterruptedException {
     for (int attempt = 0; attempt < JOIN_ATTEMPTS_MAX; attempt++) {
       servers.join(number, seed);
@@ -124,10 +124,11 @@ public final class TortureCluster implements AutoCloseable {
         break;
       }
     }
-    throw new AssertionError("server " + number + " may not join: " + servers.log(number));
+    throw new AssertionError("server " + number + " failed to join: " + servers.log(number));
   }
 
-  /// Starts server `number`, which the cluster has admitted. An interruption kills it once.
+  /// Starts server `number`, which has been added to the cluster. If there is an interruption,
+  /// kills and restarts it once.
   void startNew(int number, Interruption interruption) throws IOException, InterruptedException {
     List<String> lines = new ArrayList<>(servers.lines());
     lines.add(
@@ -148,7 +149,7 @@ public final class TortureCluster implements AutoCloseable {
     down.remove(number);
   }
 
-  /// The cluster consists of the servers in the configuration files again.
+  /// Resets the members to the servers in the config files, after a restore.
   void begunAnew() {
     members.clear();
     down.clear();
@@ -161,7 +162,7 @@ public final class TortureCluster implements AutoCloseable {
     end(List.of(number), inOrder);
   }
 
-  /// Stops all at once.
+  /// Stops the given servers simultaneously.
   void end(List<Integer> numbers, boolean inOrder) throws IOException, InterruptedException {
     for (int number : numbers) {
       down.add(number);
@@ -170,7 +171,8 @@ public final class TortureCluster implements AutoCloseable {
     for (int number : numbers) {
       int status = servers.awaitExit(number);
       if (inOrder && status != 0) {
-        throw new AssertionError("server " + number + " ends in order with status " + status);
+        throw new AssertionError(
+            "server " + number + " exited after SIGTERM with status " + status);
       }
     }
   }
@@ -213,7 +215,7 @@ public final class TortureCluster implements AutoCloseable {
   void flood() throws InterruptedException {
     int[] sent = {0};
     ServerProcesses.await(
-        "much is written in " + servers.folder(),
+        "the flood is written in " + servers.folder(),
         () -> {
           int port = servers.clientPort(draw(up()));
           try (RawClient client = RawClient.connect(port)) {
@@ -247,30 +249,31 @@ public final class TortureCluster implements AutoCloseable {
 
   // ---- checks
 
-  /// Fails if a server has ended by itself.
+  /// Fails if a server has exited unexpectedly.
   private void checkAlive() {
     for (int number : up()) {
       if (!servers.isAlive(number)) {
         throw new IllegalStateException(
-            "server " + number + " has ended by itself: " + servers.log(number));
+            "server " + number + " exited unexpectedly: " + servers.log(number));
       }
     }
   }
 
-  /// Waits until all members run and vote.
+  /// Waits until all members are running and are voters.
   void awaitMembers() throws InterruptedException {
     await("run and vote", false);
   }
 
-  /// Waits until they have also applied the same entries. Needs a cluster without writers.
+  /// Like `awaitMembers`, but also waits until all have applied the same entries. The writers must
+  /// be stopped.
   void awaitLevel() throws InterruptedException {
-    await("are level", true);
+    await("have caught up", true);
   }
 
   /// Waits until the cluster tolerates one more failure, as reported by server `number`.
   void awaitOneMayFail(int number) throws InterruptedException {
     ServerProcesses.await(
-        "one more may fail in " + servers.folder(),
+        "one more failure is tolerated in " + servers.folder(),
         () -> {
           checkAlive();
           return servers.status(number).path("failures_tolerated").asInt() == 1;
@@ -331,8 +334,8 @@ public final class TortureCluster implements AutoCloseable {
     awaitMore(10);
   }
 
-  /// Checks that every server has all messages of this round, and with `deeply` that its tables are
-  /// sound.
+  /// Checks that every server has all messages of this round. With `checkTables`, also runs the
+  /// `check` command.
   public void checkRound(boolean deeply) throws IOException, InterruptedException {
     endWriting();
     awaitLevel();

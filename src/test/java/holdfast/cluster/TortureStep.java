@@ -4,30 +4,30 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// One step of `Torture`: a fault, or an action of an operator.
+/// One step of `Torture`: a fault or an operator action.
 ///
 /// @param subject the affected server
-/// @param amount duration in ms, or size of the fault, depending on the kind
-/// @param inOrder whether affected servers are stopped with SIGTERM instead of SIGKILL
-/// @param interruption what happens to the operators' commands of this step
+/// @param amount the duration in ms or the size of the fault, depending on the kind
+/// @param graceful whether servers are stopped with SIGTERM instead of SIGKILL
+/// @param interruption how the CLI commands of this step are interrupted
 public record TortureStep(
     Kind kind, int subject, int amount, boolean inOrder, Interruption interruption) {
   private static final int LAST_MS_MIN = 500;
   private static final int LAST_MS_MAX = 6_000;
 
-  /// Time for the started action to take effect.
+  /// The number of messages to wait for after a step, so that it can take effect.
   private static final int MESSAGES = 20;
 
   private static final int DAYS_MAX = 10;
 
-  /// A narrow line carries 200 KB/s to 1 MB/s.
+  /// A throttled link carries about 200 KB/s to 1 MB/s.
   private static final long BYTES_PER_SECOND_MIN = 100_000;
 
   private static final int BYTES_PER_MS = 150;
 
-  /// The kinds of steps. Days pass on wall clocks only, as while machines are suspended. Three days
-  /// of running time, after which old log entries go, would need faster monotonic clocks, and all
-  /// timeouts would follow them: `LogCompactionTest` has those.
+  /// The kinds of steps. Steps that last days advance only the wall clocks, as suspending a machine
+  /// does. They do not cover the deletion of log entries after three days of uptime, since faster
+  /// monotonic clocks would shorten all timeouts too. `LogCompactionTest` covers that.
   public enum Kind {
     AWAY_FOR_LONG,
     PAUSED,
@@ -51,7 +51,7 @@ public record TortureStep(
     LAST_SURVIVOR
   }
 
-  /// Draws a step. It depends only on the seed, not on the servers.
+  /// Draws a random step. The result depends only on the seed, not on how the servers behave.
   public static TortureStep draw(TortureCluster cluster, List<Kind> among) {
     while (true) {
       Kind kind = among.get(cluster.random.nextInt(among.size()));
@@ -124,7 +124,7 @@ public record TortureStep(
         interruption.run(cluster, subject, "remove", Integer.toString(subject));
         int status = servers.awaitExit(subject);
         if (status != 4) {
-          throw new AssertionError("a removed server ends with status " + status);
+          throw new AssertionError("a removed server exited with status " + status);
         }
       }
       case REPLACE -> replace(cluster);
@@ -156,7 +156,7 @@ public record TortureStep(
     return new NewClusterSteps(cluster, interruption, inOrder, amount);
   }
 
-  /// The peer port of a member other than the subject.
+  /// Returns a member other than the subject, through which the subject can join.
   private int seed(TortureCluster cluster) {
     return cluster.members().stream().filter(n -> n != subject).findFirst().orElseThrow();
   }
@@ -173,7 +173,7 @@ public record TortureStep(
     shim.set(subject, "");
   }
 
-  /// Adds a server, which has to copy the database, and may be killed meanwhile.
+  /// Adds a server, which may be killed while it copies the database.
   private void add(TortureCluster cluster) throws IOException, InterruptedException {
     int number = cluster.newNumber();
     interruption.run(
@@ -198,7 +198,7 @@ public record TortureStep(
     cluster.startNew(number, interruption);
   }
 
-  /// All machines are suspended for days, like laptops.
+  /// Suspends all machines for days, like laptops.
   private void suspend(TortureCluster cluster) throws IOException, InterruptedException {
     List<Integer> all = cluster.members();
     for (int number : all) {
@@ -215,8 +215,8 @@ public record TortureStep(
     return Duration.ofDays(1 + amount * DAYS_MAX / LAST_MS_MAX);
   }
 
-  /// A server needs a copy of the database, and its line is narrow. Meanwhile the primary is
-  /// killed.
+  /// Makes the subject fetch a snapshot over a slow link, and kills the primary during the
+  /// transfer.
   private void copySlowly(TortureCluster cluster) throws IOException, InterruptedException {
     ServerProcesses servers = cluster.servers;
     cluster.end(subject, inOrder);
@@ -258,11 +258,11 @@ public record TortureStep(
             kind.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' '),
             subject,
             amount,
-            inOrder ? ", in order" : "",
+            inOrder ? ", graceful" : "",
             hasCommand() ? interruption : "");
   }
 
-  /// Whether an operator's command is part of the step, which can be interrupted.
+  /// Returns whether the step runs a CLI command, which can be interrupted.
   private boolean hasCommand() {
     return switch (kind) {
       case HAND_OVER,

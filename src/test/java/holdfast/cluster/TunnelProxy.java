@@ -11,7 +11,7 @@ import java.net.Socket;
 import java.util.Base64;
 import java.util.List;
 
-/// An HTTP proxy that demands a password, and connects every tunnel to one port on loopback.
+/// An HTTP proxy that requires a password and connects every tunnel to one fixed loopback port.
 final class TunnelProxy implements AutoCloseable {
   private static final String LOGIN = "anna:secret";
 
@@ -23,7 +23,7 @@ final class TunnelProxy implements AutoCloseable {
     Thread.ofVirtual().start(this::accept);
   }
 
-  /// The value for `https_proxy`.
+  /// Returns the value for `https_proxy`.
   String url() {
     return "http://%s@127.0.0.1:%d".formatted(LOGIN, listener.getLocalPort());
   }
@@ -41,7 +41,7 @@ final class TunnelProxy implements AutoCloseable {
 
   private void serve(Socket client) {
     try (client) {
-      // The client sends nothing after the head until it has the answer.
+      // Buffering is safe: the client sends nothing after the headers until it has the response.
       List<String> head =
           new BufferedReader(new InputStreamReader(client.getInputStream(), US_ASCII))
               .lines()
@@ -58,7 +58,7 @@ final class TunnelProxy implements AutoCloseable {
         copy(client, server);
       }
     } catch (IOException e) {
-      // The client sees its connection end.
+      // The client notices that its connection is closed.
     }
   }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// An operator helps users with the `user` commands, before and after the primary dies.
+/// Tests the `user` commands before and after the primary is killed.
 @Tag("nightly")
 final class UsersIT {
   private static final String PASSWORD = "correct horse";
@@ -39,7 +39,7 @@ final class UsersIT {
   }
 
   @Test
-  void operatorsHelpUsersWhilePrimariesDie() throws Exception {
+  void userCommandsWorkAcrossAFailover() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3)) {
       servers.startAll();
       int primary = servers.awaitPrimary();

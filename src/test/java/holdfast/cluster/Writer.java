@@ -13,36 +13,38 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import tools.jackson.databind.JsonNode;
 
-/// An account that writes numbered messages to a room, one at a time. Each is repeated with its
-/// request_id, on any server that answers, until it is acknowledged. Remembers the
-/// acknowledgements.
+/// A client that writes numbered messages to a room, one at a time, and records the
+/// acknowledgements. It retries each message with the same request id, on any server, until it is
+/// acknowledged.
 public final class Writer implements AutoCloseable {
   public static final String PASSWORD = "correct horse";
 
-  /// A server that is silent for this long is left for the next: the time that the client library
-  /// waits before (400 ms) and after (300 ms) its PING.
+  /// How long to wait for a response before switching to the next server. It matches the client
+  /// library, which waits 400 ms before its PING and 300 ms after it.
   private static final int PATIENCE_MS = 700;
 
-  /// The limit for requests that hash a password: slow on a busy machine, and repeating them makes
-  /// it slower.
+  /// Timeout for requests that hash a password. They are slow on a busy machine, and retries would
+  /// slow them further.
   private static final int HASHING_MS = 20_000;
 
   private static final long BACKOFF_MS = 20;
 
-  /// Pause between two messages. Without it, the writers would take the processor from servers that
-  /// start or elect a primary.
+  /// Delay between two messages. Without it, the writers would take CPU time from servers that are
+  /// starting or electing a primary.
   private static final long PAUSE_MS = 10;
 
-  /// The pause while the test waits for something other than messages, such as a server's start.
+  /// Delay between two messages while the test waits for something else, such as a server's start.
   private static final long RELAXED_PAUSE_MS = 50;
 
-  /// How long the short pause lasts after a wait for messages. A test injects its fault then.
+  /// How long the short delay stays in effect after the test has waited for messages. Tests inject
+  /// their faults in this period.
   private static final Duration HURRY = Duration.ofSeconds(2);
 
-  /// Begins a reply, without spaces. Versions 1.0 and 1.1 find different mentions in it.
+  /// The prefix of a reply. It contains no spaces. Versions 1.0 and 1.1 parse different mentions
+  /// from it.
   private static final String MENTIONS = "@%s,@channel,`@writer0`,";
 
-  /// The content of an OK.
+  /// An acknowledged message, and the time of its acknowledgement.
   record Acknowledged(String text, long seq, long nanos) {}
 
   private final String name;
@@ -75,14 +77,14 @@ public final class Writer implements AutoCloseable {
     this.thread = Thread.ofVirtual().name(name).unstarted(this::run);
   }
 
-  /// Starts at the server with index `first` of `ports`, and creates the room if necessary.
+  /// Starts a writer at the port with index `first` in `ports`. It creates the room if necessary.
   public static Writer start(String name, String room, List<Integer> ports, int first) {
     return start(name, room, ports, first, PATIENCE_MS, "");
   }
 
-  /// Like above, on lines where answers take longer.
+  /// Like the other overload, with a custom timeout for slow links.
   ///
-  /// @param padding begins each text; without spaces
+  /// @param padding a prefix for each text; must not contain spaces
   public static Writer start(
       String name, String room, List<Integer> ports, int first, int patienceMs, String padding) {
     Writer writer = new Writer(name, room, ports, first, patienceMs, padding);
@@ -115,7 +117,7 @@ public final class Writer implements AutoCloseable {
             relaxes && System.nanoTime() - hurryEndNanos > 0 ? RELAXED_PAUSE_MS : PAUSE_MS);
       }
     } catch (InterruptedException e) {
-      // Stopped while no server answered.
+      // The writer was closed.
     } catch (RuntimeException e) {
       failure = Optional.of(name + ": " + e);
     } finally {
@@ -128,7 +130,7 @@ public final class Writer implements AutoCloseable {
     return json("{'username':'%s','password':'%s'}".formatted(name, PASSWORD));
   }
 
-  /// Repeats a request until it succeeds, and returns the OK's payload.
+  /// Retries a request until it succeeds, and returns the payload of the response.
   private JsonNode until(String type, String payload, String requestId, boolean loggedIn)
       throws InterruptedException {
     while (true) {
@@ -142,7 +144,7 @@ public final class Writer implements AutoCloseable {
           return body;
         }
         if (!body.path("retry").asBoolean()) {
-          throw new IllegalStateException(type + " was refused: " + reply);
+          throw new IllegalStateException(type + " was rejected: " + reply);
         }
         if (body.path("code").asString().equals("SHUTTING_DOWN")) {
           moveOn();
@@ -201,7 +203,7 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  /// The number of replies that asked to repeat a request.
+  /// Returns the number of retryable errors received so far.
   int refusals() {
     return refusals.get();
   }
@@ -216,12 +218,12 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  /// From now on each message is a reply that mentions `other`. The room must have a message.
+  /// Makes each further message a reply that mentions `other`. The room must not be empty.
   void replyAndMention(String other) {
     addressee = Optional.of(other);
   }
 
-  /// Lets this writer slow down while the test does not wait for its messages.
+  /// Lets this writer slow down while the test is not waiting for its messages.
   void relax() {
     relaxes = true;
   }
@@ -260,7 +262,7 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  /// The longest time between two acknowledgements, ms.
+  /// Returns the longest time between two acknowledgements.
   public long longestGapMs() {
     List<Acknowledged> all = acknowledged();
     long longest = 0;

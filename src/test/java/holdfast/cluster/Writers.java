@@ -19,7 +19,8 @@ public final class Writers implements AutoCloseable {
     return start(count, room, ports, ports);
   }
 
-  /// Like above, but the writers start at the ports in `first`, a part of `ports`.
+  /// Like the other overload, but the writers connect first to the ports in `first`, a subset of
+  /// `ports`.
   public static Writers start(int count, String room, List<Integer> ports, List<Integer> first)
       throws InterruptedException {
     Writers writers = new Writers(room);
@@ -39,14 +40,14 @@ public final class Writers implements AutoCloseable {
     return writers;
   }
 
-  /// From now on each writer replies to recent messages, and mentions the next writer.
+  /// Makes each writer reply to recent messages and mention the next writer from now on.
   public void replyAndMention() {
     for (int i = 0; i < all.size(); i++) {
       all.get(i).replyAndMention(all.get((i + 1) % all.size()).name());
     }
   }
 
-  /// Waits until each has `more` further messages acknowledged.
+  /// Waits until each writer has `more` further messages acknowledged.
   public void awaitMore(int more) throws InterruptedException {
     Writer.awaitMore(all, more);
   }
@@ -58,17 +59,17 @@ public final class Writers implements AutoCloseable {
     }
   }
 
-  /// How many messages were acknowledged.
+  /// Returns the number of acknowledged messages.
   public int acknowledged() {
     return all.stream().mapToInt(writer -> writer.acknowledged().size()).sum();
   }
 
-  /// How often a server answered that a request is to be made again.
+  /// Returns the number of retryable errors that all writers have received.
   int refusals() {
     return all.stream().mapToInt(Writer::refusals).sum();
   }
 
-  /// The highest seq acknowledged to any writer.
+  /// Returns the highest `seq` acknowledged to any writer.
   public long lastSeq() {
     return all.stream()
         .flatMap(writer -> writer.acknowledged().stream())
@@ -77,7 +78,7 @@ public final class Writers implements AutoCloseable {
         .orElseThrow();
   }
 
-  /// The longest time between two acknowledgements of a writer, ms.
+  /// Returns the longest time that any writer waited between two acknowledgements.
   public long longestGapMs() {
     return all.stream().mapToLong(Writer::longestGapMs).max().orElseThrow();
   }

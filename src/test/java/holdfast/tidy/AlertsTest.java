@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The alert rules in docs/deploy.
+/// Tests the alert rules in docs/deploy.
 final class AlertsTest {
   private static final String RULES = "docs/deploy/alerts.yml";
   private static final Pattern RUNBOOK = Pattern.compile("runbook: ([^#\\s]+)#(\\S+)");

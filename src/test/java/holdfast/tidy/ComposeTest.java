@@ -15,12 +15,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The settings in `compose.yaml`. `test-scripts/containers.sh` runs it with a container engine.
+/// Checks the settings in `compose.yaml`. `test-scripts/containers.sh` runs that file with a
+/// container engine.
 final class ComposeTest {
   private static final Pattern VARIABLE = Pattern.compile("(?m)^ +(HOLDFAST_\\w+): \"?(.*?)\"?$");
 
   @Test
-  void everyServerNamesAPageThatItsContainerPublishes(@TempDir Path folder) throws Exception {
+  void everyServerAdvertisesAWebAddressThatItsContainerPublishes(@TempDir Path folder)
+      throws Exception {
     String compose = Files.readString(Path.of("compose.yaml"));
     Map<String, String> environment = new HashMap<>();
     VARIABLE.matcher(compose).results().forEach(it -> environment.put(it.group(1), it.group(2)));

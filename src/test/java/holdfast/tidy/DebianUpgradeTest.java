@@ -19,13 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
-/// Runs the package's control files with the real dpkg, in a root directory of its own. Programs
-/// that would change this machine are replaced. dpkg fails if it has a question: it has no input.
+/// Runs the package's maintainer scripts with the real dpkg, in a separate root directory. Programs
+/// that would change this machine are stubbed. dpkg has no standard input, so any prompt fails the
+/// test.
 final class DebianUpgradeTest {
   private static final String OWN = "server.2=10.0.0.2:8091:8081\n";
   private static final String CONFIG = "etc/holdfast/servers.properties";
 
-  /// On disk: the folder in memory may not allow programs.
+  /// Uses a directory on disk, since the default in-memory one may be mounted `noexec`.
   @TempDir(factory = TempDirFactory.Standard.class)
   private Path folder;
 
@@ -110,7 +111,7 @@ final class DebianUpgradeTest {
   }
 
   @Test
-  void theConffileOfTheFirstReleaseStaysUntilAPurge() throws Exception {
+  void conffileOfTheFirstReleaseIsKeptUntilAPurge() throws Exception {
     Path config = root.resolve(CONFIG);
     install("1.0.0");
     Files.writeString(config, OWN);

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Links, files and classes named in the documents exist.
+/// Checks that the links, files and classes named in the documents exist.
 final class DocumentsTest {
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)]+)\\)");
 
@@ -76,7 +76,8 @@ final class DocumentsTest {
     assertEquals(List.of(), missing);
   }
 
-  /// Golden scripts and mutants are named without their folders.
+  /// Returns whether a file exists. Documents name golden scripts and mutants without their
+  /// directories.
   private static boolean exists(String path) {
     if (path.contains("/")) {
       return Files.exists(Path.of(path));
@@ -99,7 +100,8 @@ final class DocumentsTest {
     assertEquals(List.of(), unknown);
   }
 
-  /// The names of the source files, and of the external classes and headers in documents.
+  /// Returns the names of all source files, plus the JDK classes and HTTP headers that the
+  /// documents mention.
   private static Set<String> classes() throws IOException {
     Set<String> names =
         new TreeSet<>(Set.of("Thread", "Socket", "ServerSocket", "SSLSocket", "Origin", "Range"));

@@ -12,8 +12,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Checks (or, with `write`, restores) google-java-format's layout of every source file below a
-/// folder. The build runs it on the toolchain's JDK; exit status 1 if a file is not formatted.
+/// Checks that every source file in a directory tree is formatted with google-java-format, and
+/// exits with status 1 if one is not. With `write`, it formats the files instead. The build runs it
+/// on the toolchain's JDK.
 public final class FormatCheck {
   private FormatCheck() {}
 

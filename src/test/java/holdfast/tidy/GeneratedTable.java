@@ -11,17 +11,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Tables in documents whose rows are made from the code. A comment above the table names it. If
-/// the rows are given without the last column, that one is prose: it is written in the document and
-/// stays there.
+/// Updates document tables that are generated from the code. An HTML comment above each table names
+/// it. If the generated rows lack the last column, that column is written by hand and is preserved.
 public final class GeneratedTable {
   private static final int HEADER_LINES = 2;
 
   private GeneratedTable() {}
 
-  /// Writes the rows into the document, and fails if they were others before.
+  /// Writes the rows into the document, and fails if that changed the table.
   ///
-  /// @param rows the cells of each; the first one is unique
+  /// @param rows the cells of each row; the first cell is a unique key
   public static void update(String document, String name, List<List<String>> rows)
       throws IOException {
     Path file = Path.of(document);
@@ -56,7 +55,7 @@ public final class GeneratedTable {
         document
             + ": the table `"
             + name
-            + "` was out of date. It has been rewritten: describe what is new, and commit the file");
+            + "` was out of date. It has been rewritten: describe the new rows and commit the file");
   }
 
   private static List<String> cells(String line) {

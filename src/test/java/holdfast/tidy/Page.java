@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A document of the project.
+/// A Markdown document of the project.
 record Page(Path file, List<String> lines) {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
@@ -25,7 +25,7 @@ record Page(Path file, List<String> lines) {
     }
   }
 
-  /// The documents in the top folder and in docs.
+  /// Returns the documents in the project root and in docs.
   static List<Page> all() {
     List<Path> files =
         new ArrayList<>(
@@ -38,7 +38,7 @@ record Page(Path file, List<String> lines) {
     return files.stream().map(Page::of).toList();
   }
 
-  /// The lines outside of fenced blocks.
+  /// Returns the lines outside of fenced code blocks.
   List<String> prose() {
     List<String> prose = new ArrayList<>();
     boolean fenced = false;
@@ -52,8 +52,8 @@ record Page(Path file, List<String> lines) {
     return prose;
   }
 
-  /// The anchors that forges create for headings: lower case, without punctuation, hyphens for
-  /// spaces.
+  /// Returns the anchors that GitHub creates for headings: lower case, without punctuation, and
+  /// with hyphens for spaces.
   List<String> anchors() {
     return prose().stream()
         .filter(line -> line.matches("#+ .*"))
@@ -62,7 +62,7 @@ record Page(Path file, List<String> lines) {
         .toList();
   }
 
-  /// The code spans outside of fenced blocks.
+  /// Returns the code spans outside of fenced code blocks.
   Set<String> codes() {
     TreeSet<String> found = new TreeSet<>();
     for (String line : prose()) {

@@ -23,23 +23,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the tests of the web pages' scripts, TypeScript's checks and Prettier. They need Node and
-/// nothing else: Maven fetches the tools.
+/// Runs the web client's unit tests, the TypeScript type check and Prettier. Only Node must be
+/// installed: Maven fetches the other tools.
 @Order(1)
 final class PageScriptsTest {
   private static final Path TESTS = Path.of("src/test/web");
   private static final Pattern VERSION = Pattern.compile("v(\\d+)\\.(\\d+)\\..*");
 
-  /// The oldest versions that take a file with `import` for a module without being told.
+  /// The oldest Node version that detects ES modules by their syntax.
   private static final int MAJOR_MIN = 20;
 
   private static final int MINOR_MIN = 19;
 
-  /// Seeds of the web client's simulation.
+  /// The number of seeds for the web client's simulation.
   private static final int SEEDS = 10;
 
   @Test
-  void scriptsOfThePagePassTheirTests(@TempDir Path tools) throws Exception {
+  void unitTestsPass(@TempDir Path tools) throws Exception {
     requireNode();
     unpack("org.webjars.npm/marked", "marked.esm.js", tools);
     String parser = "PAGE_PARSER=" + tools.resolve("marked.esm.js");
@@ -50,7 +50,7 @@ final class PageScriptsTest {
 
   @Tag("slow")
   @Test
-  void scriptsUseOnlyWhatExists(@TempDir Path tools) throws Exception {
+  void scriptsPassTheTypeCheck(@TempDir Path tools) throws Exception {
     requireNode();
     unpack("org.webjars.npm/typescript", "typescript.js|lib\\..*\\.d\\.ts", tools);
     unpack("org.webjars.npm/marked", "marked.d.ts", tools);
@@ -68,7 +68,7 @@ final class PageScriptsTest {
     assertEquals(0, check.status, check.output);
   }
 
-  /// Copies a library's files of these names.
+  /// Extracts the files whose names match the regular expression `names` from a library's jar.
   private static void unpack(String artifact, String names, Path target) throws IOException {
     String inside = "/META-INF/maven/%s/pom.properties".formatted(artifact);
     URL library = PageScriptsTest.class.getResource(inside);

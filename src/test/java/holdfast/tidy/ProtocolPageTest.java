@@ -34,12 +34,12 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Makes the tables of docs/PROTOCOL.md from the records of the protocol.
+/// Generates the tables in docs/PROTOCOL.md from the protocol's records.
 final class ProtocolPageTest {
   private static final String PAGE = "docs/PROTOCOL.md";
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// The replies that are not WRITTEN. New ones must be added here.
+  /// The response types of all requests that do not respond with `Written`. Add new requests here.
   private static final Map<String, Set<Class<? extends OkPayload>>> OTHER_REPLIES =
       Map.ofEntries(
           Map.entry("HELLO", Set.of(OkPayload.Hello.class)),
@@ -117,13 +117,13 @@ final class ProtocolPageTest {
           Map.entry("TYPING", Set.of(OkPayload.Empty.class)),
           Map.entry("SEARCH", Set.of(OkPayload.SearchResults.class)));
 
-  /// To any write with `ack` primary.
+  /// The response to any write with `ack: primary`.
   private static final Class<? extends OkPayload> TO_ANY_WRITE = OkPayload.Accepted.class;
 
-  /// Every OK to a write has these; the page says so once.
+  /// Fields of every response to a write. The document lists them only once.
   private static final Set<String> OF_ANY_WRITE = Set.of("index", "acked");
 
-  /// Errors that any request may get; the page says so once.
+  /// Errors that any request may get. The document lists them only once.
   private static final Set<String> OF_ANY_REQUEST = Set.of("BAD_REQUEST", "NOT_LOGGED_IN");
 
   private static Set<Class<? extends OkPayload>> replies(String request) {
@@ -131,14 +131,14 @@ final class ProtocolPageTest {
   }
 
   @Test
-  void requestsAndRepliesCorrespond() {
+  void everyResponseTypeBelongsToARequest() {
     Set<Class<?>> replied = new HashSet<>(Set.of(TO_ANY_WRITE));
     RequestTypes.names().forEach(name -> replied.addAll(replies(name)));
     assertEquals(Set.of(OkPayload.class.getPermittedSubclasses()), replied);
   }
 
   @Test
-  void requestsAreThoseOfThePage() {
+  void requestTablesAreUpToDate() {
     assertAll(
         () ->
             updateRequests("requests without a login", name -> !isOperators(name) && isOpen(name)),
@@ -165,7 +165,7 @@ final class ProtocolPageTest {
     GeneratedTable.update(PAGE, table, rows);
   }
 
-  /// The payload fields of each request, with `?` behind those that a request may lack.
+  /// Returns the payload fields of each request, with `?` after optional ones.
   private static Map<String, Set<String>> requestFields() {
     Map<String, List<JsonNode>> payloads = new LinkedHashMap<>();
     for (ClientRequest request : SampleRequests.all()) {
@@ -202,8 +202,8 @@ final class ProtocolPageTest {
     return fields;
   }
 
-  /// The codes by which `ErrorTable` has the request refused. That operators' requests are
-  /// forbidden to others is said once.
+  /// Returns the error codes that `ErrorTable` tests for a request. Omits FORBIDDEN for operator
+  /// requests, which the document mentions only once.
   private static String errors(String request) {
     Set<String> codes =
         ErrorTable.rows().stream()
@@ -219,7 +219,7 @@ final class ProtocolPageTest {
   }
 
   @Test
-  void eventsAreThoseOfThePage() throws IOException {
+  void eventTableIsUpToDate() throws IOException {
     List<List<String>> rows = new ArrayList<>();
     for (Class<? extends ServerEvent> event : RecordShape.records(ServerEvent.class)) {
       rows.add(List.of(RecordShape.of(event).typeName(), list(fields(event, Set.of(), false))));
@@ -228,7 +228,7 @@ final class ProtocolPageTest {
   }
 
   @Test
-  void objectsInRepliesAndEventsAreThoseOfThePage() throws IOException {
+  void objectTableIsUpToDate() throws IOException {
     Map<String, Class<?>> objects = new TreeMap<>();
     RecordShape.records(OkPayload.class).forEach(reply -> addObjects(reply, objects));
     RecordShape.records(ServerEvent.class).forEach(event -> addObjects(event, objects));
@@ -249,7 +249,8 @@ final class ProtocolPageTest {
     }
   }
 
-  /// Fields with `?` behind optional ones, and the object's name behind one that holds an object.
+  /// Returns the fields of a record. Optional fields are followed by `?`, and nested objects by
+  /// their type name.
   private static List<String> fields(Class<?> type, Set<String> without, boolean areOptional) {
     List<String> fields = new ArrayList<>();
     for (RecordShape.Component component : RecordShape.of(type).components()) {
@@ -265,7 +266,7 @@ final class ProtocolPageTest {
     return fields;
   }
 
-  /// The type of a list's items or of an optional value, else `type` itself.
+  /// Returns the element type of a list or an optional, or else `type` itself.
   private static Class<?> innermost(Type type) {
     return type instanceof ParameterizedType generic
         ? innermost(generic.getActualTypeArguments()[0])
@@ -277,7 +278,7 @@ final class ProtocolPageTest {
   }
 
   @Test
-  void errorCodesAreThoseOfThePage() throws IOException {
+  void errorCodeTableIsUpToDate() throws IOException {
     List<List<String>> rows = new ArrayList<>();
     for (ErrorCode error : ErrorCode.values()) {
       rows.add(List.of(error.name(), error.retry() ? "yes" : "no"));

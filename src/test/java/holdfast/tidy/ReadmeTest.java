@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// The commands in the documents exist.
+/// Checks that the commands named in the documents exist.
 final class ReadmeTest {
   private static final Pattern SETUP =
       Pattern.compile("\\./setup_distributed\\.sh ([A-Za-z0-9-]+)");
@@ -40,7 +40,7 @@ final class ReadmeTest {
     assertEquals(List.of(), unknown);
   }
 
-  /// The program's commands, and those that only the script has.
+  /// Returns the program's commands, plus those that only the script has.
   private static Set<String> verbs() {
     Set<String> verbs = new TreeSet<>(SCRIPT_ONLY);
     verbs.addAll(HoldfastCommand.commandLine().getSubcommands().keySet());

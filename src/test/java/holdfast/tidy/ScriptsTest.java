@@ -28,7 +28,8 @@ final class ScriptsTest {
           "src/main/launcher",
           "docs/deploy");
 
-  /// Packages come from the sources that the system names, so that mirrors work.
+  /// Matches hard-coded package registries. Scripts must use the system's configured sources, so
+  /// that mirrors work.
   private static final Pattern REGISTRY =
       Pattern.compile("repo\\d?\\.maven\\.|(deb|ftp)\\.debian\\.org|archive\\.ubuntu|docker\\.io/");
 
@@ -43,7 +44,7 @@ final class ScriptsTest {
   }
 
   @Test
-  void noFileNamesTheHostOfARegistry() throws IOException {
+  void noFileHardCodesARegistryHost() throws IOException {
     List<Path> faults = new ArrayList<>();
     for (Path file : files()) {
       if (REGISTRY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).find()) {
@@ -54,7 +55,7 @@ final class ScriptsTest {
   }
 
   @Test
-  void scriptsThatChangeTheFolderIgnoreCdpath() throws IOException {
+  void scriptsThatChangeDirectoryUnsetCdpath() throws IOException {
     List<Path> faults = new ArrayList<>();
     for (Path file : files()) {
       String text = Files.readString(file, StandardCharsets.ISO_8859_1);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class SourceRulesTest {
   private static final Path SOURCES = Path.of("src");
 
-  /// Split, so that this file does not match itself.
+  /// The literals are split, so that this file does not match itself.
   private static final Pattern UNFINISHED =
       Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
 
@@ -52,7 +52,8 @@ class SourceRulesTest {
     assertEquals(List.of(), faults);
   }
 
-  /// See [holdfast.util.Processes]. The tools run alone.
+  /// See [holdfast.util.Processes]. The programs in `tools` are exempt, since they run in their own
+  /// JVM.
   @Test
   void testsStartChildProcessesThroughProcesses() throws IOException {
     List<Path> faults = new ArrayList<>();

@@ -23,9 +23,9 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
-/// Keeps the output of a test run short. What tests and their servers print goes to a file in the
-/// folder that the property `test.logs` names, and is shown only for a test that fails. The run
-/// ends with the skipped tests and the slowest classes. Without the property this does nothing.
+/// Keeps the output of a test run short. Output from tests and their servers goes to a file in the
+/// directory named by the property `test.logs`, and is shown only if a test fails. At the end, it
+/// lists the skipped tests and the slowest classes. It does nothing if the property is not set.
 public final class TestReport implements TestExecutionListener {
   private static final String FOLDER = System.getProperty("test.logs", "");
   private static final int SHOWN_LINES_MAX = 150;
@@ -105,7 +105,7 @@ public final class TestReport implements TestExecutionListener {
       log.skipNBytes(fromByte);
       List<String> lines = new String(log.readAllBytes(), UTF_8).lines().toList();
       console.printf(
-          "%s failed. The last lines logged meanwhile, by other classes too (all are in %s):%n%s%n",
+          "%s failed. Last log lines, including those of concurrent tests (full log: %s):%n%s%n",
           name(test),
           file,
           String.join(

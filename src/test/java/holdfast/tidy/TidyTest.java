@@ -89,7 +89,8 @@ class TidyTest {
     assertEquals(Set.of(), unknown);
   }
 
-  /// The package right below `holdfast`; empty for the main class.
+  /// Returns the name of the package directly below `holdfast`, or an empty string for the main
+  /// class.
   private static String layer(JavaClass type) {
     String[] parts = type.getPackageName().split("\\.", -1);
     return parts.length < 2 ? "" : parts[1];
@@ -116,7 +117,7 @@ class TidyTest {
     }
   }
 
-  /// Everything else prints through a `TerminalWriter`, which is safe with text from elsewhere.
+  /// All other classes print through a `TerminalWriter`, which makes untrusted text safe to print.
   @Test
   void onlyTheseClassesPrintToStandardOutput() {
     check(
@@ -153,7 +154,7 @@ class TidyTest {
     assertEquals(Set.of(), faults);
   }
 
-  /// The configuration file is the operator's.
+  /// The configuration file belongs to the operator, so servers must not edit it.
   @Test
   void onlyCommandsWriteToTheConfigurationFile() {
     check(
@@ -165,7 +166,7 @@ class TidyTest {
             .haveFullyQualifiedName("holdfast.config.ServersFile"));
   }
 
-  /// The rehearsal connects to its own servers only.
+  /// `RehearseCommand` is exempt, since it connects only to its own servers.
   @Test
   void everyHttpClientHonoursTheProxySettings() {
     check(
@@ -180,8 +181,9 @@ class TidyTest {
             .callMethod(HttpClient.class, "newHttpClient"));
   }
 
-  /// Any other mapper has a symbol table that input can overflow; see `IsolatedJsonFactory`. These
-  /// classes read only the program's resources or its own files, or only write.
+  /// A default mapper has a symbol table that hostile input can overflow; see
+  /// `IsolatedJsonFactory`. The exempt classes read only the program's own resources and files, or
+  /// only write JSON.
   @Test
   void untrustedJsonIsNotReadWithADefaultMapper() {
     check(
@@ -201,7 +203,8 @@ class TidyTest {
             .callMethod(JsonFactoryBuilder.class, "build"));
   }
 
-  /// With the start-up cache of a package, classes have none; see `ProgramLocation`.
+  /// Classes loaded from the start-up cache of a release package have no code source; see
+  /// `ProgramLocation`.
   @Test
   void noClassAsksForItsCodeSource() {
     check(noClasses().should().callMethod(ProtectionDomain.class, "getCodeSource"));
@@ -218,9 +221,9 @@ class TidyTest {
             .resideOutsideOfPackages("java..", "holdfast", "holdfast.command..", "picocli.."));
   }
 
-  /// Sessions and the handlers of requests are the same for all protocols.
+  /// Sessions and request handlers are shared by all protocols.
   @Test
-  void onlyProtocolsKnowHowClientsTalk() {
+  void onlyGatewaysDependOnClientProtocols() {
     check(
         noClasses()
             .that()
@@ -234,7 +237,7 @@ class TidyTest {
             .orShould()
             .dependOnClassesThat()
             .resideInAnyPackage("holdfast.gateway.."));
-    // The bodies of webhooks are JSON in other people's formats.
+    // Webhook formats are exempt: they parse third-party JSON.
     check(
         noClasses()
             .that()
@@ -254,8 +257,8 @@ class TidyTest {
                 "java.io..", "java.net..", "java.nio.channels..", "java.sql..", "tools.jackson.."));
   }
 
-  /// Requests run on virtual threads, which must not use the disk (docs/DESIGN.md, Threads). The
-  /// classes named here use it only on platform threads. `FileDirectory` checks its callers itself.
+  /// Requests run on virtual threads, which must not do disk I/O (docs/DESIGN.md, Threads). The
+  /// exempt classes do it only on platform threads. `FileDirectory` checks its callers at run time.
   @Test
   void codeThatServesClientsDoesNoFileOrSqliteIo() {
     check(
@@ -366,7 +369,7 @@ class TidyTest {
   }
 
   @Test
-  void onlyCommandsEndTheProcess() {
+  void onlyCommandsExitTheProcess() {
     check(
         noClasses()
             .that()
@@ -375,7 +378,7 @@ class TidyTest {
             .callMethod(System.class, "exit", int.class));
   }
 
-  /// Packages of the table may be missing, so a rule may match nothing.
+  /// Checks a rule. It may match no class, since a package in the table may not exist.
   private static void check(ClassesShouldConjunction rule) {
     rule.allowEmptyShould(true).check(classes);
   }

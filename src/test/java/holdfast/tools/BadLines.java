@@ -17,26 +17,29 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// Runs real servers in three places on lines as people have them: narrow, far, with loss, or
-/// unsteady. Demands that only deaths and outages cost an election, and that every acknowledged
-/// message is on every server once. Arguments: the cases to run; without any, all. Exit status 1 if
-/// a case fails or nothing comes of it.
+/// Runs real servers at three sites over realistic links: slow, distant, lossy or flapping. Checks
+/// that only crashes and outages cause elections, and that every server has every acknowledged
+/// message exactly once.
+///
+/// Arguments: the cases to run, by default all. Exits with status 1 if a case fails or times out.
 public final class BadLines {
   private static final int SERVERS = 3;
   private static final String ROOM = "#lines";
   private static final long MEGABIT = 1_000_000 / 8;
   private static final long ENOUGH = 100 * MEGABIT;
 
-  /// A writer leaves its server after this long, longer than an election between distant servers.
+  /// How long a writer waits before switching servers: longer than an election between distant
+  /// servers.
   private static final int PATIENCE_MS = 8_000;
 
-  /// Enough to fill a line of 10 Mbit/s.
+  /// Enough writers to saturate a 10 Mbit/s link.
   private static final int LONG_WRITERS = 24;
 
   private static final int LONG_CHARACTERS = 7_900;
   private static final long STALL_EVERY_MS = 10;
 
-  /// Half of the shortest election timeout: servers stand still at other moments than this process.
+  /// A stall this long excuses an election. It is only half the shortest election timeout, because
+  /// the servers stall at different times than this process.
   private static final long STALL_MS_MAX = 300;
 
   private static final int LOAD_SECONDS = 30;
@@ -47,15 +50,15 @@ public final class BadLines {
   private static final int FLAPS = 6;
   private static final int FLAP_SECONDS = 3;
 
-  /// Frankfurt, Virginia, Tokyo.
+  /// Round-trip times between Frankfurt, Virginia and Tokyo.
   private static final long[][] CITIES_MS = {{0, 90, 230}, {90, 0, 160}, {230, 160, 0}};
 
-  /// Limit for each case, with its start and the comparison of the servers.
+  /// Timeout for each case, including start-up and the final comparison.
   private static final long CASE_MINUTES_MAX = 4;
 
-  /// What a case is like.
+  /// A test case.
   private interface Case {
-    /// Returns the number of elections that it may have cost.
+    /// Runs the case and returns the number of elections that it is allowed to cause.
     long run(BadLines lines) throws Exception;
   }
 
@@ -71,7 +74,7 @@ public final class BadLines {
 
   private final ServerProcesses servers;
 
-  /// Who writes, and at which server.
+  /// Maps each writer to its server.
   private final Map<Writer, Integer> writers = new LinkedHashMap<>();
 
   private final Stalls stalls = new Stalls();
@@ -87,7 +90,7 @@ public final class BadLines {
     List<String> names =
         arguments.length > 0 ? Arrays.asList(arguments) : List.copyOf(CASES.keySet());
     System.out.println(
-        "| lines between the servers | elections | messages | longest wait of a writer, by server | longest standstill of the machine |");
+        "| links between the servers | elections | messages | longest wait of a writer, by server | longest stall of the machine |");
     System.out.println("|---|---|---|---|---|");
     boolean passed = true;
     for (String name : names) {
@@ -96,7 +99,7 @@ public final class BadLines {
     System.exit(passed ? 0 : 1);
   }
 
-  /// Runs a case on a thread of its own, so that it ends in time whatever happens.
+  /// Runs a case on its own thread, so that the timeout applies even if the case hangs.
   private static boolean passes(String name) throws InterruptedException {
     boolean[] passed = {false};
     Thread thread =
@@ -113,7 +116,7 @@ public final class BadLines {
             });
     thread.join(TimeUnit.MINUTES.toMillis(CASE_MINUTES_MAX));
     if (thread.isAlive()) {
-      System.out.println("FAILED, " + name + ": not over after " + CASE_MINUTES_MAX + " minutes");
+      System.out.println("FAILED, " + name + ": timed out after " + CASE_MINUTES_MAX + " minutes");
     }
     return passed[0];
   }
@@ -136,12 +139,12 @@ public final class BadLines {
           longestWaits(),
           stalledMs);
       if (elections > allowed) {
-        // On a busy machine nothing follows from it.
+        // Extra elections are inconclusive if the machine stalled.
         assertTrue(
             stalledMs >= STALL_MS_MAX || stoodStill(),
             elections + " elections, at most " + allowed + " expected");
         System.out.println(
-            "at most %d elections were expected, but the machine stood still: repeat it on an idle one"
+            "at most %d elections were expected, but the machine stalled: retry on an idle machine"
                 .formatted(allowed));
       }
     } finally {
@@ -150,7 +153,7 @@ public final class BadLines {
     }
   }
 
-  /// Whether a server says that its process did nothing for a second or more.
+  /// Returns whether any server has logged that its process stalled for a second or more.
   private boolean stoodStill() throws IOException {
     for (int server : servers.all()) {
       if (servers.logText(server).contains("this server stalled")) {
@@ -175,8 +178,8 @@ public final class BadLines {
         .collect(Collectors.joining(", "));
   }
 
-  /// Measures how long this process stands still on a busy machine, and with it all the lines.
-  /// After more than an election timeout nothing follows from an election.
+  /// Measures how long this process stalls on a busy machine, which also stalls all simulated
+  /// links. A stall longer than the election timeout can cause an election.
   private static final class Stalls implements AutoCloseable {
     private final Thread thread = Thread.ofPlatform().daemon().start(this::measure);
     private volatile long longestNanos;
@@ -189,7 +192,7 @@ public final class BadLines {
           longestNanos = Math.max(longestNanos, System.nanoTime() - begun);
         }
       } catch (InterruptedException e) {
-        // The case is over.
+        // The case has finished.
       }
     }
 
@@ -207,13 +210,13 @@ public final class BadLines {
     }
   }
 
-  // ---- lines and people
+  // ---- links and writers
 
   private interface Distance {
     long roundTripMs(int one, int other);
   }
 
-  /// Puts each server at a place with a line of its own, and starts all.
+  /// Configures the links between the servers, and starts all servers.
   private void start(String name, long bytesPerSecond, double lossPercent, Distance distance)
       throws IOException, InterruptedException {
     what = name;
@@ -231,9 +234,9 @@ public final class BadLines {
     primary = servers.awaitPrimary();
   }
 
-  /// Has people write at a server, one message after the other.
+  /// Starts `count` writers at a server.
   ///
-  /// @param others whether they go to another server when theirs does not answer
+  /// @param failOver whether they switch to another server if this one does not respond
   private void write(int server, int people, boolean others, String padding)
       throws InterruptedException {
     List<Integer> ports = others ? servers.clientPorts() : List.of(servers.clientPort(server));
@@ -250,7 +253,7 @@ public final class BadLines {
     }
   }
 
-  /// Begins to count elections.
+  /// Waits for the cluster to stabilize, and then starts counting elections.
   private void settle() throws InterruptedException {
     TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
     primary = servers.awaitPrimary();
@@ -261,7 +264,7 @@ public final class BadLines {
   // ---- the cases
 
   private long narrow() throws IOException, InterruptedException {
-    start("10 Mbit/s, 80 ms; 24 people write 8,000 characters each", 10 * MEGABIT, 0, (_, _) -> 80);
+    start("10 Mbit/s, 80 ms; 24 users write 8,000 characters each", 10 * MEGABIT, 0, (_, _) -> 80);
     for (int server : servers.all()) {
       write(server, LONG_WRITERS / SERVERS, false, "x".repeat(LONG_CHARACTERS));
     }
@@ -280,11 +283,11 @@ public final class BadLines {
     return 0;
   }
 
-  /// The line of one server is away for 3 s, again and again. What was sent on its connections is
-  /// held back for good, since TCP would wait longer than the line stays.
+  /// Repeatedly takes one server's link down for 3 s. Its existing connections then stay stalled,
+  /// since TCP's back-off would outlast the time that the link is up.
   private long flap(boolean ofPrimary) throws IOException, InterruptedException {
     String whose = ofPrimary ? "the primary" : "a backup";
-    start("80 ms; that of %s 3 s down, 3 s up".formatted(whose), ENOUGH, 0, (_, _) -> 80);
+    start("80 ms; link of %s 3 s down, 3 s up".formatted(whose), ENOUGH, 0, (_, _) -> 80);
     for (int server : servers.all()) {
       write(server, 1, false, "");
     }

@@ -20,12 +20,12 @@ final class ChangedRules {
 
   private final ServerProcesses servers;
 
-  /// What a former administrator issued while all servers ran the last release.
+  /// The credentials that a former administrator issued while all servers ran the last release.
   private final Issued beforeUpgrade;
 
   private int rounds;
 
-  /// The credentials that `issuer` made as an administrator and as an owner of `room`.
+  /// The credentials that `issuer` created as an administrator and as the owner of `room`.
   private record Issued(
       String issuer, String room, String signUpCode, String roomCode, String hook) {}
 
@@ -46,7 +46,8 @@ final class ChangedRules {
     assertTrue(recordsRequestWithoutEffect(number));
   }
 
-  /// Checks the new rules, and that the upgrade has revoked what the old ones left.
+  /// Checks the new rules, and that the upgrade has revoked the credentials that the old rules left
+  /// valid.
   void checkNewRules() throws IOException, InterruptedException {
     ServerProcesses.await("the new rules", () -> !recordsRequestWithoutEffect(1));
     Issued issued = issueAndLoseRights(2);
@@ -65,7 +66,8 @@ final class ChangedRules {
     assertTrue(history.at("/messages/0/all").asBoolean(), history::toString);
   }
 
-  /// A new administrator issues one credential of each kind, and is dismissed and disabled.
+  /// Creates an administrator who issues one credential of each kind, and then demotes and disables
+  /// that account.
   private Issued issueAndLoseRights(int number) throws IOException, InterruptedException {
     String name = "issuer" + ++rounds;
     Issued issued = new Issued(name, "#" + name, secret(), secret(), secret());
@@ -116,9 +118,9 @@ final class ChangedRules {
     return RawClient.okPayload(ask(number, user, type, payload));
   }
 
-  /// Retries a request until it has an outcome.
+  /// Retries a request until it has a final outcome.
   ///
-  /// @param user empty: without a login
+  /// @param user the account to sign in as, or empty to send the request unauthenticated
   private JsonNode ask(int number, String user, String type, String payload)
       throws InterruptedException {
     String requestId = "'request_id':'%s'".formatted(secret());

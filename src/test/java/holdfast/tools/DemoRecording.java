@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.Locale;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Runs the demo and records its output with timestamps as an asciicast (version 2). Only the
-/// command line at the top is added.
+/// Runs the demo and records its output with timestamps as an asciicast (version 2). The output is
+/// unchanged, except that the command line is added at the top.
 ///
-/// Arguments: the project's folder, and the file for the asciicast.
+/// Arguments: the project directory and the output file.
 final class DemoRecording {
   private static final String COMMAND = "./setup_distributed.sh demo";
   private static final int ROWS = 30;
   private static final int COLUMNS_MIN = 80;
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// @param seconds since the start
+  /// A line of output, and its time in seconds since the start.
   private record Line(double seconds, String text) {}
 
   private DemoRecording() {}
@@ -50,7 +50,7 @@ final class DemoRecording {
       }
     }
     if (demo.waitFor() != 0) {
-      throw new IOException("the demo ended with " + demo.exitValue());
+      throw new IOException("the demo exited with status " + demo.exitValue());
     }
     return lines;
   }

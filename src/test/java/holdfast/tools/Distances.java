@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/// Measures three servers in places far from each other, as a table. Arguments: the round trips
-/// between them in milliseconds; `40/1` loses one percent.
+/// Measures write latency and failover time for three distant servers, and prints a table. Each
+/// argument is a round-trip time in milliseconds, with optional packet loss: `40/1` means 40 ms and
+/// 1 % loss.
 public final class Distances {
   private static final long BYTES_PER_SECOND = 100_000_000 / 8;
   private static final int SERVERS = 3;
@@ -24,8 +25,8 @@ public final class Distances {
 
   public static void main(String[] arguments) throws Exception {
     System.out.println(
-        "| round trip | loss | write beside the primary | write elsewhere | no writes after a machine's"
-            + " death (median, longest) | elections |");
+        "| round trip | loss | write at the primary | write at a backup | write outage after a"
+            + " crash (median, longest) | elections |");
     System.out.println("|---|---|---|---|---|---|");
     for (String argument : arguments) {
       String[] parts = argument.split("/", 2);
@@ -56,7 +57,7 @@ public final class Distances {
       long terms = servers.term(servers.awaitPrimary()) - term;
       System.out.printf(
           Locale.ROOT,
-          "| %d ms | %.0f %% | %.0f ms | %.0f ms | %.1f s, %.1f s | %d terms for %d deaths |%n",
+          "| %d ms | %.0f %% | %.0f ms | %.0f ms | %.1f s, %.1f s | %d terms for %d crashes |%n",
           roundTripMs,
           lossPercent,
           near,
@@ -69,7 +70,8 @@ public final class Distances {
     }
   }
 
-  /// The median time of writes through the server at `port`, one after the other, in ms.
+  /// Sends messages one at a time through the server at `port`, and returns their median latency in
+  /// ms.
   private static double write(int port, String name) throws IOException {
     try (RawClient client = RawClient.connect(port)) {
       String credentials = "{'username':'%s','password':'%s'}".formatted(name, Writer.PASSWORD);
@@ -86,7 +88,7 @@ public final class Distances {
     }
   }
 
-  /// Kills the primary. Returns how long a client of another server waits for its next write.
+  /// Kills the primary. Returns how many ms a client of another server waits for its next write.
   private static double outage(ServerProcesses servers, int primary) throws Exception {
     try (RawClient client = RawClient.connect(servers.clientPort(primary % SERVERS + 1))) {
       client.ok("LOGIN", "{'username':'near','password':'%s'}".formatted(Writer.PASSWORD));
@@ -98,7 +100,7 @@ public final class Distances {
           .path("type")
           .asString()
           .equals("OK")) {
-        // Repeated like a client's: NO_PRIMARY comes after 3 s.
+        // Retry as a client would. NO_PRIMARY arrives after 3 s.
       }
       double took = millisSince(begun);
       servers.start(primary);

@@ -18,16 +18,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import tools.jackson.databind.JsonNode;
 
-/// The cases of `test-scripts/distances.sh` that need real TCP. The script starts three servers in
-/// network namespaces. Arguments: the first three numbers of their addresses, the namespace of the
-/// network between them, the round trip in ms, and the names of the cases.
+/// Runs the cases of `test-scripts/distances.sh` that need real TCP. The script starts three
+/// servers in network namespaces.
+///
+/// Arguments: the first three octets of the servers' addresses, the namespace of the network
+/// between them, the round-trip time in ms, and the names of the cases.
 public final class DistantSites {
   private static final int SERVERS = 3;
   private static final int CLIENT_PORT = 8091;
   private static final String CREDENTIALS =
       "{'username':'anna','password':'%s'}".formatted(Writer.PASSWORD);
 
-  /// Until the send windows and TCP have forgotten the previous load.
+  /// Idle time after which the previous load no longer affects the send windows or TCP.
   private static final long IDLE_MS = 3_000;
 
   private static final int OUTSTANDING = 64;
@@ -38,7 +40,8 @@ public final class DistantSites {
   private static final int OUTAGES = 5;
   private static final long OUTAGE_MS = 4_000;
 
-  /// Each outage is this much longer than the one before, to meet the timers at other phases.
+  /// Each outage is this much longer than the previous one, so that it ends at a different phase of
+  /// the timers.
   private static final long OUTAGE_STEP_MS = 170;
 
   private static final long WAIT_MS_MAX = 1_000;
@@ -89,7 +92,7 @@ public final class DistantSites {
         terms == 0, "narrow: %d elections; messages per second: %s".formatted(terms, rates));
   }
 
-  /// Returns the number of messages that were acknowledged.
+  /// Sends one burst and returns the number of acknowledged messages.
   private static long burst(RawClient client) throws IOException {
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(BURST_SECONDS);
     Queue<String> outstanding = new ArrayDeque<>();
@@ -104,7 +107,8 @@ public final class DistantSites {
     return acknowledged;
   }
 
-  /// Cuts a backup's link while clients write there and at the primary. Judges the median.
+  /// Cuts a backup's link while clients write there and at the primary, and checks the median
+  /// recovery time.
   private boolean outage() throws Exception {
     List<Long> waits = new ArrayList<>();
     for (int round = 0; round < OUTAGES; round++) {
@@ -114,7 +118,7 @@ public final class DistantSites {
     long aimMs = WAIT_MS_MAX + WAIT_ROUND_TRIPS_MAX * roundTripMs;
     return report(
         waits.get(OUTAGES / 2) <= aimMs,
-        "outage: clients waited %s ms longer than the link was down; the aim is %d ms"
+        "outage: clients waited %s ms longer than the link was down; the target is %d ms"
             .formatted(waits, aimMs));
   }
 

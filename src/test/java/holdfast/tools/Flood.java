@@ -26,8 +26,8 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
-/// Somebody who attacks a server, as a process of its own, until it is killed; except for `PAGES`
-/// and `TRAILERS`, without an account. Connections that the server closes are opened again.
+/// An attacker that floods a server until its process is killed. It reopens the connections that
+/// the server closes. Only `PAGES` and `TRAILERS` use credentials.
 public final class Flood {
   /// The account with which floods sign in. The caller registers it.
   public static final String ACCOUNT = "{'username':'ann','password':'12345678'}";
@@ -36,45 +36,45 @@ public final class Flood {
   public static final List<String> WEBHOOKS =
       IntStream.range(0, 10).mapToObj(i -> Integer.toString(i).repeat(40)).toList();
 
-  /// What is sent.
+  /// The kind of traffic.
   public enum Kind {
-    /// LOGINs with long tokens that wait for an index that never comes.
+    /// LOGINs with long tokens, which wait for a log index that is never reached.
     TOKENS(1),
     /// Lines that never end.
     LINES(1_000),
-    /// SENDs behind a LOGIN that waits.
+    /// SENDs queued behind a waiting LOGIN.
     SENDS(12),
     /// TLS handshakes that stop after the first message.
     HANDSHAKES(12_000),
     /// Frames with thousands of fields.
     FIELDS(4),
-    /// Requests whose replies are not read.
+    /// Requests whose responses are never read.
     DEAF(1_000),
-    /// Accounts, each of which costs a password hash.
+    /// Registrations, each of which costs a password hash.
     REGISTER(120),
-    /// Short lines of random bytes, whose replies are not read.
+    /// Short lines of random bytes, whose responses are never read.
     NOISE(200),
-    /// Connections that say PING and stay.
+    /// Connections that send one PING and stay idle.
     IDLE(17_000),
-    /// Pages of long messages that ann has written to herself.
+    /// HISTORY requests for pages of long messages that ann has sent to herself.
     PAGES(100),
-    /// Heads of HTTP requests that never end.
+    /// HTTP requests with a header that never ends.
     HEADS(5_000),
-    /// Heads with a hundred headers, on connections that were opened before.
+    /// HTTP requests with 100 headers, sent once all connections are open.
     HEADERS(16_000),
-    /// HTTP requests whose answers are not read.
+    /// HTTP requests whose responses are never read.
     FILES(1_000),
     /// WebSocket messages that never end.
     FRAGMENTS(1_000),
-    /// Heads of thousands of short headers that never end.
+    /// Incomplete HTTP requests with thousands of short headers.
     SHORT_HEADERS(2_200),
-    /// Posts to webhooks with thousands of short trailers that never end.
+    /// Incomplete webhook posts with thousands of short trailers.
     TRAILERS(900),
     /// TLS handshakes at the web port that stop after the first message.
     WEB_HANDSHAKES(4_000),
-    /// HTTP/2 streams with large heads, whose responses are not read.
+    /// HTTP/2 streams with many headers, whose responses are never read.
     STREAMS(100),
-    /// HTTP/2 window updates without a pause.
+    /// An endless stream of HTTP/2 window updates.
     WINDOW_UPDATES(20);
 
     private final int connections;
@@ -136,7 +136,7 @@ public final class Flood {
         socket.connect(server, CONNECT_MS);
         attack(socket);
       } catch (IOException e) {
-        // The server has closed it.
+        // The server has closed the connection. Reconnect.
       }
     }
   }
@@ -217,7 +217,7 @@ public final class Flood {
     sendAndWait(socket, head + "Transfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n" + SHORT_FIELDS);
   }
 
-  /// Opens HTTP/2 with a window of 0 for response bodies.
+  /// Opens an HTTP/2 connection whose flow-control window for response bodies is 0.
   private Socket beginHttp2(Socket socket) throws IOException {
     SSLSocket secured =
         (SSLSocket) tls.getSocketFactory().createSocket(socket, "flood", server.getPort(), true);
@@ -230,7 +230,7 @@ public final class Flood {
   }
 
   private static void openStreams(Socket socket) throws IOException {
-    // GET https://a/, and many times the header `a: b`.
+    // HPACK for GET https://a/, followed by many copies of the header `a: b`.
     byte[] head = hex("82 87 84 010161" + "00 0161 0162".repeat(STREAM_HEADERS));
     ByteArrayOutputStream frames = new ByteArrayOutputStream();
     for (int i = 0; i < STREAMS_EACH; i++) {
@@ -292,7 +292,7 @@ public final class Flood {
 
   private void sendFragments(OutputStream out) throws IOException {
     out.write(upgrade(server.getPort()));
-    // The first part of a text message, masked with zeros.
+    // The first fragment of a text message, masked with zeros.
     ByteBuffer part = ByteBuffer.allocate(FRAGMENT_BYTES + 8).put((byte) 0x01).put((byte) 0xfe);
     part.putShort((short) FRAGMENT_BYTES);
     out.write(part.array());
@@ -325,7 +325,7 @@ public final class Flood {
   static void discard(InputStream in) throws IOException {
     byte[] buffer = new byte[1_024];
     while (in.read(buffer) >= 0) {
-      // What the server says does not matter.
+      // Ignore the server's responses.
     }
   }
 

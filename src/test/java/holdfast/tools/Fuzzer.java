@@ -22,15 +22,15 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/// Sends random, mutated and truncated frames to both ports of a server, with and without TLS, at
-/// any pace. No exception may reach the server's log, and its memory must stay level.
+/// Sends random, mutated and truncated frames to a server's client and peer ports, with and without
+/// TLS, and with random delays. The server must not log an exception or leak memory.
 public final class Fuzzer {
   private static final int CONNECTIONS = 24;
   private static final int FRAMES_MAX = 60;
   private static final int PAUSE_MS_MAX = 20;
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /// What a server may hold more at the end than after the first third: caches, new accounts.
+  /// Allowed heap growth after the first third of the run, for caches and new accounts.
   private static final long GROWTH_BYTES_MAX = 16 << 20;
 
   private static final Pattern EXCEPTION =
@@ -45,13 +45,13 @@ public final class Fuzzer {
     this.server = server;
   }
 
-  /// Arguments: seconds, and a seed if a run is to be repeated.
+  /// Arguments: the duration in seconds, and optionally a seed to reproduce a run.
   public static void main(String[] args) throws Exception {
     long seed = args.length > 1 ? Long.parseLong(args[1]) : System.nanoTime();
     run(Files.createTempDirectory("holdfast-fuzz-"), seed, Long.parseLong(args[0]));
   }
 
-  /// Fuzzes a server of its own.
+  /// Starts a server and fuzzes it.
   public static void run(Path folder, long seed, long seconds) throws Exception {
     System.out.printf("fuzzing for %d s with seed %d; log in %s%n", seconds, seed, folder);
     try (LaunchedServer server = new LaunchedServer(folder)) {
@@ -59,10 +59,10 @@ public final class Fuzzer {
       fuzzer.fuzz(seed, seconds / 3 + 1);
       long before = server.heapBytes();
       fuzzer.fuzz(seed + 1, seconds - seconds / 3);
-      assertTrue(server.isAlive(), "the server ended");
+      assertTrue(server.isAlive(), "the server exited");
       long after = server.heapBytes();
       System.out.printf("memory in use: %d KiB, then %d KiB%n", before >> 10, after >> 10);
-      assertTrue(after < before + GROWTH_BYTES_MAX, "memory grows");
+      assertTrue(after < before + GROWTH_BYTES_MAX, "the heap keeps growing");
       String log = server.logText();
       assertFalse(EXCEPTION.matcher(log).find(), log);
       try (RawClient client = server.connect()) {
@@ -107,13 +107,13 @@ public final class Fuzzer {
         socket.setSoLinger(true, 0);
       }
     } catch (IOException e) {
-      // The server has had enough.
+      // The server has closed the connection.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// With one of a few accounts, so that requests get further than NOT_LOGGED_IN.
+  /// Signs in with one of a few accounts, so that requests get past NOT_LOGGED_IN.
   private static void signIn(OutputStream out, SplittableRandom random) throws IOException {
     String account =
         "{\"username\":\"fuzz%d\",\"password\":\"12345678\"}".formatted(random.nextInt(8));

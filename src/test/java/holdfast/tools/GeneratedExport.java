@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 
 /// Writes a Mattermost export of any size, with threads, reactions, mentions, direct messages, an
-/// archived room and people who have left. Arguments: FILE MESSAGES PEOPLE.
+/// archived room and deactivated users. Arguments: FILE MESSAGES USERS.
 public final class GeneratedExport {
   private static final int ROOMS = 20;
   private static final long FIRST_TIME_MS = 1_600_000_000_000L;
@@ -22,7 +22,7 @@ public final class GeneratedExport {
     write(Path.of(arguments[0]), Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]));
   }
 
-  /// Writes the export. The last two people have left, and `room-0` is archived.
+  /// Writes the export. The last two users are deactivated, and `room-0` is archived.
   public static void write(Path file, int messages, int people) throws IOException {
     try (Writer out = Files.newBufferedWriter(file)) {
       line(out, "version", "1");

@@ -23,30 +23,31 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The check behind test-scripts/irc-clients.sh. Five people write numbered lines in one room, with
-/// WeeChat, irssi, a plain IRC client, the console and the JSON protocol. The server of one is
-/// killed, that of another is stopped and continues later. Then every log and screen is compared
-/// with the databases.
+/// The check behind test-scripts/irc-clients.sh. Five users write numbered lines in one room, with
+/// WeeChat, irssi, a plain IRC client, the console and the JSON protocol. One user's server is
+/// killed, and another's is paused and later resumed. Then every log and screen is compared with
+/// the databases.
 public final class IrcClients implements AutoCloseable {
   private static final int SERVERS = 5;
   private static final String ROOM = "#town";
 
-  /// WeeChat and irssi hold lines back that come faster.
+  /// WeeChat and irssi throttle lines that are typed faster than this.
   private static final Duration PACE = Duration.ofMillis(2_500);
 
-  /// The first line of this writer after a failure shows who is back.
+  /// The interval of the reference writer. Its first line after a failure shows which clients have
+  /// reconnected.
   private static final Duration STEADY_PACE = Duration.ofMillis(400);
 
-  /// Time for talk between two failures.
+  /// Time of undisturbed chat between two failures.
   private static final Duration CALM = Duration.ofSeconds(10);
 
-  /// A silent server is noticed after 10 to 45 s.
+  /// Timeout for reconnecting. Clients notice an unresponsive server after 10 to 45 s.
   private static final Duration BACK_MAX = Duration.ofMinutes(2);
 
   private static final int COLUMNS = 130;
   private static final int ROWS = 40;
 
-  /// The console's screen is its log.
+  /// Large enough for all lines, since the console's screen serves as its log.
   private static final int CONSOLE_ROWS = 1_000;
 
   private final ClusterDrill drill;
@@ -102,7 +103,7 @@ public final class IrcClients implements AutoCloseable {
     }
   }
 
-  // ---- people
+  // ---- users
 
   private void enter(List<String> sets) throws IOException, InterruptedException, DrillException {
     LocalCluster cluster = drill.cluster();
@@ -127,7 +128,7 @@ public final class IrcClients implements AutoCloseable {
       writers.add(RoomWriter.start(user, PACE));
     }
     awaitAll(nextLine(System.nanoTime()));
-    narrator.say("Five people in " + ROOM + ": " + places());
+    narrator.say("Five users in " + ROOM + ": " + places());
     Thread.sleep(CALM);
   }
 
@@ -141,7 +142,7 @@ public final class IrcClients implements AutoCloseable {
     return String.join(", ", places);
   }
 
-  /// The first line of the steady writer after `instant`.
+  /// Waits for and returns the reference writer's first line after `instant`.
   private String nextLine(long instant) throws InterruptedException {
     RoomWriter steady = writers.getFirst();
     while (true) {
@@ -172,20 +173,20 @@ public final class IrcClients implements AutoCloseable {
     cluster.resume(stopped);
     drill.restart(List.of(killed));
     drill.awaitAllUp();
-    narrator.say("Server %s continues, server %s is started again.".formatted(stopped, killed));
+    narrator.say("Server %s is resumed, server %s is restarted.".formatted(stopped, killed));
     Thread.sleep(CALM);
-    // What the stopped server did when it continued must not have moved its client's place back.
+    // The resumed server must not have moved its former client's cursor backwards.
     fail("kill -9", writers.get(2), cluster::kill);
   }
 
-  /// Lets the server of `victim` fail, and waits until everybody is shown new lines again.
+  /// Makes the server of `victim` fail, and waits until all users see new lines again.
   private ServerId fail(String how, RoomWriter victim, Failure failure)
       throws IOException, InterruptedException, DrillException {
     String number =
         victim
             .user()
             .server()
-            .orElseThrow(() -> new DrillException(victim.user().name() + " is on no server"));
+            .orElseThrow(() -> new DrillException(victim.user().name() + " is not connected"));
     List<RoomWriter> there = new ArrayList<>();
     for (RoomWriter writer : writers) {
       if (writer.user().server().equals(Optional.of(number))) {
@@ -208,7 +209,7 @@ public final class IrcClients implements AutoCloseable {
               "%-6s %-10s %s  new lines after %5.1f s%s",
               writer.user().name(),
               writer.user().program(),
-              isHit ? "was there" : "elsewhere",
+              isHit ? "affected  " : "unaffected",
               (back - instant) / 1e9,
               isHit ? ", on server " + writer.user().server().orElse("?") : ""));
     }
@@ -239,8 +240,8 @@ public final class IrcClients implements AutoCloseable {
     List<String> faults = new ArrayList<>(report.faults());
     faults.addAll(check.faults());
     if (faults.isEmpty()) {
-      narrator.good("Every line that a living server was given is there once, and everybody was");
-      narrator.good("shown all of them in the same order.");
+      narrator.good("Every line sent to a healthy server is stored exactly once, and every user");
+      narrator.good("saw all lines in the same order.");
     }
     faults.forEach(narrator::bad);
     return faults.isEmpty();
@@ -267,7 +268,7 @@ public final class IrcClients implements AutoCloseable {
             .formatted(user.name(), user.program(), written.size(), lost, again));
   }
 
-  /// How long before a failure the oldest line was written that was shown again after it.
+  /// Describes how long before a failure the oldest of the replayed lines was written.
   private String age(RoomWriter reader, List<String> repeated) {
     long oldest = 0;
     for (String text : new HashSet<>(repeated)) {
@@ -288,7 +289,7 @@ public final class IrcClients implements AutoCloseable {
         : String.format(Locale.ROOT, ", of the last %.1f s before a failure", oldest / 1e9);
   }
 
-  /// The numbered lines in the first server's database.
+  /// Returns the numbered lines in the first server's database.
   private List<String> stored() throws SQLException {
     List<String> texts = new ArrayList<>();
     try (Connection database = LossCheck.open(drill.cluster().databases().firstEntry().getValue());

@@ -21,17 +21,19 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Many IRC clients in one room, as a process of its own. Arguments: the number of clients, the
-/// servers' file, and settings that override it. Says when all are in the room. Then each number on
-/// standard input makes them write so many lines a second, and 0 ends that with a report.
+/// Runs many IRC clients in one room, as a separate process. Prints a line once all have joined.
+/// After that, each number on standard input sets the lines to send per second, and 0 stops sending
+/// and prints a report.
+///
+/// Arguments: the number of clients, the config file, and settings that override it.
 public final class IrcCrowd {
   static final String ROOM = "#hall";
   private static final String PASSWORD = "correct horse";
 
-  /// Clients of one account, each a device.
+  /// The number of clients per account. Each signs in as a different device.
   private static final int DEVICES = 4;
 
-  /// Accounts that are registered at the same time.
+  /// The number of concurrent registrations.
   private static final int REGISTRATIONS = 16;
 
   private static final long PAUSE_MS = 300;
@@ -45,7 +47,7 @@ public final class IrcCrowd {
   private final AtomicInteger attempts = new AtomicInteger();
   private final AtomicInteger received = new AtomicInteger();
 
-  /// Nanoseconds from a line's writing to its arrival, one for each client and line.
+  /// Delivery latencies in nanoseconds, one for each client and line.
   private final long[] times = new long[TIMES_MAX];
 
   private IrcCrowd(int clients, ServerConfig config) {
@@ -124,7 +126,7 @@ public final class IrcCrowd {
             "USER " + who + " 0 * :" + who);
         read(socket);
       } catch (IOException e) {
-        // Closed by the server: once more.
+        // The server has closed the connection. Reconnect.
       }
       pause(PAUSE_MS);
     }
@@ -167,7 +169,7 @@ public final class IrcCrowd {
     }
   }
 
-  /// Writes until the next command.
+  /// Sends lines until the next command arrives, and then prints their latencies.
   private void talk(int perSecond, BufferedReader commands) throws IOException {
     if (perSecond == 0) {
       return;
@@ -179,7 +181,7 @@ public final class IrcCrowd {
         send(sockets[said % sockets.length], "PRIVMSG " + ROOM + TIME + System.nanoTime());
         said++;
       } catch (IOException e) {
-        // This one is reconnecting.
+        // This client is reconnecting.
       }
       pause(TimeUnit.SECONDS.toMillis(1) / perSecond);
     }
@@ -200,7 +202,7 @@ public final class IrcCrowd {
         millis(sorted, 1));
   }
 
-  /// The part `share` of all times is not longer.
+  /// Returns the given quantile of the sorted latencies, in ms.
   static long millis(long[] sorted, double share) {
     int place = (int) Math.ceil(share * sorted.length) - 1;
     return sorted.length == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(sorted[Math.max(0, place)]);

@@ -1,7 +1,5 @@
 package holdfast.tools;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import holdfast.client.ChatClient;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
@@ -19,24 +17,25 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-/// The check behind test-scripts/irc-load.sh. A JSON client writes and measures how long each write
-/// takes, in turn with and without load at the IRC ports of the same servers: a thousand clients
-/// that sign in and talk, and strangers who attack.
+/// The check behind test-scripts/irc-load.sh. Measures the write latency of a JSON client,
+/// alternately with and without load on the IRC ports. The load is a thousand clients that sign in
+/// and chat, and then unauthenticated floods.
 public final class IrcLoad implements AutoCloseable {
   private static final int SERVERS = 3;
 
-  /// Kinds of `holdfast.tools.Flood` that make sense at an IRC port.
+  /// The kinds of `holdfast.tools.Flood` that apply to an IRC port.
   private static final List<String> FLOODS =
       List.of("NOISE", "LINES", "DEAF", "IDLE", "HANDSHAKES");
 
   private static final int PAIRS = 3;
   private static final int LINES_PER_SECOND = 10;
 
-  /// Time for one side of a pair.
+  /// Duration of one measurement, with or without load.
   private static final Duration SIDE = Duration.ofSeconds(4);
 
-  /// Time for a load to begin, and for its end.
+  /// Time for a load to ramp up or down.
   private static final Duration CHANGE = Duration.ofSeconds(2);
 
   private static final Duration PACE = Duration.ofMillis(10);
@@ -76,9 +75,9 @@ public final class IrcLoad implements AutoCloseable {
       load.measure(clients);
       boolean isAlive = drill.cluster().running().size() == SERVERS;
       if (isAlive) {
-        narrator.good("All servers are alive.");
+        narrator.good("All servers are still running.");
       } else {
-        narrator.bad("FAILED: a server has ended; see " + drill.cluster().directory());
+        narrator.bad("FAILED: a server has exited; see " + drill.cluster().directory());
         drill.cluster().keepFiles();
       }
       return isAlive;
@@ -96,7 +95,7 @@ public final class IrcLoad implements AutoCloseable {
     ChatClient.await(writer.register("writer", IrcUsers.PASSWORD));
     ChatClient.await(writer.login("writer", IrcUsers.PASSWORD));
     write(SIDE);
-    narrator.chapter("Writes of a JSON client: median, p99, slowest, without and with");
+    narrator.chapter("Write latency of a JSON client (median, p99, max), without and with load");
     long[] before = write(SIDE);
     Process crowd = crowd(clients);
     BufferedReader said = new BufferedReader(new InputStreamReader(crowd.getInputStream(), UTF_8));
@@ -112,7 +111,7 @@ public final class IrcLoad implements AutoCloseable {
     String signedIn = said.readLine();
     List<String> reports = new ArrayList<>();
     pairs(
-        "they talk",
+        "the clients chat",
         () -> command(crowd, LINES_PER_SECOND),
         () -> {
           command(crowd, 0);
@@ -126,7 +125,7 @@ public final class IrcLoad implements AutoCloseable {
     reports.forEach(narrator::say);
   }
 
-  /// Measures with and without a load in turn.
+  /// Measures alternately without and with a load.
   private void pairs(String what, Load begin, Load end) throws IOException, InterruptedException {
     List<Long> without = new ArrayList<>();
     List<Long> with = new ArrayList<>();
@@ -158,7 +157,7 @@ public final class IrcLoad implements AutoCloseable {
         IrcCrowd.millis(sorted, 1));
   }
 
-  /// Writes for a while. Returns how long each write took, sorted.
+  /// Writes for `length`. Returns the sorted latencies in nanoseconds.
   private long[] write(Duration length) throws InterruptedException {
     List<Long> nanos = new ArrayList<>();
     long end = System.nanoTime() + length.toNanos();

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Starts WeeChat, irssi and the console in terminals. The IRC clients get the settings that
-/// `holdfast user irc` prints, as they are, and keep logs.
+/// Starts WeeChat, irssi and the console in terminals. The IRC clients keep logs, and are
+/// configured with the unchanged output of `holdfast user irc`.
 final class IrcUsers {
   static final String PASSWORD = "correct horse";
   private static final int SECRET_BYTES = 32;
@@ -47,8 +47,8 @@ final class IrcUsers {
     this.room = room;
   }
 
-  /// Settings of servers with names and a secret, so that IRC clients use TLS and check
-  /// certificates.
+  /// Returns settings for servers with host names and a secret, so that IRC clients use TLS and
+  /// verify certificates.
   static List<String> servers(int count) throws IOException {
     List<String> settings = new ArrayList<>();
     List<Integer> ports = LocalCluster.freePorts(2 * count);
@@ -66,9 +66,9 @@ final class IrcUsers {
     return settings;
   }
 
-  /// The lines that `holdfast user irc` prints for one client.
+  /// Returns the lines that `holdfast user irc` prints for one client.
   ///
-  /// @param client the heading above them
+  /// @param client the heading above these lines
   List<String> settings(String name, String client) throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(List.of("user", "irc", name));
     arguments.addAll(List.of("--certificate", folder.resolve("holdfast-ca.pem").toString()));
@@ -91,7 +91,7 @@ final class IrcUsers {
         .toList();
   }
 
-  /// WeeChat in the room.
+  /// Starts WeeChat and joins the room.
   Program weechat(String name, int columns, int rows) throws IOException, InterruptedException {
     Path home = folder.resolve("weechat-" + name);
     TerminalSession terminal =
@@ -103,7 +103,7 @@ final class IrcUsers {
     return enter(new Program(name, "WeeChat", terminal, log), settings(name, "WeeChat"));
   }
 
-  /// irssi in the room.
+  /// Starts irssi and joins the room.
   Program irssi(String name, int columns, int rows) throws IOException, InterruptedException {
     Path home = folder.resolve("irssi-" + name);
     TerminalSession terminal =
@@ -126,9 +126,9 @@ final class IrcUsers {
     return user;
   }
 
-  /// The console in the room.
+  /// Starts the console and joins the room.
   ///
-  /// @param rows enough for all that is going to be said
+  /// @param rows must be large enough for all messages of the run
   ConsoleUser console(String name, int columns, int rows) throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(List.of("chat"));
     arguments.addAll(options);
@@ -180,7 +180,7 @@ final class IrcUsers {
       terminal.line(text);
     }
 
-    /// The client's own log of the room.
+    /// Returns the client's own log of the room.
     @Override
     public String shown() throws IOException {
       return Files.exists(log) ? Files.readString(log) : "";

@@ -42,7 +42,7 @@ public final class KillTwo {
     CheckProgram.run(arguments, 10, "--writers", 10, KillTwo::run);
   }
 
-  /// Runs the check. Returns true if all rounds succeeded. Slow failovers are no failure if writes
+  /// Runs the check. Returns true if all rounds succeeded. A slow failover passes as long as writes
   /// resume within 30 s.
   public static boolean run(int rounds, int writers, List<String> sets, Narrator narrator)
       throws IOException, ConfigException, InterruptedException, SQLException {
@@ -84,7 +84,7 @@ public final class KillTwo {
     String line =
         String.format(
             Locale.ROOT,
-            "round %2d: killed %s and %s; writes again after %d ms (longest %d) and %d ms (longest"
+            "round %2d: killed %s and %s; writes resumed after %d ms (longest %d) and %d ms (longest"
                 + " %d); %s messages, %s",
             round,
             first.killed(),
@@ -112,8 +112,8 @@ public final class KillTwo {
     narrator.say(
         String.format(
             Locale.ROOT,
-            "Without writes, as the writers saw it: median %d ms (target %d), longest %d ms (target"
-                + " %d). %d deaths, %d terms.",
+            "Write outage as seen by clients: median %d ms (target %d), longest %d ms (target"
+                + " %d). %d crashes, %d terms.",
             Failover.median(waits).toMillis(),
             Failover.MEDIAN_TARGET.toMillis(),
             Collections.max(waits).toMillis(),

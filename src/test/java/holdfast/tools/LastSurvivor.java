@@ -21,7 +21,7 @@ import java.util.Locale;
 /// load, one after the other, until the third continues alone. Then it restarts them and compares
 /// all three databases.
 public final class LastSurvivor {
-  /// Lets the last server continue alone; may be overridden.
+  /// The setting that lets the last server continue alone. `--set` may override it.
   public static final String TAKEOVER = "survivor.takeover=4s";
 
   private static final int SERVERS = 3;
@@ -49,7 +49,7 @@ public final class LastSurvivor {
     CheckProgram.run(arguments, 10, "--writers", 10, LastSurvivor::run);
   }
 
-  /// Runs the check. Returns true if all rounds succeeded. Slow failovers are no failure if writes
+  /// Runs the check. Returns true if all rounds succeeded. A slow failover passes as long as writes
   /// resume within 30 s.
   public static boolean run(int rounds, int writers, List<String> sets, Narrator narrator)
       throws IOException, ConfigException, InterruptedException, SQLException {
@@ -84,7 +84,7 @@ public final class LastSurvivor {
   private boolean round(int round)
       throws InterruptedException, DrillException, IOException, SQLException {
     rounds.awaitMessages(CALM_MESSAGES);
-    // Directly before each kill, because a backup may fall behind on a busy machine.
+    // Wait right before each kill, because a backup may fall behind on a busy machine.
     rounds.awaitTolerated(1);
     Failover one = drill.awaitFailover(drill.killPrimary());
     rounds.awaitMessages(CALM_MESSAGES);
@@ -109,7 +109,7 @@ public final class LastSurvivor {
     String line =
         String.format(
             Locale.ROOT,
-            "round %2d: killed %s, writes again after %d ms; killed %s, and %s alone after %d ms;"
+            "round %2d: killed %s, writes resumed after %d ms; killed %s, and %s alone after %d ms;"
                 + " both restarted: %s messages, %s",
             round,
             one.killed(),
@@ -126,8 +126,8 @@ public final class LastSurvivor {
     return true;
   }
 
-  /// Restarts both servers, in a different order each round. The one that died first lacks writes
-  /// of the other two and must not become primary.
+  /// Restarts both servers, in a different order each round. The server that was killed first lacks
+  /// later writes and must not become primary.
   private void bringBack(int round, ServerId diedFirst, ServerId diedLast)
       throws IOException, InterruptedException, DrillException, SQLException {
     switch (round % 3) {
@@ -166,8 +166,8 @@ public final class LastSurvivor {
     narrator.say(
         String.format(
             Locale.ROOT,
-            "Without writes, as the writers saw it: after the first death median %d ms, longest %d"
-                + " ms; after the second, which costs %s, median %d ms, longest %d ms.",
+            "Write outage as seen by clients: after the first crash median %d ms, longest %d"
+                + " ms; after the second, which includes %s, median %d ms, longest %d ms.",
             Failover.median(first).toMillis(),
             Collections.max(first).toMillis(),
             TAKEOVER.substring(0, TAKEOVER.indexOf('=')),

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// A program that uses the JSON protocol by way of the client library. It owns the room.
+/// A user who speaks the JSON protocol through the client library, and owns the room.
 final class LibraryUser implements RoomUser, ChatClient.Listener {
   private final String name;
   private final String room;
@@ -35,7 +35,7 @@ final class LibraryUser implements RoomUser, ChatClient.Listener {
             this);
   }
 
-  /// Signs in to an account that exists, and creates the room.
+  /// Signs in to an existing account and creates the room.
   static LibraryUser open(String name, String room, Member server, LossCheck acknowledged)
       throws DrillException {
     LibraryUser user = new LibraryUser(name, room, server, acknowledged);

@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 
-/// Servers of which some run an older version. Replaces them, and uses all of them in each state. A
-/// change that adds a request adds it to `useWhatIsNew`; one that changes a rule, to
-/// `ChangedRules`.
+/// A cluster in which some servers run an older version. Upgrades the servers one by one, and
+/// exercises all of them at each stage. When you add a request, add it to `exerciseNewRequests`.
+/// When you change a rule, add it to `ChangedRules`.
 final class MixedVersions {
   private static final String ROOM = "#mixed";
   private static final String THREAD = "{'conversation':'" + ROOM + "','seq':1}";
@@ -63,14 +63,14 @@ final class MixedVersions {
     return started;
   }
 
-  /// Starts a server with the version that it has.
+  /// Starts a server with the version that it ran last.
   void start(int number) throws IOException {
     servers.use(replaced.contains(number) ? TestJvm.JAR : oldJar);
     servers.start(number);
   }
 
-  /// Stops a server in order, if it runs, and starts it with the present version, and with ports
-  /// for browsers and IRC.
+  /// Stops a server gracefully if it is running, and starts it with the current version and with
+  /// web and IRC ports.
   void replace(int number) throws IOException, InterruptedException {
     if (servers.isAlive(number)) {
       stop(number);
@@ -79,7 +79,7 @@ final class MixedVersions {
     int ircPort = FreePorts.take(1).getFirst();
     webPorts.put(number, webPort);
     ircPorts.put(number, ircPort);
-    // Servers on one machine count on from the port in the file.
+    // Servers on one machine use consecutive ports, starting at the configured one.
     servers.configure(
         number,
         ServerProcesses.CALM,
@@ -89,8 +89,8 @@ final class MixedVersions {
     start(number);
   }
 
-  /// Stops a server in order and starts the older version on its data. Returns whether that serves;
-  /// else it has exited or the other servers reject it, and its log says why.
+  /// Stops a server gracefully and starts the older version on its data. Returns true if it serves
+  /// clients. Otherwise it has exited or the other servers reject it, and its log says why.
   boolean takeBack(int number) throws IOException, InterruptedException {
     stop(number);
     replaced.remove(number);
@@ -104,7 +104,8 @@ final class MixedVersions {
     return servers.isAlive(number) && !isRejected(number);
   }
 
-  /// Without a migration the older version opens the data, but gets no link to an upgraded cluster.
+  /// Returns whether the other servers reject this one. If the schema is unchanged, the older
+  /// version can open the data, but an upgraded cluster does not accept its links.
   private boolean isRejected(int number) throws IOException {
     return servers.logText(number).contains("server " + number + " runs an older version of");
   }
@@ -118,8 +119,8 @@ final class MixedVersions {
     return "http://127.0.0.1:" + webPorts.get(number);
   }
 
-  /// Uses requests at each server. Those that the older version knows must succeed everywhere.
-  /// Afterwards every server must still apply what is written.
+  /// Sends recently added requests to each server. Those that the older version knows must succeed
+  /// everywhere. Afterwards every server must still be able to apply the log.
   void useWhatIsNew() throws IOException, InterruptedException {
     for (int number : servers.all()) {
       ask(number, true, "ELECTIONS", "{}");
@@ -133,15 +134,15 @@ final class MixedVersions {
       }
     }
     for (int number : servers.all()) {
-      assertTrue(servers.isAlive(number), "server " + number + " has ended");
+      assertTrue(servers.isAlive(number), "server " + number + " has exited");
       assertFalse(
           servers.status(number).toString().contains("newer version"),
-          () -> "server " + number + " met a command that it cannot read");
+          () -> "server " + number + " received a command that it cannot read");
     }
   }
 
-  /// Once all servers are replaced, each must take the new writes, and show the thread that the
-  /// older version has stored.
+  /// Checks that each server accepts the new writes and shows the thread that the older version
+  /// stored. All servers must have been upgraded.
   void useWhatNeedsAllServers() throws IOException, InterruptedException {
     for (int number : servers.all()) {
       ask(number, true, "MUTE_THREAD", THREAD);
@@ -153,7 +154,7 @@ final class MixedVersions {
     }
   }
 
-  /// Repeats a step while servers are busy or change roles.
+  /// Retries a step until it succeeds, since servers may be busy or changing roles.
   static void repeat(String what, ServerProcesses.Condition step) throws InterruptedException {
     List<AssertionError> last = new ArrayList<>();
     try {
@@ -174,8 +175,10 @@ final class MixedVersions {
     }
   }
 
-  /// @param mustSucceed false for a request that the older version lacks, which may be refused: at
-  ///   an older server, or at any server if it writes a command that some member cannot read
+  /// Sends a request to a server and checks the response.
+  ///
+  /// @param mustSucceed false for a request that the older version lacks. An older server may
+  ///   reject it, and so may any server if some member cannot read the resulting command
   private void ask(int number, boolean mustSucceed, String type, String payload)
       throws IOException, InterruptedException {
     repeat(
@@ -199,7 +202,7 @@ final class MixedVersions {
         });
   }
 
-  /// A message from an IRC client must arrive on every server.
+  /// Sends a message by IRC, and checks that it arrives on every server.
   private void talkByIrc(int number) throws IOException, InterruptedException {
     String text = "by IRC " + ++messages;
     repeat(

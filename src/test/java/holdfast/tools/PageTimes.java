@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
-/// Measures pages and searches for an account with many conversations, one request at a time.
-/// test-scripts/big-database.sh runs it.
+/// Measures the latency of history pages and searches for an account with many conversations, one
+/// request at a time. test-scripts/big-database.sh runs it.
 final class PageTimes {
   private static final Duration MEASURED = Duration.ofSeconds(15);
   private static final int PAGE = 50;

@@ -14,12 +14,13 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// A small IRC client without capabilities, as programs have it: it signs in with PASS, answers
-/// PING, and goes to the next server when its own is gone or silent.
+/// A minimal IRC client without IRCv3 capabilities, like a typical bot. It signs in with PASS,
+/// responds to PING, and switches to the next server if its own is down or unresponsive.
 final class PlainIrcUser implements RoomUser {
   private static final int CONNECT_MS = 2_000;
 
-  /// Silence after which it asks for a sign of life, and after which it leaves.
+  /// Read timeout. After the first timeout the client sends a PING; after the second it
+  /// disconnects.
   private static final int SILENCE_MS = 5_000;
 
   private static final long PAUSE_MS = 200;
@@ -31,7 +32,7 @@ final class PlainIrcUser implements RoomUser {
   private final Thread thread;
   private int at;
 
-  /// The connection while it is welcome.
+  /// The current connection, or empty until the sign-in has completed.
   private volatile Optional<Socket> socket = Optional.empty();
 
   private volatile boolean isClosed;
@@ -65,7 +66,7 @@ final class PlainIrcUser implements RoomUser {
             "USER " + name + " 0 * :" + name);
         read(opened);
       } catch (IOException e) {
-        // Gone or silent: the next one.
+        // The server is down or unresponsive. Try the next one.
       }
       socket = Optional.empty();
       at++;
@@ -125,7 +126,8 @@ final class PlainIrcUser implements RoomUser {
     return "plain IRC";
   }
 
-  /// Shows the line at once, like every client, and forgets it if there is no server.
+  /// Sends a line and shows it immediately, as IRC clients do. Drops the line if there is no
+  /// connection.
   @Override
   public void write(String text) throws IOException {
     Optional<Socket> now = socket;
@@ -134,7 +136,7 @@ final class PlainIrcUser implements RoomUser {
       try {
         send(now.get(), "PRIVMSG " + room + " :" + text);
       } catch (IOException e) {
-        // The reader notices, too.
+        // The reading thread notices the failure and reconnects.
       }
     }
   }
@@ -157,7 +159,7 @@ final class PlainIrcUser implements RoomUser {
       try {
         open.close();
       } catch (IOException e) {
-        // It is gone.
+        // The socket is already closed.
       }
     });
   }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.cluster.Commands;
 import holdfast.cluster.RoomFollower;
 import holdfast.cluster.ServerProcesses;
-import holdfast.cluster.TestJvm;
 import holdfast.cluster.Writers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,15 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
-/// Replaces an older version by the present one, server by server, under load. Then takes one
-/// server back, and runs `SchemaMigration`. Argument: the older version's jar; exit status 1 if a
-/// check fails.
+/// Upgrades a cluster from an older version to the current one, server by server and under load.
+/// Then downgrades one server, and runs `SchemaMigration`.
+///
+/// Argument: the older version's jar. Exits with status 1 if a check fails.
 public final class RollingUpgrade {
   private static final String ROOM = "#ledger";
   private static final int SERVERS = 3;
   private static final int WRITERS = 4;
 
-  /// Messages that each writer must have acknowledged in each state of the cluster.
+  /// The number of messages that each writer must get acknowledged at each stage.
   private static final int MESSAGES = 30;
 
   /// Whether the primary is killed between the steps.
@@ -48,8 +48,6 @@ public final class RollingUpgrade {
 
   public static void main(String[] arguments) throws Exception {
     Path oldJar = Path.of(arguments[0]).toAbsolutePath();
-    // Makes the cache of the present version, which takes long, while nothing waits for it.
-    TestJvm.command();
     try {
       run(oldJar, false);
       run(oldJar, true);
@@ -64,7 +62,7 @@ public final class RollingUpgrade {
 
   private static void run(Path oldJar, boolean kills) throws Exception {
     System.out.println(
-        kills ? "The primary is killed between the steps:" : "Servers stop in order:");
+        kills ? "The primary is killed between the steps:" : "Servers stop gracefully:");
     try (ServerProcesses servers = ServerProcesses.create(SERVERS)) {
       MixedVersions versions = MixedVersions.start(servers, oldJar);
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts());
@@ -93,7 +91,7 @@ public final class RollingUpgrade {
         rules.checkOldRules(order.getLast());
       }
       writers.awaitMore(MESSAGES);
-      System.out.println("  server " + number + " has the present version");
+      System.out.println("  server " + number + " runs the current version");
       checkDatabases();
     }
     awaitWebAddresses();
@@ -106,7 +104,7 @@ public final class RollingUpgrade {
     checkDatabases();
     assertTrue(follower.webConnections() > 0, "the follower never used a WebSocket");
     System.out.printf(
-        "  %d acknowledged messages are on each server once; longest time without one %d ms%n",
+        "  %d acknowledged messages are on each server exactly once; longest gap %d ms%n",
         writers.acknowledged(), writers.longestGapMs());
   }
 
@@ -114,7 +112,7 @@ public final class RollingUpgrade {
     System.out.print(Commands.ok(servers, "check").indent(4));
   }
 
-  /// The primary last, as `restart` does.
+  /// Returns the order of the upgrades. The primary comes last, as with `restart`.
   private List<Integer> order() throws InterruptedException {
     int primary = servers.awaitPrimary();
     List<Integer> order = new ArrayList<>(servers.allBut(primary));
@@ -130,7 +128,7 @@ public final class RollingUpgrade {
     servers.awaitPrimary();
   }
 
-  /// Every server must learn where browsers reach all of them.
+  /// Waits until every server knows the web addresses of all servers.
   private void awaitWebAddresses() throws InterruptedException {
     for (int number : servers.all()) {
       ServerProcesses.await(
@@ -149,10 +147,10 @@ public final class RollingUpgrade {
       servers.awaitPrimary();
       versions.useWhatIsNew();
       writers.awaitMore(MESSAGES);
-      System.out.println("  server " + number + " has the older version again, and serves");
+      System.out.println("  server " + number + " runs the older version again and serves clients");
     } else {
       String last = servers.logText(number).lines().toList().getLast();
-      System.out.println("  server " + number + " cannot go back to the older version: " + last);
+      System.out.println("  server " + number + " cannot be downgraded: " + last);
       if (!servers.isAlive(number)) {
         assertNotEquals(0, servers.awaitExit(number), "exit status of the older version");
       }

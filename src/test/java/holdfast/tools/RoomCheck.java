@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Compares what people wrote in a room with the messages in the database, and these with what each
-/// program showed.
+/// Compares the messages in the database with what users wrote in a room, and with what each client
+/// showed.
 final class RoomCheck {
   private final List<String> stored;
   private final List<String> faults = new ArrayList<>();
@@ -19,23 +19,23 @@ final class RoomCheck {
     this.stored = stored;
   }
 
-  /// A line that somebody wrote.
+  /// A line that a user wrote.
   ///
-  /// @param mayBeLost it was given to a program whose server was failing
+  /// @param mayBeLost whether it was typed while the client's server was failing
   record Written(String text, boolean mayBeLost) {}
 
-  /// What the checks so far have found; empty if all is well.
+  /// Returns the faults found so far.
   List<String> faults() {
     return List.copyOf(faults);
   }
 
-  /// Checks the lines of one writer, in the order of writing. Returns how many were lost, which
-  /// only those may be that were given to a failing server.
+  /// Checks one writer's lines, given in the order of writing, and returns how many were lost. Only
+  /// lines sent to a failing server may be lost.
   int checkWriter(String name, List<Written> written) {
     Map<String, Integer> places = new HashMap<>();
     for (int i = 0; i < stored.size(); i++) {
       if (places.put(stored.get(i), i) != null) {
-        faults.add("twice in the database: " + stored.get(i));
+        faults.add("duplicate in the database: " + stored.get(i));
       }
     }
     int lost = 0;
@@ -46,23 +46,24 @@ final class RoomCheck {
         lost++;
       }
       if (line.mayBeLost()) {
-        // It may also have come late.
+        // Such a line may also be stored out of order.
         continue;
       }
       if (place < 0) {
-        faults.add("%s wrote '%s' at a living server, and it is lost".formatted(name, line.text()));
+        faults.add(
+            "%s wrote '%s' at a healthy server, but it was lost".formatted(name, line.text()));
       } else if (place < last) {
-        faults.add("%s wrote '%s' later than it stands".formatted(name, line.text()));
+        faults.add("%s wrote '%s' after a line that is stored later".formatted(name, line.text()));
       }
       last = Math.max(last, place);
     }
     return lost;
   }
 
-  /// Checks that a program that keeps its log for ever showed each message of others, in order.
-  /// Returns those that it showed more than once, as it may after its server has failed.
+  /// Checks that an append-only client log contains all messages from other users, in order.
+  /// Returns those that it contains more than once, which is allowed after a server failure.
   ///
-  /// @param own the lines that this user wrote, which the program shows when they are typed
+  /// @param own this user's lines, which the client shows as soon as they are typed
   List<String> checkLog(String name, List<String> shown, Set<String> own) {
     Set<String> others = new LinkedHashSet<>();
     List<String> again = new ArrayList<>();
@@ -79,7 +80,7 @@ final class RoomCheck {
     return again;
   }
 
-  /// Checks that a program shows every message once and in order, whoever wrote it.
+  /// Checks that a client shows every message exactly once and in order, including the user's own.
   void checkScreen(String name, List<String> shown) {
     compare(name, stored, shown);
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// The check finds what it is made for.
+/// Tests that `RoomCheck` detects lost, reordered and missing lines.
 class RoomCheckTest {
   private final RoomCheck check = new RoomCheck(List.of("a1", "b1", "a2", "b2"));
 
@@ -15,17 +15,17 @@ class RoomCheckTest {
     assertEquals(1, check.checkWriter("a", List.of(written("a1"), lost("a9"), written("a2"))));
     assertEquals(List.of(), check.faults());
     assertEquals(1, check.checkWriter("a", List.of(written("a9"))));
-    assertEquals(List.of("a wrote 'a9' at a living server, and it is lost"), check.faults());
+    assertEquals(List.of("a wrote 'a9' at a healthy server, but it was lost"), check.faults());
   }
 
   @Test
   void linesOfOneWriterKeepTheirOrder() {
     check.checkWriter("a", List.of(written("a2"), written("a1")));
-    assertEquals(List.of("a wrote 'a1' later than it stands"), check.faults());
+    assertEquals(List.of("a wrote 'a1' after a line that is stored later"), check.faults());
   }
 
   @Test
-  void aLogMayRepeatButNeitherMissNorReorder() {
+  void logMayContainDuplicatesButNoGapsOrReordering() {
     assertEquals(
         List.of("b1"),
         check.checkLog("a", List.of("a1", "a2", "b1", "b1", "b2"), Set.of("a1", "a2")));
@@ -35,7 +35,7 @@ class RoomCheckTest {
   }
 
   @Test
-  void aScreenShowsEverythingOnce() {
+  void screenMustShowEveryMessageOnce() {
     check.checkScreen("c", List.of("a1", "b1", "a2", "b2"));
     assertEquals(List.of(), check.faults());
     check.checkScreen("c", List.of("a1", "b1", "a2"));

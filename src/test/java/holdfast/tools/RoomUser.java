@@ -3,21 +3,22 @@ package holdfast.tools;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Somebody in a chat room who uses a program of their own.
+/// A user in a chat room, together with their client program.
 interface RoomUser extends AutoCloseable {
-  /// The account.
+  /// Returns the username.
   String name();
 
-  /// What the program is called.
+  /// Returns the name of the client program.
   String program();
 
   /// Types a line and sends it.
   void write(String text) throws IOException, InterruptedException;
 
-  /// What the program has shown in the room, oldest first, with whatever it writes around texts.
+  /// Returns everything that the client has shown in the room, oldest first, including its own
+  /// formatting.
   String shown() throws IOException, InterruptedException;
 
-  /// The number of the server that the program is connected to; empty if there is none.
+  /// Returns the id of the server that the client is connected to, or empty if it is not connected.
   Optional<String> server() throws IOException, InterruptedException;
 
   @Override

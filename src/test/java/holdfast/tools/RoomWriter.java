@@ -12,12 +12,13 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/// Makes a user write numbered lines, and notes when each line of the room is shown to them.
+/// Makes a user write numbered lines, and records when their client first shows each line of the
+/// room.
 final class RoomWriter implements AutoCloseable {
   private static final Pattern LINE = Pattern.compile("line \\d+ of [a-z]+");
   private static final Duration LOOK = Duration.ofMillis(50);
 
-  /// A program may have given a line to its server just before that one failed.
+  /// A line written up to this long before a server failure may be lost too.
   private static final Duration BEFORE_FAILURE = Duration.ofSeconds(1);
 
   private final RoomUser user;
@@ -34,7 +35,8 @@ final class RoomWriter implements AutoCloseable {
   private volatile boolean isStopping;
   private volatile Optional<String> failure = Optional.empty();
 
-  /// The time (System.nanoTime) from the failure of the user's server until new lines came again.
+  /// The period from the failure of the user's server until new lines arrived again, in
+  /// `System.nanoTime`.
   record Outage(long from, long to) {
     Duration length() {
       return Duration.ofNanos(to - from);
@@ -66,7 +68,7 @@ final class RoomWriter implements AutoCloseable {
           try {
             work.run();
           } catch (InterruptedException e) {
-            // Stopped.
+            // The writer was closed.
           } catch (IOException e) {
             failure = Optional.of(user.name() + ": " + e);
           }
@@ -100,17 +102,18 @@ final class RoomWriter implements AutoCloseable {
     return user;
   }
 
-  /// The numbered lines that the user's program shows now.
+  /// Returns the numbered lines that the user's client currently shows.
   List<String> shown() throws IOException, InterruptedException {
     return LINE.matcher(user.shown()).results().map(MatchResult::group).toList();
   }
 
-  /// When a line was written (System.nanoTime), if this user did.
+  /// Returns the `System.nanoTime` at which this user wrote a line, or empty if another user wrote
+  /// it.
   synchronized Optional<Long> writtenAt(String text) {
     return Optional.ofNullable(writtenAt.get(text));
   }
 
-  /// The first line that was written after `instant` (System.nanoTime).
+  /// Returns the first line written after `instant`, a `System.nanoTime` value.
   synchronized Optional<String> firstAfter(long instant) {
     return written.stream().filter(text -> writtenAt.get(text) - instant > 0).findFirst();
   }
@@ -119,9 +122,7 @@ final class RoomWriter implements AutoCloseable {
     return Optional.ofNullable(shownAt.get(text));
   }
 
-  /// Waits until the user has been shown a line.
-  ///
-  /// @return when (System.nanoTime)
+  /// Waits until the client shows a line, and returns the `System.nanoTime` at which it first did.
   long awaitShown(String text, Duration patience) throws InterruptedException, DrillException {
     Optional<Long> at = Poll.until(patience, () -> shownAt(text));
     if (failure.isPresent()) {
@@ -141,9 +142,9 @@ final class RoomWriter implements AutoCloseable {
     return List.copyOf(outages);
   }
 
-  /// The lines in the order of writing.
+  /// Returns this user's lines in the order of writing.
   ///
-  /// @param canLose whether the program forgets a line that its server did not take
+  /// @param canLose whether the client drops a line that its server did not accept
   synchronized List<RoomCheck.Written> written(boolean canLose) {
     return written.stream()
         .map(text -> new RoomCheck.Written(text, canLose && isAtFailingServer(text)))
@@ -157,7 +158,7 @@ final class RoomWriter implements AutoCloseable {
             outage -> at - outage.from() + BEFORE_FAILURE.toNanos() > 0 && at - outage.to() < 0);
   }
 
-  /// Ends the writing after the present line.
+  /// Stops writing after the current line.
   void stopWriting() throws InterruptedException {
     isStopping = true;
     writing.join();

@@ -19,7 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs rounds of a check until one fails. Then logs and databases are kept for analysis.
+/// Runs the rounds of a check, and stops at the first failure. After a failure, logs and databases
+/// are kept for analysis.
 final class Rounds {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -40,7 +41,7 @@ final class Rounds {
   /// One round.
   @FunctionalInterface
   interface Round {
-    /// Returns true if the round succeeded. Faults have been reported by then.
+    /// Runs the round and reports any faults. Returns true if it succeeded.
     boolean run(int number) throws DrillException, IOException, InterruptedException, SQLException;
   }
 
@@ -78,40 +79,41 @@ final class Rounds {
     return false;
   }
 
-  /// Waits until that many more messages are acknowledged.
+  /// Waits until `messages` more messages are acknowledged.
   void awaitMessages(int messages) throws InterruptedException, DrillException, SQLException {
     int wanted = drill.acknowledged().count() + messages;
     await("%d more messages".formatted(messages), () -> drill.acknowledged().count() >= wanted);
   }
 
-  /// Waits until the cluster tolerates that many failures. Returns the primary's status.
+  /// Waits until the cluster tolerates at least `failures` failures. Returns the primary's status.
   ClusterStatus.Response awaitTolerated(int failures) throws InterruptedException, DrillException {
     return Poll.until(
             PATIENCE,
             () -> drill.status().primary().filter(p -> p.status().failuresTolerated() >= failures))
-        .orElseThrow(() -> new DrillException("not " + failures + " more failures tolerated"));
+        .orElseThrow(
+            () -> new DrillException("the cluster does not tolerate " + failures + " failures"));
   }
 
   /// Waits until server `member` reports that it continues alone.
   void awaitSolo(Member member) throws InterruptedException, DrillException, SQLException {
     await(
-        "server " + member.id() + " alone",
+        "server " + member.id() + " to continue alone",
         () -> drill.status().of(member).filter(answer -> answer.status().solo()).isPresent());
   }
 
-  /// Waits until no disk has writes of another timeline that are still to be logged again.
+  /// Waits until all rescued writes from other timelines have been replayed.
   void awaitRescued() throws InterruptedException, DrillException, SQLException {
     await(
-        "every write of the other timeline",
+        "the replay of all rescued writes",
         () -> rows("SELECT count(*) FROM rescued WHERE done = 0") == 0);
   }
 
-  /// Returns the faults after servers that were alone have been merged.
+  /// Returns the faults in `report`, plus one if any rescued writes could not be replayed.
   List<String> faults(LossCheck.Report report) throws SQLException {
     List<String> faults = new ArrayList<>(report.faults());
     long unreplayable = rows("SELECT count(*) FROM unreplayable");
     if (unreplayable > 0) {
-      faults.add(unreplayable + " writes could not be logged again");
+      faults.add(unreplayable + " writes could not be replayed");
     }
     return faults;
   }
@@ -120,7 +122,7 @@ final class Rounds {
     long rows = 0;
     for (Path main : drill.cluster().databases().values()) {
       Path file = main.resolveSibling("rescued.db");
-      // It is created, and then given its tables, when a server leaves a timeline.
+      // The file is created when a server leaves a timeline. Its tables follow a moment later.
       if (!Files.exists(file)) {
         continue;
       }
@@ -143,7 +145,8 @@ final class Rounds {
       throws InterruptedException, DrillException, SQLException {
     if (Poll.until(PATIENCE, () -> condition.holds() ? Optional.of(what) : Optional.empty())
         .isEmpty()) {
-      throw new DrillException("not %s within %d s".formatted(what, PATIENCE.toSeconds()));
+      throw new DrillException(
+          "timed out waiting for %s after %d s".formatted(what, PATIENCE.toSeconds()));
     }
   }
 }

@@ -29,8 +29,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jose4j.lang.JoseException;
 import tools.jackson.databind.JsonNode;
 
-/// Upgrades a cluster of the last release that has imported messages and single sign-on accounts,
-/// under load. One member is down at first. The schema is migrated while that member receives a
+/// Upgrades a cluster from the last release under load. It has imported messages and single sign-on
+/// accounts, and one member is down at first. The schema is migrated while that member receives a
 /// snapshot, and the other two are killed in the middle of the migration.
 final class SchemaMigration {
   private static final int LATE = 3;
@@ -38,10 +38,11 @@ final class SchemaMigration {
   private static final int IMPORTED = 200;
   private static final long ORIGINAL_TIME = 1_500_000_000_000L;
 
-  /// Enough for the migration to last until a server is killed.
+  /// Enough accounts to make the migration last until a server is killed.
   private static final int FILLER_ACCOUNTS = 50_000;
 
-  /// Several times `log.keep`, and several seconds on the link of the late member.
+  /// Enough messages to exceed `log.keep` several times, and to keep the late member's link busy
+  /// for several seconds.
   private static final int FLOOD_MESSAGES = 1_500;
 
   private static final long LINK_BYTES_PER_SECOND = 400_000;
@@ -131,7 +132,8 @@ final class SchemaMigration {
     System.out.println("  with a member down, the upgraded servers keep the old schema");
   }
 
-  /// Adds the same rows to each stopped server. Their ids are beyond those of this cluster's log.
+  /// Adds filler accounts to a stopped server; every server gets the same rows. Their ids are
+  /// higher than any that this cluster's log assigns.
   private void addFillerAccounts(int number) {
     try (Sqlite database = Sqlite.open(database(number), 1_024)) {
       database.run(
@@ -160,7 +162,8 @@ final class SchemaMigration {
     }
   }
 
-  /// The late member begins to receive a snapshot of the old schema, still with the last release.
+  /// Lets the late member, still on the last release, receive part of a snapshot with the old
+  /// schema.
   private void beginSnapshot() throws Exception {
     servers.narrow(LATE, LINK_BYTES_PER_SECOND);
     start(LATE, oldJar);
@@ -174,7 +177,7 @@ final class SchemaMigration {
     List<CompletableFuture<Void>> kills = new ArrayList<>();
     int primary = servers.awaitPrimary(servers.allBut(LATE));
     int backup = servers.allBut(LATE, primary).getFirst();
-    // The backup applies the entry only once it knows it to be committed, perhaps after an
+    // The backup applies the entry only once it knows that it is committed, possibly after an
     // election.
     for (int number : List.of(primary, backup)) {
       kills.add(
@@ -194,11 +197,12 @@ final class SchemaMigration {
     servers.awaitPrimary();
     System.out.println(
         servers.logText(LATE).contains(MIGRATING)
-            ? "  the snapshot in progress has ended with the old schema, which the log migrated"
-            : "  the snapshot in progress has started over with the new schema");
+            ? "  the snapshot in progress finished with the old schema, which the log migrated"
+            : "  the snapshot in progress restarted with the new schema");
   }
 
-  /// Polls far more often than `ServerProcesses.await`.
+  /// Kills a server as soon as it logs the migration. Polls far more often than
+  /// `ServerProcesses.await`.
   private void killAtMigration(int number) {
     try {
       while (!servers.logText(number).contains(MIGRATING)) {
@@ -214,11 +218,11 @@ final class SchemaMigration {
     boolean isUndone = number(number, "PRAGMA user_version") == OLD_SCHEMA;
     assertEquals(isUndone ? 2 : 3, number(number, "SELECT command_version FROM state"));
     System.out.printf(
-        "  server %s is killed %s it has committed the migration%n",
+        "  server %s was killed %s it committed the migration%n",
         number, isUndone ? "before" : "after");
   }
 
-  /// The last release must neither serve the data nor apply more of the log.
+  /// Asserts that the last release exits on this server's data, without applying more of the log.
   private void assertRefusedByLastRelease(int number, String reason) throws Exception {
     if (servers.isAlive(number)) {
       stop(number);
@@ -230,7 +234,7 @@ final class SchemaMigration {
     String said = servers.logText(number).substring(logged);
     assertEquals(version, number(number, "SELECT command_version FROM state"));
     System.out.println(
-        "  the last release refuses its data: "
+        "  the last release rejects the data: "
             + said.lines()
                 .filter(line -> line.contains(reason))
                 .reduce((_, last) -> last)
@@ -299,7 +303,7 @@ final class SchemaMigration {
     return token[0];
   }
 
-  /// Imports a Mattermost team with one user and one channel, which both have its name.
+  /// Imports a Mattermost team with one user and one channel, both named after the team.
   private void importWith(Path jar, String team, String owner) throws Exception {
     List<String> lines = new ArrayList<>();
     lines.add("{'type':'version','version':1}");

@@ -26,9 +26,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/// The check behind test-scripts/split-brain.sh. Each round disconnects the last two of three
-/// servers until both continue alone, writes on both sides, reconnects them, and verifies that all
-/// messages of both sides are on all three disks exactly once.
+/// The check behind test-scripts/split-brain.sh. Each round kills one of three servers and
+/// disconnects the other two until both continue alone. It then writes on both sides, reconnects
+/// them, and verifies that all three servers have every message exactly once.
 public final class SplitBrain {
   private static final int SERVERS = 3;
 
@@ -121,7 +121,7 @@ public final class SplitBrain {
       people.writeTogether();
       return conclude(round, left, right);
     } catch (ChatException e) {
-      throw new DrillException("unexpected refusal: " + e.getMessage());
+      throw new DrillException("unexpected rejection: " + e.getMessage());
     }
   }
 

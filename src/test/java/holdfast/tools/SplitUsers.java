@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The users who write while a cluster is split. Alice and bob know each other and write on
-/// different sides to the same conversation. On each side, a new user registers and creates a room.
+/// The users who write while a cluster is split. Alice and bob write to the same direct
+/// conversation from different sides. On each side, a new user also registers and creates a room.
 final class SplitUsers implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -54,8 +54,8 @@ final class SplitUsers implements AutoCloseable {
         name, password(name), everywhere.getFirst(), new ChatClient.Listener() {});
   }
 
-  /// Logs in with a client that cannot move to the other side. Repeating the registration with the
-  /// same request_id creates no second account.
+  /// Registers and signs in with a client that cannot fail over to the other side. Retries of the
+  /// registration use the same request id, so they create no second account.
   private DirectClient signedIn(String name, Member side) throws InterruptedException, IOException {
     DirectClient session = DirectClient.open(side.host(), side.clientPort(), PATIENCE);
     sessions.add(session);
@@ -116,7 +116,7 @@ final class SplitUsers implements AutoCloseable {
     acknowledged.add(who, text, sent.seq());
   }
 
-  /// Alice and bob continue their conversation after the merge.
+  /// Continues the conversation of alice and bob after the merge.
   void writeTogether() throws InterruptedException, DrillException {
     sayAnywhere(alice, bob, "together again");
     sayAnywhere(bob, alice, "so we are");

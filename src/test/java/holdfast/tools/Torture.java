@@ -12,10 +12,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// Applies random faults and operator actions to a cluster of real servers under load, in an order
-/// drawn from a seed. After each one it restarts every server and checks that all acknowledged
-/// writes are on each of them. Arguments: `SECONDS [--seed N] [--only KIND,KIND]`; exit status 1 if
-/// a check fails.
+/// Applies random faults and operator actions, drawn from a seed, to a cluster of real servers
+/// under load. After each step it restarts every server and checks that each has all acknowledged
+/// writes.
+///
+/// Arguments: `SECONDS [--seed N] [--only KIND,KIND]`. Exits with status 1 if a check fails.
 public final class Torture {
   private static final int CHECK_EVERY_ROUNDS = 5;
 
@@ -57,7 +58,7 @@ public final class Torture {
           say(begun, round, step.toString());
           step.happen(cluster);
           TortureCluster.End how = cluster.drawEnd();
-          say(begun, round, "servers end: " + how);
+          say(begun, round, "restarting all servers: " + how);
           cluster.endAndStartAll(how);
           cluster.checkRound(round % CHECK_EVERY_ROUNDS == 0);
         }

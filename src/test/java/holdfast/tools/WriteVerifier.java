@@ -19,13 +19,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Writes to running servers until its standard input ends, and then verifies their databases. For
-/// scripts that cause faults in a cluster meanwhile.
+/// Writes to a running cluster until standard input is closed, and then verifies the servers'
+/// databases. Scripts use it while they inject faults.
 public final class WriteVerifier {
   /// Time between two messages of a writer.
   private static final Duration PACE = Duration.ofMillis(20);
 
-  /// Maximum time for the servers to become equal at the end.
+  /// Timeout for the databases to converge at the end.
   private static final Duration SETTLED_MAX = Duration.ofSeconds(60);
 
   private static final int WRITERS = 6;
@@ -38,9 +38,9 @@ public final class WriteVerifier {
     System.exit(run(config, WRITERS, System.in, CheckProgram.narrator()) ? 0 : 1);
   }
 
-  /// Writes until `end` is at its end. Returns true if every acknowledged message is on the disk of
-  /// each server exactly once and in order, and all databases are equal. The data directories must
-  /// be on this machine, and the accounts must not exist yet.
+  /// Writes until `end` reaches end of stream. Returns true if every acknowledged message is on the
+  /// disk of each server exactly once and in order, and all databases are equal. The data
+  /// directories must be on this machine, and the accounts must not exist yet.
   private static boolean run(ServerConfig config, int writers, InputStream end, Narrator narrator)
       throws IOException, InterruptedException, SQLException {
     LossCheck acknowledged = new LossCheck();

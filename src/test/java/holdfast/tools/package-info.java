@@ -1,4 +1,5 @@
-/// Programs with a `main`: load generators, measurements, and the checks behind `test-scripts`.
-/// Each script names its class, and `test-scripts/test-java.sh CLASS` runs any of them. Some tests
-/// of `cluster` run a short round of one, and lend them their harness (`ServerProcesses`).
+/// Programs with a `main` method: load generators, benchmarks, and the checks behind
+/// `test-scripts`. Each script names its class, and `test-scripts/test-java.sh CLASS` runs any of
+/// them. Some programs use the harness in `cluster` (`ServerProcesses`), and some tests there run a
+/// few rounds of a program.
 package holdfast.tools;

@@ -1,12 +1,12 @@
-/* Preloaded into a server's process: makes its disk slow, hanging or full, and its clock wrong.
+/* Preloaded into a server's process to make its disk slow, blocked or full, or its clock wrong.
  *
- * The file named by FAULTS says what is wrong at the moment, as words and numbers:
+ * The file named by the variable FAULTS lists the current faults:
  *   sync MS    each sync of a file, and each write that syncs, takes MS milliseconds longer
- *   hang 1     writes and syncs of files wait until this word is gone
+ *   hang 1     file writes and syncs block until this fault is removed
  *   full 1     writes to files fail, and disks have no free space
- *   quota 1    writes to files fail, as when a user's quota is used up
+ *   quota 1    writes to files fail, as when a user's quota is exhausted
  *   clock S    the wall clock is S seconds off
- *   later S    S seconds have passed on the wall clock in which nothing ran
+ *   later S    the wall clock has jumped S seconds ahead, as after a suspend
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -47,7 +47,7 @@ static void rest(long ms) {
   if (ms > 0) nanosleep(&time, NULL);
 }
 
-/* Not the output of the process, which is its log. */
+/* Excludes standard output and standard error, which carry the server's log. */
 static int is_file(int fd) {
   struct stat status;
   return fd > 2 && fstat(fd, &status) == 0 && S_ISREG(status.st_mode);
@@ -58,7 +58,7 @@ static void before_sync(void) {
   rest(fault("sync"));
 }
 
-/* 0: the write may go on. */
+/* Returns 0 if the write may proceed. */
 static int before_write(int fd) {
   if (!is_file(fd)) return 0;
   while (fault("hang") != 0) rest(20);
