@@ -8,4 +8,4 @@ set -euo pipefail
 unset CDPATH
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 "$home/setup_distributed.sh" build
-exec "$home/test-scripts/test-java.sh" "-Dholdfast.jar=$home/target/holdfast.jar" holdfast.tools.BadLines "$@"
+exec "$home/test-scripts/test-java.sh" "-Dholdfast.jar=$home/target/holdfast.jar" holdfast.tools.BadLinks "$@"

@@ -48,10 +48,10 @@ final class WebPageLoadingAndTitlesIT {
       titlesNeverCollide(alice, bob);
       bob.page().close();
 
-      Path next = withChangedStyle(servers.folder().resolve("next.jar"));
+      Path next = withChangedStyle(servers.workDirectory().resolve("next.jar"));
       alice.textbox("Message").fill("a draft");
       servers.kill(1);
-      servers.use(next);
+      servers.useJar(next);
       servers.start(1);
       servers.awaitPrimary();
       proxy.forwardTo(WebPageIT.address(servers, 1));

@@ -38,12 +38,12 @@ final class AcmeIT {
   private static final String NAME = "chat.example.org";
 
   /// The CA's host name. Only the proxy can resolve it.
-  private static final String AUTHORITY = "acme.test";
+  private static final String CA_HOST = "acme.test";
 
   private static final int RSA_BITS = 2048;
   private static final String PASSWORD = "changeit";
 
-  private static final X509TrustManager ANYBODY =
+  private static final X509TrustManager TRUST_ALL =
       new X509TrustManager() {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {}
@@ -66,9 +66,10 @@ final class AcmeIT {
   /// Server 1 orders the certificate through a proxy, and the CA sends its challenge to server 2.
   @Test
   void firstOrderWaitsForTheRollingRestartAndAnOperatorCanForceAnother() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM);
+    try (ServerProcesses servers =
+            ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT);
         TunnelProxy proxy = new TunnelProxy(ports.get(1))) {
-      startAuthority(servers);
+      startCa(servers);
       for (int number : servers.all()) {
         configure(servers, number);
       }
@@ -76,7 +77,7 @@ final class AcmeIT {
       servers.awaitPrimary();
       String[] variables = {
         "JAVA_TOOL_OPTIONS=-Dholdfast.acme=https://%s:%d/dir -Djavax.net.ssl.trustStore=%s -Djavax.net.ssl.trustStorePassword=%s"
-            .formatted(AUTHORITY, ports.get(1), servers.folder().resolve("trusted"), PASSWORD),
+            .formatted(CA_HOST, ports.get(1), servers.workDirectory().resolve("trusted"), PASSWORD),
         "https_proxy=" + proxy.url(),
         "no_proxy=other.test"
       };
@@ -102,10 +103,10 @@ final class AcmeIT {
         assertFalse(servers.logText(number).contains("no public certificate for some"));
       }
 
-      X509Certificate first = shown(2);
+      X509Certificate first = presentedCertificate(2);
       servers.kill(3);
       ServerProcesses.await("an order", () -> Commands.run(servers, "certificate").status() == 0);
-      ServerProcesses.await("another certificate", () -> !shown(2).equals(first));
+      ServerProcesses.await("another certificate", () -> !presentedCertificate(2).equals(first));
       assertFalse(warning(servers, 1).contains("certificate"));
       servers.passed();
     } finally {
@@ -120,27 +121,26 @@ final class AcmeIT {
   private void configure(ServerProcesses servers, int number, String... more) throws IOException {
     Stream<String> always =
         Stream.of(
-            ServerProcesses.CALM,
+            ServerProcesses.LONG_ELECTION_TIMEOUT,
             "primary.preference=lowest",
             "cluster.secret=a secret of this test that nobody can guess",
-            "web.address=" + page(number) + ":" + ports.getFirst());
+            "web.address=" + webHost(number) + ":" + ports.getFirst());
     servers.configure(number, Stream.concat(always, Stream.of(more)).toArray(String[]::new));
   }
 
   /// Starts Pebble, and a DNS server that resolves every name to server 2.
-  private void startAuthority(ServerProcesses servers)
-      throws IOException, GeneralSecurityException {
+  private void startCa(ServerProcesses servers) throws IOException, GeneralSecurityException {
     String pebble = Programs.require("pebble").toString();
     String dns = Programs.require("pebble-challtestsrv").toString();
     run(
         servers,
         dns,
         "-dns01",
-        at(3),
+        localAddress(3),
         "-management",
-        at(4),
+        localAddress(4),
         "-defaultIPv4",
-        page(2),
+        webHost(2),
         "-defaultIPv6=",
         "-http01=",
         "-https01=",
@@ -149,79 +149,79 @@ final class AcmeIT {
         servers,
         pebble,
         "-config",
-        configuration(servers.folder()).toString(),
+        configuration(servers.workDirectory()).toString(),
         "-dnsserver",
-        at(3));
+        localAddress(3));
   }
 
-  private static String page(int server) {
+  private static String webHost(int server) {
     return "127.0.0." + (server + 1);
   }
 
-  private String at(int port) {
+  private String localAddress(int port) {
     return "127.0.0.1:" + ports.get(port);
   }
 
   private void run(ServerProcesses servers, String... command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("PEBBLE_VA_NOSLEEP", "1");
-    Path log = servers.folder().resolve(Path.of(command[0]).getFileName() + ".log");
+    Path log = servers.workDirectory().resolve(Path.of(command[0]).getFileName() + ".log");
     programs.add(Processes.start(builder.redirectOutput(log.toFile())));
   }
 
   /// Writes Pebble's configuration and certificate, and a trust store for the servers.
-  private Path configuration(Path folder) throws IOException, GeneralSecurityException {
+  private Path configuration(Path directory) throws IOException, GeneralSecurityException {
     Instant from = Instant.now().minus(Duration.ofDays(1));
     Instant to = from.plus(Duration.ofDays(3));
     KeyPair root = KeyPairUtils.createKeyPair(RSA_BITS);
     X509Certificate trusted = CertificateUtils.createTestRootCertificate("CN=Test", from, to, root);
     KeyPair own = KeyPairUtils.createKeyPair(RSA_BITS);
     CSRBuilder request = new CSRBuilder();
-    request.addDomain(AUTHORITY);
+    request.addDomain(CA_HOST);
     request.sign(own);
-    X509Certificate shown =
+    X509Certificate certificate =
         CertificateUtils.createTestCertificate(
             request.getCSR(), from, to, trusted, root.getPrivate());
-    try (Writer key = Files.newBufferedWriter(folder.resolve("pebble.key"))) {
+    try (Writer key = Files.newBufferedWriter(directory.resolve("pebble.key"))) {
       KeyPairUtils.writeKeyPair(own, key);
     }
     Files.writeString(
-        folder.resolve("pebble.pem"),
+        directory.resolve("pebble.pem"),
         "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
-            .formatted(java.util.Base64.getMimeEncoder().encodeToString(shown.getEncoded())));
+            .formatted(java.util.Base64.getMimeEncoder().encodeToString(certificate.getEncoded())));
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     store.setCertificateEntry("test", trusted);
-    try (OutputStream file = Files.newOutputStream(folder.resolve("trusted"))) {
+    try (OutputStream file = Files.newOutputStream(directory.resolve("trusted"))) {
       store.store(file, PASSWORD.toCharArray());
     }
     return Files.writeString(
-        folder.resolve("pebble.json"),
+        directory.resolve("pebble.json"),
         """
         {"pebble": {"listenAddress": "%s", "managementListenAddress": "%s",
           "certificate": "%s", "privateKey": "%s", "httpPort": 1, "tlsPort": %d}}
         """
             .formatted(
-                at(1),
-                at(2),
-                folder.resolve("pebble.pem"),
-                folder.resolve("pebble.key"),
+                localAddress(1),
+                localAddress(2),
+                directory.resolve("pebble.pem"),
+                directory.resolve("pebble.key"),
                 ports.getFirst()));
   }
 
   private void awaitCertificate(int server) throws InterruptedException {
     ServerProcesses.await(
         "a certificate of Pebble at server " + server,
-        () -> shown(server).getIssuerX500Principal().getName().contains("Pebble"));
+        () -> presentedCertificate(server).getIssuerX500Principal().getName().contains("Pebble"));
   }
 
   /// Returns the certificate that a server presents to browsers.
-  private X509Certificate shown(int server) throws IOException {
+  private X509Certificate presentedCertificate(int server) throws IOException {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {ANYBODY}, null);
+      context.init(null, new TrustManager[] {TRUST_ALL}, null);
       try (SSLSocket socket =
-          (SSLSocket) context.getSocketFactory().createSocket(page(server), ports.getFirst())) {
+          (SSLSocket) context.getSocketFactory().createSocket(webHost(server), ports.getFirst())) {
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setServerNames(List.of(new SNIHostName(NAME)));
         socket.setSSLParameters(parameters);

@@ -44,20 +44,22 @@ final class AlertsIT {
   @Test
   void eachFaultFiresItsAlert() throws Exception {
     String program = Programs.require("prometheus").toString();
-    try (ServerProcesses servers = ServerProcesses.create(SERVERS, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.create(SERVERS, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       FaultShim shim = servers.withFaults();
       for (int number : servers.all()) {
-        servers.configure(number, ServerProcesses.CALM, "http.address=" + address(number));
+        servers.configure(
+            number, ServerProcesses.LONG_ELECTION_TIMEOUT, "http.address=" + address(number));
       }
       servers.startAll();
       int primary = servers.awaitPrimary();
-      Process prometheus = start(program, servers.folder());
+      Process prometheus = start(program, servers.workDirectory());
       try (Writers writers =
           Writers.start(
               2, "#watched", servers.clientPorts(), List.of(servers.clientPort(primary)))) {
         ServerProcesses.await(
             "all servers are scraped",
-            () -> ask("query", "sum(up) == " + SERVERS).path("result").size() == 1);
+            () -> callApi("query", "sum(up) == " + SERVERS).path("result").size() == 1);
         writers.awaitMore(100);
         assertEquals(Set.of(), firing());
         List<Integer> others = servers.allBut(primary);
@@ -82,17 +84,17 @@ final class AlertsIT {
     return "127.0.0.1:" + ports.get(server);
   }
 
-  private Process start(String program, Path folder) throws IOException {
+  private Process start(String program, Path directory) throws IOException {
     String rules =
         TIME.matcher(Files.readString(Path.of("docs/deploy/alerts.yml")))
             .replaceAll(
                 time -> time.group(1) == null ? "60" : time.group(1) + FASTER.get(time.group(2)));
-    Files.writeString(folder.resolve("alerts.yml"), rules);
+    Files.writeString(directory.resolve("alerts.yml"), rules);
     String targets =
         ports.stream().skip(1).map(port -> "127.0.0.1:" + port).collect(Collectors.joining(", "));
     Path config =
         Files.writeString(
-            folder.resolve("prometheus.yml"),
+            directory.resolve("prometheus.yml"),
             """
             global: {scrape_interval: 500ms, scrape_timeout: 500ms, evaluation_interval: 500ms}
             rule_files: [alerts.yml]
@@ -106,31 +108,31 @@ final class AlertsIT {
         new ProcessBuilder(
                 program,
                 "--config.file=" + config,
-                "--storage.tsdb.path=" + folder.resolve("prometheus"),
+                "--storage.tsdb.path=" + directory.resolve("prometheus"),
                 "--web.listen-address=" + address(0))
             .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("prometheus.log").toFile()));
+            .redirectOutput(directory.resolve("prometheus.log").toFile()));
   }
 
   /// Calls Prometheus' HTTP API and returns the `data` field of the response.
-  private JsonNode ask(String what, String query) throws IOException, InterruptedException {
+  private JsonNode callApi(String endpoint, String query) throws IOException, InterruptedException {
     URI uri =
         URI.create(
             "http://%s/api/v1/%s?query=%s"
-                .formatted(address(0), what, URLEncoder.encode(query, StandardCharsets.UTF_8)));
+                .formatted(address(0), endpoint, URLEncoder.encode(query, StandardCharsets.UTF_8)));
     String reply =
         client
             .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
             .body();
-    JsonNode answer = JSON.readTree(reply);
-    assertEquals("success", answer.path("status").asString(), reply);
-    return answer.path("data");
+    JsonNode response = JSON.readTree(reply);
+    assertEquals("success", response.path("status").asString(), reply);
+    return response.path("data");
   }
 
   /// Returns the firing alerts, each as its name followed by the affected server.
   private Set<String> firing() throws IOException, InterruptedException {
     Set<String> firing = new TreeSet<>();
-    for (JsonNode alert : ask("alerts", "").path("alerts")) {
+    for (JsonNode alert : callApi("alerts", "").path("alerts")) {
       if (alert.path("state").asString().equals("firing")) {
         JsonNode labels = alert.path("labels");
         String about = labels.path("instance").asString(labels.path("server").asString(""));
@@ -155,10 +157,10 @@ final class AlertsIT {
             panel.path("title").asString() + ": " + query,
             () -> {
               // The error panel needs at least one rejected request.
-              try (RawClient nobody = RawClient.connect(clientPort)) {
-                nobody.error("NOT_LOGGED_IN", "ROOMS", "{}");
+              try (RawClient anonymous = RawClient.connect(clientPort)) {
+                anonymous.error("NOT_LOGGED_IN", "ROOMS", "{}");
               }
-              return !ask("query", query).path("result").isEmpty();
+              return !callApi("query", query).path("result").isEmpty();
             });
       }
     }

@@ -16,7 +16,7 @@ public final class Commands {
   private Commands() {}
 
   /// A command's output and exit status.
-  record Said(int status, String text) {}
+  record Result(int status, String text) {}
 
   static ProcessBuilder start(ServerProcesses servers, String... arguments) throws IOException {
     return start(TestJvm.JAR, servers, arguments);
@@ -30,21 +30,21 @@ public final class Commands {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().putAll(servers.environmentOfCommands());
     return builder
-        .directory(servers.folder().toFile())
+        .directory(servers.workDirectory().toFile())
         .redirectInput(new File("/dev/null"))
         .redirectErrorStream(true);
   }
 
-  static Said run(ServerProcesses servers, String... arguments)
+  static Result run(ServerProcesses servers, String... arguments)
       throws IOException, InterruptedException {
     return run(start(servers, arguments));
   }
 
-  private static Said run(ProcessBuilder command) throws IOException, InterruptedException {
+  private static Result run(ProcessBuilder command) throws IOException, InterruptedException {
     Process process = Processes.start(command);
     String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertTrue(process.waitFor(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS), text);
-    return new Said(process.exitValue(), text);
+    assertTrue(process.waitFor(ServerProcesses.TIMEOUT_SECONDS, TimeUnit.SECONDS), text);
+    return new Result(process.exitValue(), text);
   }
 
   /// Runs a command that must succeed, and returns its output.
@@ -56,8 +56,8 @@ public final class Commands {
   /// Like `ok`, but runs `jar`, which may be another version.
   public static String okWith(Path jar, ServerProcesses servers, String... arguments)
       throws IOException, InterruptedException {
-    Said said = run(start(jar, servers, arguments));
-    assertEquals(0, said.status(), String.join(" ", arguments) + "\n" + said.text());
-    return said.text();
+    Result result = run(start(jar, servers, arguments));
+    assertEquals(0, result.status(), String.join(" ", arguments) + "\n" + result.text());
+    return result.text();
   }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 final class ConsoleIT {
-  private static final Path PICTURES = Path.of("src/test/resources/holdfast/console");
+  private static final Path GOLDEN_SCREENS = Path.of("src/test/resources/holdfast/console");
   private static final String PASSWORD = "correct horse";
 
   /// More messages than the console prints when it opens a room.
@@ -82,7 +82,7 @@ final class ConsoleIT {
   }
 
   /// Normalizes a screen: replaces times and server numbers.
-  private static String alike(List<String> screen) {
+  private static String normalize(List<String> screen) {
     return String.join("\n", screen)
             .replaceAll("\\b[0-9]{2}:[0-9]{2}\\b", "12:00")
             .replaceAll("\\b(on server|to server) [0-9].*?( ·|\n|$)", "$1 1$2")
@@ -91,20 +91,20 @@ final class ConsoleIT {
 
   /// Compares the screen with its golden file. `-Dpictures.rewrite=true` rewrites the golden files;
   /// review the diff afterwards.
-  private static void assertPicture(String name, TerminalSession terminal) throws Exception {
-    Path file = PICTURES.resolve(name + ".txt");
+  private static void assertScreen(String name, TerminalSession terminal) throws Exception {
+    Path file = GOLDEN_SCREENS.resolve(name + ".txt");
     if (Boolean.getBoolean("pictures.rewrite")) {
-      Files.createDirectories(PICTURES);
-      Files.writeString(file, alike(terminal.screen()));
+      Files.createDirectories(GOLDEN_SCREENS);
+      Files.writeString(file, normalize(terminal.screen()));
     }
     String expected = Files.readString(file);
     List<String> last = terminal.screen();
     try {
-      last = terminal.await("the screen in " + file, screen -> alike(screen).equals(expected));
+      last = terminal.await("the screen in " + file, screen -> normalize(screen).equals(expected));
     } catch (AssertionError e) {
-      assertEquals(expected, alike(terminal.screen()), e.getMessage());
+      assertEquals(expected, normalize(terminal.screen()), e.getMessage());
     }
-    assertEquals(expected, alike(last));
+    assertEquals(expected, normalize(last));
   }
 
   @ParameterizedTest
@@ -148,7 +148,7 @@ final class ConsoleIT {
       first.await(one + ": The sea is fine");
       first.line("/jion " + room);
       first.await("Did you mean /join?");
-      assertPicture("conversation-" + columns + "x" + rows, first);
+      assertScreen("conversation-" + columns + "x" + rows, first);
       boolean coloured = first.coloured().matches("(?s).*\u001b\\[3[1-6]m.*");
       assertEquals(colour, coloured, first.coloured());
       first.press("C-d");
@@ -268,26 +268,26 @@ final class ConsoleIT {
   @Test
   @Order(3)
   void serverFailureLosesNoInputAndDuplicatesNoMessage() throws Exception {
-    try (TerminalSession talker = chat(80, 24, Map.of());
-        TerminalSession hearer = chat(100, 30, Map.of())) {
-      signUp(talker, "ivy");
-      signUp(hearer, "jon");
-      talker.line("/query jon");
-      talker.line("before");
-      hearer.await("unread: @ivy");
-      hearer.press("M-a");
-      hearer.await(" ivy: before");
-      int killed = server(talker.screen());
-      talker.type("half a line");
+    try (TerminalSession sender = chat(80, 24, Map.of());
+        TerminalSession recipient = chat(100, 30, Map.of())) {
+      signUp(sender, "ivy");
+      signUp(recipient, "jon");
+      sender.line("/query jon");
+      sender.line("before");
+      recipient.await("unread: @ivy");
+      recipient.press("M-a");
+      recipient.await(" ivy: before");
+      int killed = server(sender.screen());
+      sender.type("half a line");
       servers.kill(killed);
-      talker.type(", and its end");
-      talker.press("Enter");
+      sender.type(", and its end");
+      sender.press("Enter");
       for (int i = 1; i <= 5; i++) {
-        talker.line("after " + i);
+        sender.line("after " + i);
       }
-      talker.await("server " + killed + " is gone; on server");
+      sender.await("server " + killed + " is gone; on server");
       String gone = "server " + killed + " is gone; ";
-      for (TerminalSession one : List.of(talker, hearer)) {
+      for (TerminalSession one : List.of(sender, recipient)) {
         List<String> screen = one.await("after 5", s -> shows(s, "ivy: after 5"));
         for (String text : List.of("before", "half a line, and its end", "after 1", "after 4")) {
           long times = screen.stream().filter(line -> line.endsWith(" ivy: " + text)).count();
@@ -295,8 +295,8 @@ final class ConsoleIT {
         }
         assertTrue(screen.stream().filter(line -> line.contains(gone)).count() <= 1);
       }
-      talker.press("C-d");
-      talker.await("ended with 0");
+      sender.press("C-d");
+      sender.await("ended with 0");
       servers.start(killed);
       servers.awaitPrimary();
     }
@@ -322,7 +322,7 @@ final class ConsoleIT {
   @Test
   @Order(5)
   void scriptReportsFailuresAndExitStatus() throws Exception {
-    Path password = servers.folder().resolve("password");
+    Path password = servers.workDirectory().resolve("password");
     Files.writeString(password, PASSWORD + "\n");
     try (RawClient account = RawClient.connect(servers.clientPort(3))) {
       account.ok("REGISTER", "{'username':'robot','password':'" + PASSWORD + "'}");

@@ -25,25 +25,25 @@ final class DiskFullIT {
 
   private static final String LARGER = "size=256m";
   private static final int BALLAST_STEP_BYTES = 64 << 10;
-  private static final String HERE = "{'conversation':'@alice','limit':1}";
+  private static final String OWN_HISTORY = "{'conversation':'@alice','limit':1}";
 
   /// Writes other than SEND.
-  private static final List<Asked> KINDS =
+  private static final List<Request> OTHER_WRITES =
       List.of(
-          new Asked("CREATE_ROOM", "{'room':'#one'}"),
-          new Asked("REGISTER", credentials("bob")),
-          new Asked("SET_PREFERENCE", "{'name':'a','value':'b'}"));
+          new Request("CREATE_ROOM", "{'room':'#one'}"),
+          new Request("REGISTER", credentials("bob")),
+          new Request("SET_PREFERENCE", "{'name':'a','value':'b'}"));
 
-  private static final List<Asked> READS =
+  private static final List<Request> READS =
       List.of(
-          new Asked("LOGIN", credentials("alice")),
-          new Asked("HISTORY", HERE),
-          new Asked("CONVERSATIONS", "{}"),
-          new Asked("SEARCH", "{'query':'x'}"),
-          new Asked("USERS", "{}"),
-          new Asked("STATUS", "{}"));
+          new Request("LOGIN", credentials("alice")),
+          new Request("HISTORY", OWN_HISTORY),
+          new Request("CONVERSATIONS", "{}"),
+          new Request("SEARCH", "{'query':'x'}"),
+          new Request("USERS", "{}"),
+          new Request("STATUS", "{}"));
 
-  private record Asked(String type, String payload) {}
+  private record Request(String type, String payload) {}
 
   private static boolean run(String... command) throws Exception {
     Process process = Processes.start(new ProcessBuilder(command).redirectErrorStream(true));
@@ -51,27 +51,29 @@ final class DiskFullIT {
     return process.waitFor() == 0;
   }
 
-  private interface Story {
-    void tell(ServerProcesses servers) throws Exception;
+  private interface Scenario {
+    void run(ServerProcesses servers) throws Exception;
   }
 
   /// Runs `scenario` with a small tmpfs for each server. Skips the test if mounting is not
   /// permitted.
-  private static void onDisks(int count, String size, Story story) throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(count, ServerProcesses.CALM)) {
+  private static void onDisks(int count, String size, Scenario scenario) throws Exception {
+    try (ServerProcesses servers =
+        ServerProcesses.create(count, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       boolean mounted = true;
       for (int number : servers.all()) {
         Files.createDirectories(servers.directory(number));
-        mounted &= run("mount", "-t", "tmpfs", "-o", size, "holdfast-it", folder(servers, number));
+        mounted &=
+            run("mount", "-t", "tmpfs", "-o", size, "holdfast-it", mountPoint(servers, number));
       }
       try {
         if (mounted) {
-          story.tell(servers);
+          scenario.run(servers);
         }
       } finally {
         servers.stopAll();
         for (int number : servers.all()) {
-          run("umount", folder(servers, number));
+          run("umount", mountPoint(servers, number));
         }
       }
       servers.passed();
@@ -94,10 +96,10 @@ final class DiskFullIT {
   /// Uses a single server, so that no other server can become primary.
   @Test
   void singleServerWithAFullDiskRejectsWritesAndServesReads() throws Exception {
-    onDisks(1, SMALL, DiskFullIT::assertRefusals);
+    onDisks(1, SMALL, DiskFullIT::assertRejectsWrites);
   }
 
-  private static String folder(ServerProcesses servers, int number) {
+  private static String mountPoint(ServerProcesses servers, int number) {
     return servers.directory(number).toString();
   }
 
@@ -171,7 +173,7 @@ final class DiskFullIT {
   /// checkpoint can free space for some writes. A write is acknowledged once its log entry is on
   /// disk, but the database may then roll it back. Reads get BEHIND if they overlap the rollback,
   /// or if their connection has seen the write.
-  private static void assertRefusals(ServerProcesses servers) throws Exception {
+  private static void assertRejectsWrites(ServerProcesses servers) throws Exception {
     servers.startAll();
     int port = servers.clientPort(servers.awaitPrimary());
     Path ballast = servers.directory(1).resolve("ballast");
@@ -184,10 +186,10 @@ final class DiskFullIT {
       AtomicInteger number = new AtomicInteger(1);
       assertEquals("OK", next(writer, number));
       // A read commits the database's transaction, so the full disk cannot roll this message back.
-      writer.ok("HISTORY", HERE);
+      writer.ok("HISTORY", OWN_HISTORY);
       fill(ballast);
       ServerProcesses.await("DISK_FULL", () -> next(writer, number).equals("DISK_FULL"));
-      for (Asked kind : KINDS) {
+      for (Request kind : OTHER_WRITES) {
         JsonNode reply = other.ask(kind.type(), kind.payload());
         if (reply.path("type").asString().equals("ERROR")) {
           RawClient.errorPayload("DISK_FULL", reply);
@@ -198,7 +200,7 @@ final class DiskFullIT {
       assertTrue(servers.isAlive(1), "a server must survive a full disk");
       ServerProcesses.await("writes succeed again", () -> next(writer, number).equals("OK"));
       assertEquals("OK", next(writer, number));
-      JsonNode page = writer.ok("HISTORY", HERE);
+      JsonNode page = writer.ok("HISTORY", OWN_HISTORY);
       assertEquals(
           number.get() - 1, page.path("messages").path(0).path("seq").asInt(), page::toString);
       other.ok("CREATE_ROOM", "{'room':'#later'}");
@@ -229,7 +231,7 @@ final class DiskFullIT {
   /// Reads on a new connection. Returns false if a rollback causes BEHIND; fails on other errors.
   private static boolean servesReads(int port) throws IOException {
     try (RawClient client = RawClient.connect(port)) {
-      for (Asked read : READS) {
+      for (Request read : READS) {
         JsonNode reply = client.ask(read.type(), read.payload());
         if (reply.path("payload").path("code").asString("").equals("BEHIND")) {
           return false;

@@ -41,14 +41,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class EncryptionIT {
   private static final String SECRET = "0123456789abcdef0123456789abcdef";
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int SERVERS = 3;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final List<Process> processes = new ArrayList<>();
   private final List<Tap> taps = new ArrayList<>();
   private final List<Tap> clientTaps = new ArrayList<>();
-  private InetAddress here;
+  private InetAddress host;
 
   /// The metrics port of server 1.
   private int httpPort;
@@ -57,7 +57,7 @@ final class EncryptionIT {
   private static final class Tap implements AutoCloseable {
     private final ServerSocket listener;
     private final int target;
-    private final ByteArrayOutputStream heard = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream recorded = new ByteArrayOutputStream();
 
     Tap(InetAddress address, int target) throws IOException {
       listener = new ServerSocket(0, 50, address);
@@ -93,8 +93,8 @@ final class EncryptionIT {
         InputStream in = from.getInputStream();
         OutputStream out = to.getOutputStream();
         for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-          synchronized (heard) {
-            heard.write(buffer, 0, count);
+          synchronized (recorded) {
+            recorded.write(buffer, 0, count);
           }
           out.write(buffer, 0, count);
         }
@@ -103,9 +103,9 @@ final class EncryptionIT {
       }
     }
 
-    String heard() {
-      synchronized (heard) {
-        return heard.toString(ISO_8859_1);
+    String recorded() {
+      synchronized (recorded) {
+        return recorded.toString(ISO_8859_1);
       }
     }
 
@@ -115,7 +115,7 @@ final class EncryptionIT {
     }
   }
 
-  private static Optional<InetAddress> outside() throws IOException {
+  private static Optional<InetAddress> externalAddress() throws IOException {
     return NetworkInterface.networkInterfaces()
         .flatMap(NetworkInterface::inetAddresses)
         .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
@@ -124,37 +124,37 @@ final class EncryptionIT {
 
   @BeforeEach
   void start() throws IOException {
-    Optional<InetAddress> address = outside();
+    Optional<InetAddress> address = externalAddress();
     assumeTrue(address.isPresent(), "this machine has no network");
-    here = address.get();
+    host = address.get();
     List<Integer> ports = FreePorts.take(2 * SERVERS + 1);
     httpPort = ports.getLast();
     for (int number = 1; number <= SERVERS; number++) {
-      clientTaps.add(new Tap(here, ports.get(number - 1)));
+      clientTaps.add(new Tap(host, ports.get(number - 1)));
       StringBuilder text = new StringBuilder("cluster.secret=" + SECRET + "\n");
-      text.append(ServerProcesses.CALM).append('\n');
+      text.append(ServerProcesses.LONG_ELECTION_TIMEOUT).append('\n');
       text.append("web.address=off\n");
       text.append("http.address=").append(number == 1 ? "127.0.0.1:" + httpPort : "off");
       text.append('\n');
       for (int other = 1; other <= SERVERS; other++) {
         int peerPort = ports.get(SERVERS + other - 1);
         if (other != number) {
-          Tap tap = new Tap(here, peerPort);
+          Tap tap = new Tap(host, peerPort);
           taps.add(tap);
           peerPort = tap.listener.getLocalPort();
         }
         text.append(
             "server.%d=%s:%d:%d\n"
-                .formatted(other, here.getHostAddress(), ports.get(other - 1), peerPort));
+                .formatted(other, host.getHostAddress(), ports.get(other - 1), peerPort));
       }
-      Path file = Files.writeString(folder.resolve(number + ".properties"), text);
+      Path file = Files.writeString(directory.resolve(number + ".properties"), text);
       List<String> command = new ArrayList<>(TestJvm.command());
       command.addAll(List.of("server", Integer.toString(number), "--config", file.toString()));
       processes.add(
           Processes.start(
               new ProcessBuilder(command)
                   .redirectErrorStream(true)
-                  .redirectOutput(folder.resolve(number + ".log").toFile())));
+                  .redirectOutput(directory.resolve(number + ".log").toFile())));
     }
   }
 
@@ -162,7 +162,7 @@ final class EncryptionIT {
   void stop() throws Exception {
     processes.forEach(Process::destroyForcibly);
     for (Process process : processes) {
-      process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
     taps.addAll(clientTaps);
     for (Tap tap : taps) {
@@ -171,19 +171,19 @@ final class EncryptionIT {
   }
 
   private DirectClient connect(Tap tap, ServerTrust trust) throws IOException {
-    return DirectClient.open(here.getHostAddress(), tap.listener.getLocalPort(), trust, PATIENCE);
+    return DirectClient.open(host.getHostAddress(), tap.listener.getLocalPort(), trust, TIMEOUT);
   }
 
   private static String ask(DirectClient client, String request) throws IOException {
     client.send((request.replace('\'', '"') + "\n").getBytes(UTF_8));
-    String reply = new String(client.receive(PATIENCE), UTF_8);
+    String reply = new String(client.receive(TIMEOUT), UTF_8);
     while (!reply.contains("\"id\"")) {
-      reply = new String(client.receive(PATIENCE), UTF_8);
+      reply = new String(client.receive(TIMEOUT), UTF_8);
     }
     return reply;
   }
 
-  private static void insist(DirectClient client, String request) throws Exception {
+  private static void retryUntilOk(DirectClient client, String request) throws Exception {
     ServerProcesses.await(request, () -> ask(client, request).contains("\"OK\""));
   }
 
@@ -199,19 +199,19 @@ final class EncryptionIT {
         });
     try (DirectClient alice = connect(clientTaps.getFirst(), trust);
         DirectClient bob = connect(clientTaps.getLast(), trust)) {
-      insist(
+      retryUntilOk(
           alice,
           "{'type':'REGISTER','id':'1','request_id':'a1','payload':{'username':'alicia','password':'open-sesame'}}");
-      insist(
+      retryUntilOk(
           alice,
           "{'type':'LOGIN','id':'2','payload':{'username':'alicia','password':'open-sesame'}}");
-      insist(
+      retryUntilOk(
           bob,
           "{'type':'LOGIN','id':'2','payload':{'username':'alicia','password':'open-sesame'}}");
-      insist(
+      retryUntilOk(
           alice,
           "{'type':'CREATE_ROOM','id':'3','request_id':'a3','payload':{'room':'#conspiracy'}}");
-      insist(
+      retryUntilOk(
           alice,
           "{'type':'SEND','id':'4','request_id':'a4','payload':{'to':'#conspiracy','text':'at-midnight'}}");
       ServerProcesses.await(
@@ -221,17 +221,17 @@ final class EncryptionIT {
                   .contains("at-midnight"));
     }
     taps.addAll(clientTaps);
-    long heard = 0;
+    long recordedBytes = 0;
     for (Tap tap : taps) {
-      String bytes = tap.heard();
-      heard += bytes.length();
+      String bytes = tap.recorded();
+      recordedBytes += bytes.length();
       for (String word :
           List.of("alicia", "open-sesame", "conspiracy", "at-midnight", "type", SECRET)) {
         assertFalse(bytes.contains(word), "not encrypted: " + word);
       }
       assertTrue(bytes.isEmpty() || bytes.charAt(0) == 0x16, "no TLS");
     }
-    assertTrue(heard > 10_000, "only " + heard + " bytes were recorded");
+    assertTrue(recordedBytes > 10_000, "only " + recordedBytes + " bytes were recorded");
   }
 
   @Test

@@ -13,7 +13,7 @@ final class FuzzIT {
   private static final long SECONDS = 6;
 
   @Test
-  void noInputMakesAServerFail(@TempDir Path folder) throws Exception {
-    Fuzzer.run(folder, Cases.seed(), SECONDS);
+  void noInputMakesAServerFail(@TempDir Path directory) throws Exception {
+    Fuzzer.run(directory, Cases.seed(), SECONDS);
   }
 }

@@ -24,19 +24,21 @@ public final class Histories {
   private Histories() {}
 
   /// A message as reported by a server.
-  record Said(long seq, String sender, String text, long time) {}
+  record Message(long seq, String sender, String text, long time) {}
 
   /// Returns all messages of the room, read from server `number` with linearizable reads.
-  public static List<Said> read(ServerProcesses servers, int number, String who, String room)
+  public static List<Message> read(
+      ServerProcesses servers, int number, String username, String room)
       throws InterruptedException {
-    List<Said> all = new ArrayList<>();
+    List<Message> all = new ArrayList<>();
     ServerProcesses.await(
-        "the history of " + room + " on server " + number + " in " + servers.folder(),
+        "the history of " + room + " on server " + number + " in " + servers.workDirectory(),
         () -> {
           all.clear();
           try (RawClient client = RawClient.connect(servers.clientPort(number))) {
             client.ok(
-                "LOGIN", json("{'username':'%s','password':'%s'}".formatted(who, Writer.PASSWORD)));
+                "LOGIN",
+                json("{'username':'%s','password':'%s'}".formatted(username, Writer.PASSWORD)));
             boolean more = true;
             while (more) {
               JsonNode reply =
@@ -49,7 +51,7 @@ public final class Histories {
                 return false;
               }
               JsonNode page = RawClient.okPayload(reply);
-              page.path("messages").forEach(message -> all.add(said(message)));
+              page.path("messages").forEach(message -> all.add(toMessage(message)));
               more = page.path("more").asBoolean();
             }
             return true;
@@ -60,8 +62,8 @@ public final class Histories {
     return all;
   }
 
-  private static Said said(JsonNode message) {
-    return new Said(
+  private static Message toMessage(JsonNode message) {
+    return new Message(
         message.path("seq").asLong(),
         message.path("sender").asString(),
         message.path("text").asString(),
@@ -74,11 +76,11 @@ public final class Histories {
       ServerProcesses servers, List<Integer> among, Collection<Writer> writers, String room)
       throws InterruptedException, IOException {
     String reader = writers.iterator().next().name();
-    List<Said> first = read(servers, among.getFirst(), reader, room);
+    List<Message> first = read(servers, among.getFirst(), reader, room);
     checkOrder(first);
     checkAcknowledged(first, writers);
     for (int number : among.subList(1, among.size())) {
-      List<Said> other = read(servers, number, reader, room);
+      List<Message> other = read(servers, number, reader, room);
       assertEquals(first, other, "servers " + among.getFirst() + " and " + number + " differ");
     }
   }
@@ -89,10 +91,10 @@ public final class Histories {
       ServerProcesses servers, List<Integer> among, Collection<Writer> writers, String room)
       throws InterruptedException, IOException {
     String reader = writers.iterator().next().name();
-    List<Said> first = read(servers, among.getFirst(), reader, room);
+    List<Message> first = read(servers, among.getFirst(), reader, room);
     Set<String> texts = new HashSet<>();
-    for (Said said : first) {
-      assertTrue(texts.add(said.text()), () -> "duplicate: " + said);
+    for (Message entry : first) {
+      assertTrue(texts.add(entry.text()), () -> "duplicate: " + entry);
     }
     for (Writer writer : writers) {
       for (Writer.Acknowledged acknowledged : writer.acknowledged()) {
@@ -100,32 +102,32 @@ public final class Histories {
       }
     }
     for (int number : among.subList(1, among.size())) {
-      List<Said> other = read(servers, number, reader, room);
+      List<Message> other = read(servers, number, reader, room);
       assertEquals(first, other, "servers " + among.getFirst() + " and " + number + " differ");
     }
   }
 
-  private static void checkOrder(List<Said> all) {
+  private static void checkOrder(List<Message> all) {
     Map<String, Integer> last = new HashMap<>();
     long time = 0;
     for (int i = 0; i < all.size(); i++) {
-      Said said = all.get(i);
-      assertEquals(i + 1, said.seq(), "a gap: " + said);
-      assertTrue(said.time() >= time, () -> "time went backwards: " + said);
-      time = said.time();
-      int number = Integer.parseInt(said.text().substring(said.text().indexOf(' ') + 1));
+      Message entry = all.get(i);
+      assertEquals(i + 1, entry.seq(), "a gap: " + entry);
+      assertTrue(entry.time() >= time, () -> "time went backwards: " + entry);
+      time = entry.time();
+      int number = Integer.parseInt(entry.text().substring(entry.text().indexOf(' ') + 1));
       // Each writer sends one message at a time and retries it until it is acknowledged, so the
       // numbers in its texts have no gaps either.
-      int before = last.getOrDefault(said.sender(), 0);
-      assertEquals(before + 1, number, "lost, duplicated or reordered: " + said);
-      last.put(said.sender(), number);
+      int before = last.getOrDefault(entry.sender(), 0);
+      assertEquals(before + 1, number, "lost, duplicated or reordered: " + entry);
+      last.put(entry.sender(), number);
     }
   }
 
-  private static void checkAcknowledged(List<Said> all, Collection<Writer> writers) {
+  private static void checkAcknowledged(List<Message> all, Collection<Writer> writers) {
     Map<String, Long> stored = new HashMap<>();
-    for (Said said : all) {
-      assertNull(stored.put(said.text(), said.seq()), () -> "duplicate: " + said);
+    for (Message entry : all) {
+      assertNull(stored.put(entry.text(), entry.seq()), () -> "duplicate: " + entry);
     }
     for (Writer writer : writers) {
       for (Writer.Acknowledged acknowledged : writer.acknowledged()) {

@@ -44,19 +44,19 @@ record Interruption(Victim victim, int afterMs) {
     if (happens()) {
       interrupt(cluster, subject, command);
     }
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(ServerProcesses.PATIENCE_SECONDS);
-    Commands.Said said = Commands.run(cluster.servers, command);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(ServerProcesses.TIMEOUT_SECONDS);
+    Commands.Result result = Commands.run(cluster.servers, command);
     // Without an interruption, retry only if the outcome is unknown: a rejection is a failure.
-    while (said.status() != 0
-        && (happens() || said.status() == UNKNOWN)
-        && System.nanoTime() - end < 0) {
+    while (result.status() != 0
+        && (happens() || result.status() == UNKNOWN)
+        && System.nanoTime() - deadline < 0) {
       Thread.sleep(PAUSE_MS);
-      said = Commands.run(cluster.servers, command);
+      result = Commands.run(cluster.servers, command);
     }
-    if (said.status() != 0) {
+    if (result.status() != 0) {
       throw new AssertionError(
           "%s exited with status %d: %s"
-              .formatted(String.join(" ", command), said.status(), said.text()));
+              .formatted(String.join(" ", command), result.status(), result.text()));
     }
   }
 
@@ -72,12 +72,12 @@ record Interruption(Victim victim, int afterMs) {
     List<Integer> others = cluster.up().stream().filter(number -> number != subject).toList();
     if (victim == Victim.SERVER && !others.isEmpty()) {
       int server = others.get(afterMs % others.size());
-      cluster.end(server, false);
+      cluster.stop(server, false);
       cluster.start(server);
     } else {
       process.destroyForcibly();
     }
-    if (!process.waitFor(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+    if (!process.waitFor(ServerProcesses.TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new AssertionError(Arrays.toString(command) + " did not exit");
     }
   }

@@ -19,8 +19,8 @@ final class KillTwoIT {
 
   @Test
   void killingTwoOfFiveServersLosesDuplicatesAndReordersNothing() throws Exception {
-    StringWriter story = new StringWriter();
-    Narrator narrator = new Narrator(new PrintWriter(story), false);
-    assertTrue(KillTwo.run(ROUNDS, WRITERS, List.of(), narrator), story::toString);
+    StringWriter output = new StringWriter();
+    Narrator narrator = new Narrator(new PrintWriter(output), false);
+    assertTrue(KillTwo.run(ROUNDS, WRITERS, List.of(), narrator), output::toString);
   }
 }

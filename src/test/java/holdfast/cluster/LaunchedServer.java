@@ -26,22 +26,22 @@ public final class LaunchedServer implements AutoCloseable {
   private static final Path LAUNCHER = Path.of("src/main/launcher/holdfast");
   private static final String SECRET = "a secret of this test that nobody can guess";
 
-  private final Path folder;
+  private final Path directory;
   private final List<Process> processes = new ArrayList<>();
   private final InetAddress address = reachableAddress();
   private final List<Integer> ports = FreePorts.take(3);
   private final Process server;
 
   /// Starts a server with the smallest heap that the launcher configures.
-  public LaunchedServer(Path folder) throws IOException, InterruptedException {
-    this(folder, "-Xmx240m");
+  public LaunchedServer(Path directory) throws IOException, InterruptedException {
+    this(directory, "-Xmx240m");
   }
 
-  LaunchedServer(Path folder, String heapFlag) throws IOException, InterruptedException {
-    this.folder = folder;
+  LaunchedServer(Path directory, String heapFlag) throws IOException, InterruptedException {
+    this.directory = directory;
     Path config =
         Files.writeString(
-            folder.resolve("servers.properties"),
+            directory.resolve("servers.properties"),
             "server.1=%s:%d:%d\ncluster.secret=%s\nhttp.address=off\nweb.address=127.0.0.1:%d\n"
                 .formatted(address.getHostAddress(), clientPort(), peerPort(), SECRET, webPort()));
     List<String> arguments = new ArrayList<>(flags());
@@ -104,7 +104,7 @@ public final class LaunchedServer implements AutoCloseable {
   }
 
   private Path log(int process) {
-    return folder.resolve("process-" + process + ".log");
+    return directory.resolve("process-" + process + ".log");
   }
 
   public boolean encrypts() {

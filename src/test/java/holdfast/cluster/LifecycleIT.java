@@ -20,14 +20,15 @@ import org.junit.jupiter.api.Test;
 final class LifecycleIT {
   @Test
   void upAndDownIgnoreServersStartedByOthers() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(2, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.create(2, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       // Start the server directly, as systemd would.
       servers.start(1);
       ServerProcesses.await("server 1 answers", () -> servers.hello(1).isPresent());
       String up = Commands.ok(servers, "up");
       assertTrue(up.contains("server 1 is already running: process "), up);
       assertTrue(up.contains("the cluster is ready"), up);
-      Commands.Said down = Commands.run(servers, "down");
+      Commands.Result down = Commands.run(servers, "down");
       assertEquals(1, down.status(), down.text());
       assertTrue(down.text().contains("server 1 is still running: process "), down.text());
       assertTrue(down.text().contains("server 2 stopped"), down.text());
@@ -38,11 +39,12 @@ final class LifecycleIT {
 
   @Test
   void upDoesNotMistakeAnotherClusterForItsOwn() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(1, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.create(1, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.start(1);
       servers.awaitPrimary();
       String elsewhere = "data.dir=" + servers.directory(1).resolveSibling("elsewhere");
-      Commands.Said up = Commands.run(servers, "up", "--set", elsewhere);
+      Commands.Result up = Commands.run(servers, "up", "--set", elsewhere);
       assertEquals(3, up.status(), up.text());
       assertTrue(up.text().contains("is taken by another program"), up.text());
       assertFalse(up.text().contains("ready"), up.text());
@@ -53,13 +55,14 @@ final class LifecycleIT {
   @Tag("nightly")
   @Test
   void serverListedOnlyInTheConfigFileIsNotAMember() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createForMore(1, 2, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithSpares(1, 2, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.start(1);
       servers.awaitPrimary();
       String line =
           "server.2=127.0.0.1:%d:%d\n".formatted(servers.clientPort(2), servers.peerPort(2));
       Files.writeString(servers.file(1), line + Files.readString(servers.file(1)));
-      Commands.Said up = Commands.run(servers, "up", "2");
+      Commands.Result up = Commands.run(servers, "up", "2");
       assertEquals(4, up.status(), up.text());
       assertTrue(up.text().contains("server 2 is in the config file but not a member"), up.text());
       String address = "127.0.0.1:%d:%d".formatted(servers.clientPort(2), servers.peerPort(2));
@@ -75,7 +78,8 @@ final class LifecycleIT {
   @Tag("nightly")
   @Test
   void statusFindsAPrimaryThatIsNotInTheConfigFile() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int backup = servers.awaitPrimary() % 3 + 1;
       List<String> lines = Files.readAllLines(servers.file(1));
@@ -89,7 +93,7 @@ final class LifecycleIT {
   }
 
   /// Returns whether this process ignores SIGHUP, in which case its child processes do too.
-  private static boolean ignoresHangUps() throws IOException {
+  private static boolean ignoresSighup() throws IOException {
     Path status = Path.of("/proc/self/status");
     return Files.exists(status)
         && Files.readAllLines(status).stream()
@@ -101,7 +105,7 @@ final class LifecycleIT {
   /// 0.
   @Test
   void sighupStopsAServerGracefullyWithANonzeroStatus() throws Exception {
-    assumeFalse(ignoresHangUps(), "these tests run under nohup, and so would the server");
+    assumeFalse(ignoresSighup(), "these tests run under nohup, and so would the server");
     try (ServerProcesses servers = ServerProcesses.create(1)) {
       servers.start(1);
       servers.awaitPrimary();
@@ -119,7 +123,7 @@ final class LifecycleIT {
     try (ServerProcesses servers = ServerProcesses.create(1)) {
       servers.start(1);
       servers.awaitPrimary();
-      DeathsIT.remove(servers.directory(1));
+      ServerFailureIT.deleteRecursively(servers.directory(1));
       assertEquals(1, servers.awaitExit(1));
       assertTrue(servers.logText(1).contains("removed or replaced"));
       servers.passed();
@@ -130,10 +134,11 @@ final class LifecycleIT {
   @Test
   void superviseWaitsUntilTheHostNameResolves() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(1, "cluster.secret=sixteen characters")) {
-      Path hosts = Files.writeString(servers.folder().resolve("hosts"), "127.0.0.1 another\n");
+      Path hosts =
+          Files.writeString(servers.workDirectory().resolve("hosts"), "127.0.0.1 another\n");
       Path file = servers.file(1);
       Files.writeString(file, Files.readString(file).replace("127.0.0.1", "alpha"));
-      Path log = servers.folder().resolve("supervise.log");
+      Path log = servers.workDirectory().resolve("supervise.log");
       ProcessBuilder command = Commands.start(servers, "supervise").redirectOutput(log.toFile());
       command.environment().put("JDK_JAVA_OPTIONS", "-Djdk.net.hosts.file=" + hosts);
       Process supervisor = Processes.start(command);
@@ -145,7 +150,7 @@ final class LifecycleIT {
         servers.awaitPrimary();
       } finally {
         supervisor.destroy();
-        assertTrue(supervisor.waitFor(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertTrue(supervisor.waitFor(ServerProcesses.TIMEOUT_SECONDS, TimeUnit.SECONDS));
       }
       assertEquals(0, supervisor.exitValue());
       servers.passed();

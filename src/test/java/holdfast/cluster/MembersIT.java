@@ -27,7 +27,7 @@ final class MembersIT {
   @Tag("nightly")
   @Test
   void afterTwoServersJoinTwoOriginalMembersMayFail() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createForMore(3, 5)) {
+    try (ServerProcesses servers = ServerProcesses.createWithSpares(3, 5)) {
       servers.startAll();
       servers.awaitPrimary();
       try (Writers writers = Writers.start(4, ROOM, servers.clientPorts().subList(0, 3))) {
@@ -67,7 +67,7 @@ final class MembersIT {
   @Tag("nightly")
   @Test
   void joinedServerRestartsByItsIdAndRejoinsAtAnotherAddress() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createForMore(3, SPARE)) {
+    try (ServerProcesses servers = ServerProcesses.createWithSpares(3, SPARE)) {
       servers.startAll();
       servers.awaitPrimary();
       try (Writers writers = Writers.start(2, ROOM, servers.clientPorts().subList(0, 3))) {
@@ -101,7 +101,8 @@ final class MembersIT {
 
   @Test
   void primaryRoleIsTransferredAndThePrimaryRemovedUnderLoadWithoutLoss() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createForMore(3, 4, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithSpares(3, 4, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       servers.awaitPrimary();
       ServerConfig config = ServerConfig.load(servers.file(4), Map.of(), List.of());
@@ -135,19 +136,19 @@ final class MembersIT {
     }
   }
 
-  private static void change(Server asked, MemberChange change) throws Exception {
+  private static void change(Server server, MemberChange change) throws Exception {
     assertEquals(
         new ChangeResult.Done(),
-        asked.change(change).get(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS));
+        server.change(change).get(ServerProcesses.TIMEOUT_SECONDS, TimeUnit.SECONDS));
   }
 
   @Test
   void joinWithALostDiskOrAUsedIdOrAddressIsRejected() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createForMore(3, 4)) {
+    try (ServerProcesses servers = ServerProcesses.createWithSpares(3, 4)) {
       servers.startAll();
       servers.awaitPrimary();
       servers.kill(3);
-      DeathsIT.remove(servers.directory(3));
+      ServerFailureIT.deleteRecursively(servers.directory(3));
       servers.join(3, 1);
       assertEquals(4, servers.awaitExit(3));
       assertTrue(servers.logText(3).contains("an unused id"), servers.log(3)::toString);

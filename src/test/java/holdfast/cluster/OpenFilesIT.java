@@ -35,10 +35,10 @@ final class OpenFilesIT {
       open.add(first);
       first.ok("PING", "{}");
       // The connection of the previous check may still be open.
-      int taken = 1;
+      int accepted = 1;
       boolean full = false;
       while (!full) {
-        assertTrue(taken <= CLIENTS_MAX, "more clients than the limit");
+        assertTrue(accepted <= CLIENTS_MAX, "more clients than the limit");
         RawClient client = RawClient.connect(servers.clientPort(1));
         open.add(client);
         client.frame("{'type':'PING'}");
@@ -47,10 +47,10 @@ final class OpenFilesIT {
         if (full) {
           RawClient.errorPayload("BUSY", reply);
         } else {
-          taken++;
+          accepted++;
         }
       }
-      assertTrue(taken >= CLIENTS_MAX - 1, "only " + taken + " clients");
+      assertTrue(accepted >= CLIENTS_MAX - 1, "only " + accepted + " clients");
       for (int i = 0; i < SURPLUS; i++) {
         open.add(new Socket(InetAddress.getLoopbackAddress(), servers.clientPort(1)));
       }

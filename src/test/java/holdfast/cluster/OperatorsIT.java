@@ -29,30 +29,31 @@ final class OperatorsIT {
   @Tag("nightly")
   @Test
   void transfersUnderLoadRejectNoWrite() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts())) {
         writers.awaitMore(20);
-        int refusals = writers.refusals();
+        int rejections = writers.rejections();
         long term = servers.term(primary);
         boolean isUndisturbed = true;
         for (int handOver = 0; handOver < HAND_OVERS; handOver++) {
           int target = primary % 3 + 1;
           long before = servers.term(primary);
-          Commands.Said said = Commands.run(servers, "transfer", Integer.toString(target));
+          Commands.Result output = Commands.run(servers, "transfer", Integer.toString(target));
           // A transfer may be rejected only during an election that it did not cause.
           boolean hadElection =
-              said.text().contains("no primary") && servers.term(servers.awaitPrimary()) > before;
-          assertTrue(said.status() == 0 || hadElection, said.text());
-          isUndisturbed &= said.status() == 0;
+              output.text().contains("no primary") && servers.term(servers.awaitPrimary()) > before;
+          assertTrue(output.status() == 0 || hadElection, output.text());
+          isUndisturbed &= output.status() == 0;
           primary = servers.awaitPrimary();
           writers.awaitMore(10);
         }
         writers.stop();
         // A busy machine may cause unrelated elections, during which writes are rejected.
         if (isUndisturbed && servers.term(servers.awaitPrimary()) == term + HAND_OVERS) {
-          assertEquals(refusals, writers.refusals());
+          assertEquals(rejections, writers.rejections());
         }
         System.out.println(
             "transfer under load, four times: longest gap of a writer "
@@ -66,7 +67,8 @@ final class OperatorsIT {
 
   @Test
   void restoredBackupBootstrapsAClusterThatOldServersCannotJoin() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       servers.awaitPrimary();
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts())) {
@@ -74,7 +76,7 @@ final class OperatorsIT {
         int before = writers.acknowledged();
         Commands.ok(servers, "backup", "--server", "3", "monday.backup");
         writers.awaitMore(20);
-        long inBackup = RawSql.countMessages(servers.folder().resolve("monday.backup"));
+        long inBackup = RawSql.countMessages(servers.workDirectory().resolve("monday.backup"));
         assertTrue(inBackup >= before, inBackup + " messages, " + before + " were acknowledged");
         writers.stop();
         String checked = Commands.ok(servers, "check");
@@ -87,13 +89,13 @@ final class OperatorsIT {
             Commands.run(servers, "restore", "monday.backup", "--yes").status(),
             "servers still run");
         servers.stopAll();
-        Commands.Said asked = Commands.run(servers, "restore", "monday.backup");
-        assertEquals(1, asked.status(), "restore was not confirmed");
-        assertTrue(asked.text().contains("would be lost: "), asked.text());
+        Commands.Result unconfirmed = Commands.run(servers, "restore", "monday.backup");
+        assertEquals(1, unconfirmed.status(), "restore was not confirmed");
+        assertTrue(unconfirmed.text().contains("would be lost: "), unconfirmed.text());
         Commands.ok(servers, "restore", "monday.backup", "--yes");
         // Server 3 still belongs to the old cluster.
-        DeathsIT.remove(servers.directory(3));
-        Files.move(putAside(servers, 3), servers.directory(3));
+        ServerFailureIT.deleteRecursively(servers.directory(3));
+        Files.move(renamedDirectory(servers, 3), servers.directory(3));
         servers.startAll();
         servers.awaitPrimary(List.of(1, 2));
         ServerProcesses.await(
@@ -108,8 +110,8 @@ final class OperatorsIT {
     }
   }
 
-  private static Path putAside(ServerProcesses servers, int number) throws IOException {
-    try (Stream<Path> files = Files.list(servers.folder().resolve("data"))) {
+  private static Path renamedDirectory(ServerProcesses servers, int number) throws IOException {
+    try (Stream<Path> files = Files.list(servers.workDirectory().resolve("data"))) {
       return files
           .filter(file -> file.getFileName().toString().startsWith("server-" + number + ".old-"))
           .findFirst()
@@ -125,7 +127,8 @@ final class OperatorsIT {
   @Tag("nightly")
   @Test
   void lostQuorumIsRecoveredFromTheMostAdvancedServer() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(5, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.create(5, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts())) {
@@ -141,18 +144,18 @@ final class OperatorsIT {
           if (number == primary || number == behind) {
             left.add(servers.directory(number).toString());
           } else {
-            DeathsIT.remove(servers.directory(number));
+            ServerFailureIT.deleteRecursively(servers.directory(number));
           }
         }
         Path log = servers.directory(behind).resolve("log");
-        Path moved = Files.move(log, servers.folder().resolve("moved-log"));
-        Commands.Said refused = Commands.run(servers, left.toArray(String[]::new));
-        assertEquals(4, refused.status(), refused.text());
-        assertTrue(refused.text().contains("is missing or corrupt"), refused.text());
+        Path moved = Files.move(log, servers.workDirectory().resolve("moved-log"));
+        Commands.Result rejected = Commands.run(servers, left.toArray(String[]::new));
+        assertEquals(4, rejected.status(), rejected.text());
+        assertTrue(rejected.text().contains("is missing or corrupt"), rejected.text());
         Files.move(moved, log);
-        Commands.Said asked = Commands.run(servers, left.toArray(String[]::new));
-        assertEquals(1, asked.status(), asked.text());
-        assertTrue(asked.text().contains("possible loss"), asked.text());
+        Commands.Result unconfirmed = Commands.run(servers, left.toArray(String[]::new));
+        assertEquals(1, unconfirmed.status(), unconfirmed.text());
+        assertTrue(unconfirmed.text().contains("possible loss"), unconfirmed.text());
         left.add("--yes");
         String recovered = Commands.ok(servers, left.toArray(String[]::new));
         assertTrue(
@@ -163,8 +166,8 @@ final class OperatorsIT {
                         && line.startsWith(servers.directory(primary) + " ")),
             recovered);
         // Two servers of the new cluster start empty, as on new machines.
-        DeathsIT.remove(servers.directory(behind));
-        DeathsIT.remove(servers.directory(primary));
+        ServerFailureIT.deleteRecursively(servers.directory(behind));
+        ServerFailureIT.deleteRecursively(servers.directory(primary));
         servers.startAll();
         servers.awaitPrimary();
         writers.check(servers, servers.all());
@@ -184,8 +187,9 @@ final class OperatorsIT {
   @Test
   void supervisedServerRestartsAndBecomesThePreferredPrimaryAgain() throws Exception {
     try (ServerProcesses servers =
-        ServerProcesses.create(3, ServerProcesses.CALM, "primary.preference=lowest")) {
-      Path log = servers.folder().resolve("supervise.log");
+        ServerProcesses.create(
+            3, ServerProcesses.LONG_ELECTION_TIMEOUT, "primary.preference=lowest")) {
+      Path log = servers.workDirectory().resolve("supervise.log");
       Process supervisor =
           Commands.start(servers, "supervise").redirectOutput(log.toFile()).start();
       try {
@@ -198,11 +202,11 @@ final class OperatorsIT {
         ServerProcesses.await("the preferred server is primary", () -> servers.awaitPrimary() == 1);
       } finally {
         supervisor.destroy();
-        assertTrue(supervisor.waitFor(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertTrue(supervisor.waitFor(ServerProcesses.TIMEOUT_SECONDS, TimeUnit.SECONDS));
       }
       assertEquals(0, supervisor.exitValue());
-      String said = Files.readString(log);
-      assertTrue(said.contains("server 1 ended with exit status 137"), said);
+      String output = Files.readString(log);
+      assertTrue(output.contains("server 1 ended with exit status 137"), output);
       assertEquals(
           1, Commands.run(servers, "health", "1", "--live").status(), "all servers were stopped");
       for (int number : servers.all()) {
@@ -215,8 +219,9 @@ final class OperatorsIT {
   @Tag("nightly")
   @Test
   void supervisorReplacesAServerWithALostDisk() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
-      Path log = servers.folder().resolve("supervise.log");
+    try (ServerProcesses servers =
+        ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+      Path log = servers.workDirectory().resolve("supervise.log");
       Process supervisor =
           Commands.start(servers, "supervise", "--replace-after", "10s")
               .redirectOutput(log.toFile())
@@ -226,14 +231,14 @@ final class OperatorsIT {
         servers.awaitVoters(List.of(1, 2, 3), List.of(1, 2));
         long pid = pid(servers, 3);
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
-        DeathsIT.remove(servers.directory(3));
+        ServerFailureIT.deleteRecursively(servers.directory(3));
         servers.awaitVoters(List.of(1, 2, 4), List.of(1, 2));
       } finally {
         supervisor.destroy();
-        assertTrue(supervisor.waitFor(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertTrue(supervisor.waitFor(ServerProcesses.TIMEOUT_SECONDS, TimeUnit.SECONDS));
       }
-      String said = Files.readString(log);
-      assertTrue(said.contains("server 3 stayed down and was replaced by server 4"), said);
+      String output = Files.readString(log);
+      assertTrue(output.contains("server 3 stayed down and was replaced by server 4"), output);
       servers.passed();
     }
   }

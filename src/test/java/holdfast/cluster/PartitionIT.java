@@ -19,7 +19,7 @@ final class PartitionIT {
   private static final String ROOM = "#ledger";
 
   /// How long a partition lasts: longer than the longest election timeout.
-  private static final long CUT_MS = 4_000;
+  private static final long PARTITION_MS = 4_000;
 
   private static List<Integer> ports(ServerProcesses servers, List<Integer> numbers) {
     return numbers.stream().map(servers::clientPort).toList();
@@ -39,7 +39,8 @@ final class PartitionIT {
 
   @Test
   void isolatedPrimaryAcknowledgesNothingAndTheMajorityContinues() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createWithProxies(3, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithProxies(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int old = servers.awaitPrimary();
       long term = servers.term(old);
@@ -47,31 +48,34 @@ final class PartitionIT {
       try (Writers writers = Writers.start(3, ROOM, ports(servers, majority))) {
         // The old primary may log a write that it never acknowledges. Use another room, so that the
         // check of the writers' messages does not see it.
-        try (RawClient cutOff = RawClient.connect(servers.clientPort(old))) {
-          cutOff.ok("LOGIN", "{'username':'writer0','password':'%s'}".formatted(Writer.PASSWORD));
-          cutOff.ok("CREATE_ROOM", "{'room':'#lonely'}");
+        try (RawClient isolatedClient = RawClient.connect(servers.clientPort(old))) {
+          isolatedClient.ok(
+              "LOGIN", "{'username':'writer0','password':'%s'}".formatted(Writer.PASSWORD));
+          isolatedClient.ok("CREATE_ROOM", "{'room':'#lonely'}");
           writers.awaitMore(20);
           servers.isolate(old);
-          List<String> asked = new ArrayList<>();
+          List<String> requestIds = new ArrayList<>();
           for (int i = 0; i < 10; i++) {
-            asked.add(
-                cutOff.send("SEND", "{'to':'#lonely','text':'x'}", "'request_id':'x" + i + "'"));
+            requestIds.add(
+                isolatedClient.send(
+                    "SEND", "{'to':'#lonely','text':'x'}", "'request_id':'x" + i + "'"));
           }
           servers.awaitPrimary(majority);
           writers.awaitMore(20);
-          Thread.sleep(CUT_MS);
+          Thread.sleep(PARTITION_MS);
           int acknowledged = 0;
-          for (String id : asked) {
-            JsonNode reply = cutOff.reply(id);
+          for (String id : requestIds) {
+            JsonNode reply = isolatedClient.reply(id);
             acknowledged += reply.path("type").asString().equals("OK") ? 1 : 0;
             assertTrue(
                 acknowledged == 0 && reply.path("payload").path("retry").asBoolean(),
                 () -> "acknowledged by a minority: " + reply);
           }
-          cutOff.ok("LOGIN", "{'username':'writer0','password':'%s'}".formatted(Writer.PASSWORD));
-          assertServesNothing(cutOff);
+          isolatedClient.ok(
+              "LOGIN", "{'username':'writer0','password':'%s'}".formatted(Writer.PASSWORD));
+          assertServesNothing(isolatedClient);
           // Local reads are still answered.
-          cutOff.ok("HISTORY", "{'conversation':'" + ROOM + "','limit':1}");
+          isolatedClient.ok("HISTORY", "{'conversation':'" + ROOM + "','limit':1}");
         }
         servers.heal();
         int healed = servers.awaitPrimary();
@@ -88,23 +92,24 @@ final class PartitionIT {
   @Tag("nightly")
   @Test
   void isolatedBackupCausesNoElectionStormWhenItReturns() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createWithProxies(3, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithProxies(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       long term = servers.term(primary);
-      int cut = primary % 3 + 1;
-      try (Writers writers = Writers.start(3, ROOM, ports(servers, servers.allBut(cut)))) {
-        servers.isolate(cut);
+      int isolated = primary % 3 + 1;
+      try (Writers writers = Writers.start(3, ROOM, ports(servers, servers.allBut(isolated)))) {
+        servers.isolate(isolated);
         writers.awaitMore(20);
-        Thread.sleep(CUT_MS);
+        Thread.sleep(PARTITION_MS);
         // The isolated server keeps retrying the pre-vote, which does not raise its term.
         assertTrue(
-            servers.term(cut) <= servers.term(servers.awaitPrimary(servers.allBut(cut))),
-            "the term of the isolated server: " + servers.term(cut));
+            servers.term(isolated) <= servers.term(servers.awaitPrimary(servers.allBut(isolated))),
+            "the term of the isolated server: " + servers.term(isolated));
         servers.heal();
         ServerProcesses.await(
-            "server " + cut + " knows the primary again",
-            () -> servers.hello(cut).map(h -> h.path("primary").isString()).orElse(false));
+            "server " + isolated + " knows the primary again",
+            () -> servers.hello(isolated).map(h -> h.path("primary").isString()).orElse(false));
         writers.awaitMore(20);
         writers.stop();
         writers.check(servers, servers.all());
@@ -117,7 +122,8 @@ final class PartitionIT {
 
   @Test
   void oneWayPartitionsNeitherStopNorSplitTheCluster() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createWithProxies(3, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithProxies(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       long term = servers.term(primary);
@@ -138,7 +144,7 @@ final class PartitionIT {
           servers.proxy(other, deaf).silence(true, false);
         }
         writers.awaitMore(10);
-        Thread.sleep(CUT_MS);
+        Thread.sleep(PARTITION_MS);
         writers.awaitMore(10);
         servers.heal();
         int last = servers.awaitPrimary();
@@ -155,7 +161,8 @@ final class PartitionIT {
   @Tag("nightly")
   @Test
   void slowAndUnreliableNetworkLosesNoMessage() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createWithProxies(3, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithProxies(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       try (Writers writers = Writers.start(3, ROOM, servers.clientPorts())) {

@@ -1,6 +1,6 @@
 package holdfast.cluster;
 
-import holdfast.cluster.TortureCluster.End;
+import holdfast.cluster.TortureCluster.StopMode;
 import holdfast.cluster.TortureStep.Kind;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -25,9 +25,9 @@ final class RestartsIT {
   void allServersRestartAfterASnapshotAJoinAndARestore() throws Exception {
     try (TortureCluster cluster = TortureCluster.start(new SplittableRandom(1), false)) {
       for (TortureStep step : STEPS) {
-        cluster.beginWriting();
-        step.happen(cluster);
-        cluster.endAndStartAll(step.inOrder() ? End.ALL_IN_ORDER : End.ALL_KILLED);
+        cluster.startWriting();
+        step.run(cluster);
+        cluster.restartAll(step.graceful() ? StopMode.ALL_GRACEFULLY : StopMode.ALL_KILLED);
         cluster.checkRound(false);
       }
       cluster.checkAll();

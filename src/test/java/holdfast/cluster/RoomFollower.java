@@ -20,17 +20,17 @@ public final class RoomFollower implements AutoCloseable {
   /// The number of events to read before switching to the next server.
   private static final int EVENTS_PER_CONNECTION = 50;
 
-  private static final int PATIENCE_MS = 5_000;
+  private static final int TIMEOUT_MS = 5_000;
 
   /// Timeout for requests that hash a password.
-  private static final int HASHING_MS = 20_000;
+  private static final int HASHING_TIMEOUT_MS = 20_000;
 
   private static final long BACKOFF_MS = 50;
 
   private final List<Integer> ports;
 
   /// The web addresses of the servers that have one, by client port.
-  private final Map<Integer, String> webs = new ConcurrentHashMap<>();
+  private final Map<Integer, String> webAddresses = new ConcurrentHashMap<>();
 
   private final Thread thread = Thread.ofVirtual().name(NAME).unstarted(this::run);
   private final String token;
@@ -50,7 +50,7 @@ public final class RoomFollower implements AutoCloseable {
   /// Joins the room, which must exist, and follows it from then on.
   public static RoomFollower start(String room, List<Integer> ports) throws IOException {
     try (RawClient client = RawClient.connect(ports.getFirst())) {
-      client.setTimeoutMs(HASHING_MS);
+      client.setTimeoutMs(HASHING_TIMEOUT_MS);
       String credentials = "{'username':'%s','password':'%s'}".formatted(NAME, Writer.PASSWORD);
       client.ok("REGISTER", credentials);
       JsonNode login = client.ok("LOGIN", credentials);
@@ -64,11 +64,11 @@ public final class RoomFollower implements AutoCloseable {
 
   /// Registers a server's web address, so that the follower also connects to it by WebSocket.
   public void addWeb(int port, String address) {
-    webs.put(port, address);
+    webAddresses.put(port, address);
   }
 
   public void removeWeb(int port) {
-    webs.remove(port);
+    webAddresses.remove(port);
   }
 
   private void run() {
@@ -89,7 +89,7 @@ public final class RoomFollower implements AutoCloseable {
 
   /// Connects to a server. Every second pass over the servers uses WebSockets.
   private RawClient connect(int port) throws IOException {
-    String web = webs.get(port);
+    String web = webAddresses.get(port);
     if (web == null || connections / ports.size() % 2 == 0) {
       return RawClient.connect(port);
     }
@@ -99,7 +99,7 @@ public final class RoomFollower implements AutoCloseable {
   }
 
   private void follow(RawClient client) throws IOException {
-    client.setTimeoutMs(PATIENCE_MS);
+    client.setTimeoutMs(TIMEOUT_MS);
     JsonNode login =
         client.ok("LOGIN", json("{'token':'%s','cursor':'%s'}".formatted(token, cursor)));
     if (login.path("reset").asBoolean()) {
@@ -144,7 +144,7 @@ public final class RoomFollower implements AutoCloseable {
     stopping = true;
     thread.interrupt();
     try {
-      thread.join(TimeUnit.SECONDS.toMillis(ServerProcesses.PATIENCE_SECONDS));
+      thread.join(TimeUnit.SECONDS.toMillis(ServerProcesses.TIMEOUT_SECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -30,28 +30,28 @@ import tools.jackson.databind.JsonNode;
 /// its path is printed.
 public final class ServerProcesses implements AutoCloseable {
   /// Timeout for every wait. No test asserts a duration.
-  static final long PATIENCE_SECONDS = 120;
+  static final long TIMEOUT_SECONDS = 120;
 
   /// A long election timeout, so that a busy machine causes no elections. For tests that do not
   /// measure failover.
-  public static final String CALM = "election.timeout=1500ms-3000ms";
+  public static final String LONG_ELECTION_TIMEOUT = "election.timeout=1500ms-3000ms";
 
   /// Returned instead of an exit status if the process is still running.
-  static final int STAYS = -1;
+  static final int STILL_RUNNING = -1;
 
-  private static final int STAY_SECONDS = 5;
+  private static final int EXIT_WAIT_SECONDS = 5;
 
   /// The poll interval grows by this step, since each poll costs the servers CPU time.
   private static final long POLL_STEP_MS = 10;
 
   private static final long POLL_MAX_MS = 250;
-  private static final int ANSWER_MS = 10_000;
+  private static final int RESPONSE_TIMEOUT_MS = 10_000;
 
-  private final Path folder;
+  private final Path workDirectory;
   private final int count;
 
   /// Servers 1 to `initialCount` are listed in the config files; the others join later.
-  private final int first;
+  private final int initialCount;
 
   private final List<Integer> clientPorts;
   private final List<Integer> peerPorts;
@@ -67,11 +67,11 @@ public final class ServerProcesses implements AutoCloseable {
   private final List<String> lines;
   private boolean passed;
 
-  private ServerProcesses(Path folder, int count, int first, List<String> lines)
+  private ServerProcesses(Path workDirectory, int count, int initialCount, List<String> lines)
       throws IOException {
-    this.folder = folder;
+    this.workDirectory = workDirectory;
     this.count = count;
-    this.first = first;
+    this.initialCount = initialCount;
     this.lines = lines;
     List<Integer> ports = FreePorts.take(2 * count);
     this.clientPorts = new ArrayList<>(ports.subList(0, count));
@@ -84,48 +84,49 @@ public final class ServerProcesses implements AutoCloseable {
   ///
   /// @param lines additional lines of servers.properties
   public static ServerProcesses create(int count, String... lines) throws IOException {
-    return createForMore(count, count, lines);
+    return createWithSpares(count, count, lines);
   }
 
   /// Reserves ports for `count` servers, and lists the first `initialCount` in the config files.
-  static ServerProcesses createForMore(int first, int count, String... lines) throws IOException {
-    ServerProcesses made =
+  static ServerProcesses createWithSpares(int initialCount, int count, String... lines)
+      throws IOException {
+    ServerProcesses servers =
         new ServerProcesses(
-            Files.createTempDirectory("holdfast-it-"), count, first, Arrays.asList(lines));
+            Files.createTempDirectory("holdfast-it-"), count, initialCount, Arrays.asList(lines));
     for (int number = 1; number <= count; number++) {
-      made.configure(number, lines);
+      servers.configure(number, lines);
     }
-    return made;
+    return servers;
   }
 
   /// Like `create`, with a proxy for each direction between every two servers.
   public static ServerProcesses createWithProxies(int count, String... lines) throws IOException {
-    return createWithProxiesForMore(count, count, lines);
+    return createWithProxiesAndSpares(count, count, lines);
   }
 
   /// Like `createWithSpares`, with proxies between the initial servers.
-  static ServerProcesses createWithProxiesForMore(int first, int count, String... lines)
+  static ServerProcesses createWithProxiesAndSpares(int initialCount, int count, String... lines)
       throws IOException {
-    ServerProcesses made =
+    ServerProcesses servers =
         new ServerProcesses(
-            Files.createTempDirectory("holdfast-it-"), count, first, Arrays.asList(lines));
-    for (int from = 1; from <= first; from++) {
-      for (int to = 1; to <= first; to++) {
+            Files.createTempDirectory("holdfast-it-"), count, initialCount, Arrays.asList(lines));
+    for (int from = 1; from <= initialCount; from++) {
+      for (int to = 1; to <= initialCount; to++) {
         if (from != to) {
-          made.proxies.put(List.of(from, to), FaultProxy.to(made.peerPorts.get(to - 1)));
+          servers.proxies.put(List.of(from, to), FaultProxy.to(servers.peerPorts.get(to - 1)));
         }
       }
     }
     for (int number = 1; number <= count; number++) {
-      made.configure(number, lines);
+      servers.configure(number, lines);
     }
-    return made;
+    return servers;
   }
 
   /// Writes the configuration file of server `number`.
   public void configure(int number, String... own) throws IOException {
     StringBuilder text = new StringBuilder();
-    for (int other = 1; other <= first; other++) {
+    for (int other = 1; other <= initialCount; other++) {
       text.append(
           "server.%d=127.0.0.1:%d:%d\n"
               .formatted(other, clientPorts.get(other - 1), peerPorts.get(other - 1)));
@@ -147,7 +148,7 @@ public final class ServerProcesses implements AutoCloseable {
     List<Integer> ports = FreePorts.take(2);
     clientPorts.set(number - 1, ports.get(0));
     peerPorts.set(number - 1, ports.get(1));
-    for (int from = 1; from <= first; from++) {
+    for (int from = 1; from <= initialCount; from++) {
       FaultProxy before = proxies.remove(List.of(from, number));
       if (before != null) {
         before.close();
@@ -169,24 +170,24 @@ public final class ServerProcesses implements AutoCloseable {
   }
 
   Path file(int number) {
-    return folder.resolve("servers-" + number + ".properties");
+    return workDirectory.resolve("servers-" + number + ".properties");
   }
 
-  public Path folder() {
-    return folder;
+  public Path workDirectory() {
+    return workDirectory;
   }
 
   /// Returns the servers' `java.io.tmpdir`.
-  Path temporary() {
-    return folder.resolve("temporary");
+  Path tempDirectory() {
+    return workDirectory.resolve("temporary");
   }
 
   public Path directory(int number) {
-    return folder.resolve("data").resolve("server-" + number);
+    return workDirectory.resolve("data").resolve("server-" + number);
   }
 
   Path log(int number) {
-    return folder.resolve("server-" + number + ".log");
+    return workDirectory.resolve("server-" + number + ".log");
   }
 
   public int clientPort(int number) {
@@ -215,7 +216,7 @@ public final class ServerProcesses implements AutoCloseable {
   }
 
   /// Limits the bandwidth between server `one` and all others. Applies to new connections only.
-  public void narrow(int one, long bytesPerSecond) {
+  public void throttle(int one, long bytesPerSecond) {
     FaultProxy.Link in = new FaultProxy.Link(bytesPerSecond, 0, 0);
     FaultProxy.Link out = new FaultProxy.Link(bytesPerSecond, 0, 0);
     proxies.forEach((pair, proxy) -> {
@@ -234,7 +235,7 @@ public final class ServerProcesses implements AutoCloseable {
   // ---- processes
 
   /// Starts servers from another version's jar from now on.
-  public void use(Path otherJar) {
+  public void useJar(Path otherJar) {
     jar = otherJar;
   }
 
@@ -274,10 +275,10 @@ public final class ServerProcesses implements AutoCloseable {
         "127.0.0.1:" + peerPort(seed));
   }
 
-  private void run(int number, List<String> through, String... what) throws IOException {
-    List<String> command = new ArrayList<>(through);
+  private void run(int number, List<String> wrapper, String... what) throws IOException {
+    List<String> command = new ArrayList<>(wrapper);
     List<String> flags = new ArrayList<>();
-    flags.add("-Djava.io.tmpdir=" + Files.createDirectories(temporary()));
+    flags.add("-Djava.io.tmpdir=" + Files.createDirectories(tempDirectory()));
     proxies.forEach((pair, proxy) -> {
       if (pair.getFirst() == number) {
         flags.add("-Dholdfast.route.%d=%d".formatted(pair.getLast(), proxy.port()));
@@ -307,7 +308,7 @@ public final class ServerProcesses implements AutoCloseable {
 
   /// Like `withFaults`, but returns empty if there is no C compiler.
   Optional<FaultShim> withFaultsIfPossible() throws IOException, InterruptedException {
-    shim = FaultShim.compile(Files.createDirectories(temporary()));
+    shim = FaultShim.compile(Files.createDirectories(tempDirectory()));
     return shim;
   }
 
@@ -317,7 +318,7 @@ public final class ServerProcesses implements AutoCloseable {
   }
 
   public void startAll() throws IOException {
-    for (int number = 1; number <= first; number++) {
+    for (int number = 1; number <= initialCount; number++) {
       start(number);
     }
   }
@@ -358,7 +359,7 @@ public final class ServerProcesses implements AutoCloseable {
   /// Waits for a server to exit and returns its exit status.
   public int awaitExit(int number) throws InterruptedException {
     Process process = processes.get(number);
-    if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+    if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new AssertionError("server " + number + " did not exit; see " + log(number));
     }
     return process.exitValue();
@@ -366,9 +367,11 @@ public final class ServerProcesses implements AutoCloseable {
 
   /// Returns a server's exit status, or `STILL_RUNNING` if it has not exited after several election
   /// timeouts.
-  int awaitExitOrStay(int number) throws InterruptedException {
+  int awaitExitBriefly(int number) throws InterruptedException {
     Process process = processes.get(number);
-    return process.waitFor(STAY_SECONDS, TimeUnit.SECONDS) ? process.exitValue() : STAYS;
+    return process.waitFor(EXIT_WAIT_SECONDS, TimeUnit.SECONDS)
+        ? process.exitValue()
+        : STILL_RUNNING;
   }
 
   // ---- requests to servers
@@ -380,7 +383,7 @@ public final class ServerProcesses implements AutoCloseable {
   /// Waits until `condition` holds. An IOException counts as false, since a server may not be
   /// reachable yet.
   public static void await(String what, Condition condition) throws InterruptedException {
-    await(what, PATIENCE_SECONDS, condition);
+    await(what, TIMEOUT_SECONDS, condition);
   }
 
   private static void await(String what, long seconds, Condition condition) {
@@ -402,7 +405,7 @@ public final class ServerProcesses implements AutoCloseable {
   /// Returns the payload of the server's response to HELLO, or empty if it does not respond.
   public Optional<JsonNode> hello(int number) {
     try (RawClient client = RawClient.connect(clientPort(number))) {
-      client.setTimeoutMs(ANSWER_MS);
+      client.setTimeoutMs(RESPONSE_TIMEOUT_MS);
       return Optional.of(client.ok("HELLO", "{}"));
     } catch (IOException | AssertionError e) {
       return Optional.empty();
@@ -411,7 +414,7 @@ public final class ServerProcesses implements AutoCloseable {
 
   public JsonNode status(int number) throws IOException {
     try (RawClient client = RawClient.connect(clientPort(number))) {
-      client.setTimeoutMs(ANSWER_MS);
+      client.setTimeoutMs(RESPONSE_TIMEOUT_MS);
       return client.ok("STATUS", "{}");
     }
   }
@@ -422,7 +425,7 @@ public final class ServerProcesses implements AutoCloseable {
   public int awaitPrimary(List<Integer> among) throws InterruptedException {
     int[] found = {0};
     await(
-        "a primary among " + among + " in " + folder,
+        "a primary among " + among + " in " + workDirectory,
         () -> {
           Set<String> named = new HashSet<>();
           int primary = 0;
@@ -444,12 +447,12 @@ public final class ServerProcesses implements AutoCloseable {
   }
 
   public int awaitPrimary() throws InterruptedException {
-    return awaitPrimary(Stream.iterate(1, n -> n + 1).limit(first).toList());
+    return awaitPrimary(Stream.iterate(1, n -> n + 1).limit(initialCount).toList());
   }
 
   /// Waits until all of `among` report exactly these voters.
   void awaitVoters(List<Integer> voters, List<Integer> among) throws InterruptedException {
-    awaitVoters(voters, among, PATIENCE_SECONDS);
+    awaitVoters(voters, among, TIMEOUT_SECONDS);
   }
 
   /// Like the other overload, with a custom timeout for servers that must receive a lot of data
@@ -457,7 +460,7 @@ public final class ServerProcesses implements AutoCloseable {
   void awaitVoters(List<Integer> voters, List<Integer> among, long seconds)
       throws InterruptedException {
     await(
-        "voters " + voters + " at " + among + " in " + folder,
+        "voters " + voters + " at " + among + " in " + workDirectory,
         seconds,
         () -> {
           for (int number : among) {
@@ -479,8 +482,8 @@ public final class ServerProcesses implements AutoCloseable {
     return Stream.iterate(1, n -> n + 1).limit(count).toList();
   }
 
-  public List<Integer> allBut(Integer... left) {
-    return all().stream().filter(n -> !Arrays.asList(left).contains(n)).toList();
+  public List<Integer> allBut(Integer... excluded) {
+    return all().stream().filter(n -> !Arrays.asList(excluded).contains(n)).toList();
   }
 
   public long term(int number) {
@@ -501,7 +504,7 @@ public final class ServerProcesses implements AutoCloseable {
     killAll();
     try {
       for (Process process : processes.values()) {
-        process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -510,13 +513,13 @@ public final class ServerProcesses implements AutoCloseable {
       proxy.close();
     }
     if (passed) {
-      try (Stream<Path> files = Files.walk(folder)) {
+      try (Stream<Path> files = Files.walk(workDirectory)) {
         for (Path path : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(path);
         }
       }
     } else {
-      System.out.println("test failed; the servers' files are in " + folder);
+      System.out.println("test failed; the servers' files are in " + workDirectory);
     }
   }
 }

@@ -112,7 +112,7 @@ final class SnapshotIT {
   private static void assertEqual(ServerProcesses servers, Writers writers) throws Exception {
     writers.check(servers, servers.all());
     ServerProcesses.await(
-        "equal databases in " + servers.folder(),
+        "equal databases in " + servers.workDirectory(),
         () -> {
           try {
             String first = digest(servers, 1);
@@ -165,18 +165,19 @@ final class SnapshotIT {
 
   @Test
   void laggingBackupCatchesUpBySnapshotUnderLoad() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(3, KEEP, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.create(3, KEEP, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts())) {
-        int away = primary % 3 + 1;
-        servers.kill(away);
+        int lagging = primary % 3 + 1;
+        servers.kill(lagging);
         flood(servers, primary, 1_500, TEXT);
         ServerProcesses.await(
             "the log must not exceed log.keep while a backup is down",
             () -> logBytes(servers, primary) < LOG_BYTES_MAX);
-        servers.start(away);
-        awaitInstalled(servers, away);
+        servers.start(lagging);
+        awaitInstalled(servers, lagging);
         writers.awaitMore(50);
         writers.stop();
         assertEqual(servers, writers);
@@ -190,28 +191,29 @@ final class SnapshotIT {
   @Tag("nightly")
   @Test
   void receiverThatIsKilledRepeatedlyStillInstallsTheSnapshot() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(3, KEEP, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.create(3, KEEP, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts())) {
-        int away = primary % 3 + 1;
-        servers.kill(away);
+        int lagging = primary % 3 + 1;
+        servers.kill(lagging);
         flood(servers, primary, 4_000, TEXT);
         for (long bytes : new long[] {1, 4 << 20, 12 << 20}) {
-          servers.start(away);
-          awaitArriving(servers, away, bytes);
-          servers.kill(away);
+          servers.start(lagging);
+          awaitArriving(servers, lagging, bytes);
+          servers.kill(lagging);
         }
-        servers.start(away);
+        servers.start(lagging);
         // Try to kill the server while it installs the snapshot.
         ServerProcesses.await(
             "the snapshot is ready",
             () ->
-                hasInstalled(servers, away)
-                    || Files.exists(servers.directory(away).resolve("snapshot-ready.db")));
-        servers.kill(away);
-        servers.start(away);
-        awaitInstalled(servers, away);
+                hasInstalled(servers, lagging)
+                    || Files.exists(servers.directory(lagging).resolve("snapshot-ready.db")));
+        servers.kill(lagging);
+        servers.start(lagging);
+        awaitInstalled(servers, lagging);
         writers.awaitMore(20);
         writers.stop();
         assertEqual(servers, writers);
@@ -223,22 +225,24 @@ final class SnapshotIT {
   @Tag("nightly")
   @Test
   void nextPrimaryContinuesTheSnapshotOfAKilledSender() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(3, KEEP, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.create(3, KEEP, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts())) {
-        int away = primary % 3 + 1;
-        servers.kill(away);
+        int lagging = primary % 3 + 1;
+        servers.kill(lagging);
         flood(servers, primary, 3_000, TEXT);
-        servers.start(away);
-        awaitArriving(servers, away, 1 << 20);
+        servers.start(lagging);
+        awaitArriving(servers, lagging, 1 << 20);
         servers.kill(primary);
         // Two of three servers remain, so there is no quorum until the lagging one has installed
         // the snapshot.
         writers.awaitMore(20);
         assertTrue(
-            hasInstalled(servers, away), "writes were possible before the snapshot was installed");
-        assertTrue(servers.logText(away).contains("resuming a partial transfer"));
+            hasInstalled(servers, lagging),
+            "writes were possible before the snapshot was installed");
+        assertTrue(servers.logText(lagging).contains("resuming a partial transfer"));
         servers.start(primary);
         writers.awaitMore(20);
         writers.stop();
@@ -251,29 +255,30 @@ final class SnapshotIT {
   @Tag("nightly")
   @Test
   void serverWithDifferentTablesGetsASnapshot() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
+    try (ServerProcesses servers =
+        ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts())) {
         writers.awaitMore(20);
-        int damaged = primary % 3 + 1;
-        servers.signal(damaged, "TERM");
-        assertEquals(0, servers.awaitExit(damaged));
-        try (Connection connection = open(servers, damaged);
+        int corrupt = primary % 3 + 1;
+        servers.signal(corrupt, "TERM");
+        assertEquals(0, servers.awaitExit(corrupt));
+        try (Connection connection = open(servers, corrupt);
             Statement statement = connection.createStatement()) {
           statement.executeUpdate("UPDATE message SET text = 'forged' WHERE seq = 3");
           statement.executeUpdate("UPDATE state SET running_digest = zeroblob(32)");
         }
         String forged = "SELECT count(*) FROM message WHERE text = 'forged'";
-        assertTrue(number(servers, damaged, forged) > 0);
-        servers.start(damaged);
+        assertTrue(number(servers, corrupt, forged) > 0);
+        servers.start(corrupt);
         // Write enough for all servers to report a digest, which they do every 1,000 entries.
         flood(servers, primary, 2_500, 10);
-        awaitInstalled(servers, damaged);
+        awaitInstalled(servers, corrupt);
         flood(servers, primary, 1_200, 10);
         writers.stop();
         assertEqual(servers, writers);
-        assertEquals(0, number(servers, damaged, forged));
+        assertEquals(0, number(servers, corrupt, forged));
         String log = servers.logText(primary);
         assertTrue(log.contains("differs from the majority"), log);
         servers.passed();

@@ -31,12 +31,12 @@ final class StartIT {
   private static final String ROOM = "#ledger";
   private static final int MESSAGES = 30;
 
-  private static void refused(ServerProcesses servers, int number, int status, String... words)
-      throws Exception {
+  private static void assertStartFails(
+      ServerProcesses servers, int number, int status, String... words) throws Exception {
     servers.start(number);
-    int found = servers.awaitExit(number);
+    int actual = servers.awaitExit(number);
     String log = servers.logText(number);
-    assertEquals(status, found, log);
+    assertEquals(status, actual, log);
     for (String word : words) {
       assertTrue(log.contains(word), "no '" + word + "' in: " + log);
     }
@@ -48,24 +48,24 @@ final class StartIT {
     try (ServerProcesses servers = ServerProcesses.create(1)) {
       InetAddress here = InetAddress.getLoopbackAddress();
       try (ServerSocket client = new ServerSocket(servers.clientPort(1), 1, here)) {
-        refused(servers, 1, 3, Integer.toString(client.getLocalPort()));
+        assertStartFails(servers, 1, 3, Integer.toString(client.getLocalPort()));
       }
       try (ServerSocket peer = new ServerSocket(servers.peerPort(1), 1, here)) {
-        refused(servers, 1, 3, Integer.toString(peer.getLocalPort()));
+        assertStartFails(servers, 1, 3, Integer.toString(peer.getLocalPort()));
       }
       servers.configure(1, "election.timeout=soon");
-      refused(servers, 1, 2, "election.timeout", "soon", servers.file(1).toString());
+      assertStartFails(servers, 1, 2, "election.timeout", "soon", servers.file(1).toString());
       servers.configure(1, "no.such.key=1");
-      refused(servers, 1, 2, "no.such.key", servers.file(1).toString());
+      assertStartFails(servers, 1, 2, "no.such.key", servers.file(1).toString());
       servers.configure(1);
-      refused(servers, 2, 2, "servers-2.properties");
+      assertStartFails(servers, 2, 2, "servers-2.properties");
       servers.start(1);
       servers.awaitPrimary();
       // A second server with the first one's directory, but other ports.
       ServerProcesses other =
-          ServerProcesses.create(1, "data.dir=" + servers.folder().resolve("data"));
+          ServerProcesses.create(1, "data.dir=" + servers.workDirectory().resolve("data"));
       try (other) {
-        refused(other, 1, 3, servers.directory(1).toString());
+        assertStartFails(other, 1, 3, servers.directory(1).toString());
         other.passed();
       }
       assertTrue(servers.isAlive(1));
@@ -104,15 +104,15 @@ final class StartIT {
       servers.start(1);
       servers.awaitPrimary();
       servers.kill(1);
-      try (Stream<Path> left = Files.list(servers.temporary())) {
+      try (Stream<Path> left = Files.list(servers.tempDirectory())) {
         assertEquals(List.of(), left.toList());
       }
       servers.passed();
     }
   }
 
-  private interface Damage {
-    void to(Path directory) throws Exception;
+  private interface Corruption {
+    void applyTo(Path directory) throws Exception;
   }
 
   private static void sql(Path file, String... statements) throws Exception {
@@ -165,8 +165,8 @@ final class StartIT {
   /// the server must fail to start, name the first path in `blamed`, and leave all files in
   /// `blamed` unchanged. Finally it must start with its intact directory. The other servers keep
   /// serving throughout.
-  private static void refusedWhenDamaged(
-      String signal, Damage beforehand, List<String> blamed, List<Damage> damages)
+  private static void assertCorruptionPreventsStart(
+      String signal, Corruption beforehand, List<String> blamed, List<Corruption> corruptions)
       throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3)) {
       servers.startAll();
@@ -177,21 +177,21 @@ final class StartIT {
       servers.signal(victim, signal);
       servers.awaitExit(victim);
       Path directory = servers.directory(victim);
-      beforehand.to(directory);
-      Path kept = servers.folder().resolve("kept");
-      copy(directory, kept);
+      beforehand.applyTo(directory);
+      Path intact = servers.workDirectory().resolve("kept");
+      copy(directory, intact);
       Files.deleteIfExists(servers.log(victim));
-      for (Damage damage : damages) {
-        DeathsIT.remove(directory);
-        copy(kept, directory);
-        damage.to(directory);
+      for (Corruption corruption : corruptions) {
+        ServerFailureIT.deleteRecursively(directory);
+        copy(intact, directory);
+        corruption.applyTo(directory);
         Map<Path, ByteBuffer> before = contents(directory, blamed);
-        refused(servers, victim, 4, directory.resolve(blamed.getFirst()).toString());
+        assertStartFails(servers, victim, 4, directory.resolve(blamed.getFirst()).toString());
         assertEquals(before, contents(directory, blamed), "a rejected file was modified");
         writer.awaitMore(3);
       }
-      DeathsIT.remove(directory);
-      copy(kept, directory);
+      ServerFailureIT.deleteRecursively(directory);
+      copy(intact, directory);
       servers.start(victim);
       servers.awaitPrimary();
       writer.awaitMore(3);
@@ -216,7 +216,7 @@ final class StartIT {
   @Tag("nightly")
   @Test
   void foreignDatabaseIsRejectedWithItsFileName() throws Exception {
-    refusedWhenDamaged(
+    assertCorruptionPreventsStart(
         "TERM",
         StartIT::checkpoint,
         List.of("holdfast.db"),
@@ -238,12 +238,12 @@ final class StartIT {
   @Test
   void killedServerStartsOnlyWithItsLog() throws Exception {
     String first = "log/0000000001";
-    refusedWhenDamaged(
+    assertCorruptionPreventsStart(
         "KILL",
         _ -> {},
         List.of("log/", first),
         List.of(
-            d -> DeathsIT.remove(d.resolve("log")),
+            d -> ServerFailureIT.deleteRecursively(d.resolve("log")),
             d -> Files.delete(d.resolve(first)),
             d -> truncate(d.resolve(first), 6_000),
             d -> flip(d.resolve(first), 5_000)));
@@ -286,7 +286,7 @@ final class StartIT {
       writer.awaitMore(MESSAGES);
       writer.stop();
       Path index = servers.directory(1).resolve("search.db");
-      List<Damage> damages =
+      List<Corruption> corruptions =
           List.of(
               d -> {
                 for (String suffix : List.of("", "-wal", "-shm")) {
@@ -299,11 +299,11 @@ final class StartIT {
               d -> Files.write(index, new byte[0], StandardOpenOption.TRUNCATE_EXISTING),
               d -> sql(index, "DELETE FROM searched"),
               d -> sql(index, "PRAGMA user_version=999"));
-      for (Damage damage : damages) {
+      for (Corruption corruption : corruptions) {
         servers.signal(1, "TERM");
         servers.awaitExit(1);
-        sqlQuietly(index);
-        damage.to(servers.directory(1));
+        checkpointIndex(index);
+        corruption.applyTo(servers.directory(1));
         servers.start(1);
         servers.awaitPrimary();
         Histories.check(servers, servers.all(), List.of(writer), ROOM);
@@ -312,7 +312,7 @@ final class StartIT {
     }
   }
 
-  private static void sqlQuietly(Path index) throws Exception {
+  private static void checkpointIndex(Path index) throws Exception {
     sql(index, "PRAGMA wal_checkpoint(TRUNCATE)");
   }
 
@@ -348,9 +348,9 @@ final class StartIT {
       }
       writer.awaitMore(10);
       // Server 3 does not have the account, so it can only respond that it is behind.
-      try (RawClient stranger = RawClient.connect(servers.clientPort(3))) {
+      try (RawClient client = RawClient.connect(servers.clientPort(3))) {
         String login = "{'username':'writer0','password':'%s'}".formatted(Writer.PASSWORD);
-        String reply = stranger.ask("LOGIN", login).toString();
+        String reply = client.ask("LOGIN", login).toString();
         assertTrue(reply.contains("BEHIND") || reply.contains("NO_PRIMARY"), reply);
       }
       // With the right secret, server 3 rejoins the cluster.
@@ -384,9 +384,9 @@ final class StartIT {
               "x".repeat(100_000));
       for (String line : lines) {
         for (int number : servers.all()) {
-          try (RawClient stranger = RawClient.connect(servers.peerPort(number))) {
-            stranger.bytes((RawClient.json(line) + "\n").getBytes(StandardCharsets.UTF_8));
-            while (stranger.nextOrEnd().isPresent()) {
+          try (RawClient client = RawClient.connect(servers.peerPort(number))) {
+            client.bytes((RawClient.json(line) + "\n").getBytes(StandardCharsets.UTF_8));
+            while (client.nextOrEnd().isPresent()) {
               // Discard any handshake frames until the server closes the connection.
             }
           } catch (IOException e) {

@@ -33,31 +33,31 @@ final class SurvivorIT {
     client.ok("LOGIN", who);
   }
 
-  private static void say(RawClient client, String to, String text) throws IOException {
+  private static void send(RawClient client, String to, String text) throws IOException {
     client.ok("SEND", json("{'to':'%s','text':'%s'}".formatted(to, text)));
   }
 
   /// Sends a message and returns when every server has it on disk.
-  private static void sayToAll(RawClient client, String to, String text) throws IOException {
+  private static void sendWithAckAll(RawClient client, String to, String text) throws IOException {
     client.ok("SEND", json("{'to':'%s','text':'%s'}".formatted(to, text)), "'ack':'all'");
   }
 
   private static void awaitSolo(ServerProcesses servers, int number) throws InterruptedException {
     ServerProcesses.await(
-        "server " + number + " alone in " + servers.folder(),
+        "server " + number + " alone in " + servers.workDirectory(),
         () -> servers.status(number).path("solo").asBoolean());
   }
 
   private static void awaitWhy(ServerProcesses servers, int number, String words)
       throws InterruptedException {
     ServerProcesses.await(
-        "server " + number + " says \"" + words + "\" in " + servers.folder(),
+        "server " + number + " says \"" + words + "\" in " + servers.workDirectory(),
         () -> servers.status(number).path("why").asString("").contains(words));
   }
 
   private static void awaitRescued(ServerProcesses servers) throws InterruptedException {
     ServerProcesses.await(
-        "all rescued writes are replayed in " + servers.folder(),
+        "all rescued writes are replayed in " + servers.workDirectory(),
         () ->
             !servers
                 .status(servers.awaitPrimary())
@@ -67,27 +67,27 @@ final class SurvivorIT {
   }
 
   /// Returns the texts of a room, after checking that all three servers agree on them.
-  private static List<String> everywhere(ServerProcesses servers, String who, String room)
+  private static List<String> readFromAll(ServerProcesses servers, String who, String room)
       throws InterruptedException {
-    List<Histories.Said> first = Histories.read(servers, 1, who, room);
+    List<Histories.Message> first = Histories.read(servers, 1, who, room);
     assertEquals(first, Histories.read(servers, 2, who, room));
     assertEquals(first, Histories.read(servers, 3, who, room));
-    return first.stream().map(Histories.Said::text).toList();
+    return first.stream().map(Histories.Message::text).toList();
   }
 
   @Tag("nightly")
   @Test
   void killingTwoOfThreeServersInSequenceLosesDuplicatesAndReordersNothing() throws Exception {
-    StringWriter story = new StringWriter();
-    Narrator narrator = new Narrator(new PrintWriter(story), false);
-    assertTrue(LastSurvivor.run(2, 4, List.of(), narrator), story::toString);
+    StringWriter output = new StringWriter();
+    Narrator narrator = new Narrator(new PrintWriter(output), false);
+    assertTrue(LastSurvivor.run(2, 4, List.of(), narrator), output::toString);
   }
 
   @Test
   void writesOnBothSidesOfASplitSurvive() throws Exception {
-    StringWriter story = new StringWriter();
-    Narrator narrator = new Narrator(new PrintWriter(story), false);
-    assertTrue(SplitBrain.run(1, 20, List.of(), narrator), story::toString);
+    StringWriter output = new StringWriter();
+    Narrator narrator = new Narrator(new PrintWriter(output), false);
+    assertTrue(SplitBrain.run(1, 20, List.of(), narrator), output::toString);
   }
 
   @Tag("nightly")
@@ -98,17 +98,17 @@ final class SurvivorIT {
       int primary = servers.awaitPrimary();
       int last = primary % 3 + 1;
       int other = last % 3 + 1;
-      Commands.Said refused =
+      Commands.Result rejected =
           Commands.run(servers, "survivor", "continue", Integer.toString(last), "--yes");
-      assertEquals(4, refused.status(), refused.text());
-      assertTrue(refused.text().contains("is primary"), refused.text());
+      assertEquals(4, rejected.status(), rejected.text());
+      assertTrue(rejected.text().contains("is primary"), rejected.text());
       try (RawClient alice = RawClient.connect(servers.clientPort(primary))) {
         register(alice, "alice");
         alice.ok("CREATE_ROOM", json("{'room':'%s'}".formatted(ROOM)));
-        sayToAll(alice, ROOM, "everybody is there");
+        sendWithAckAll(alice, ROOM, "everybody is there");
         // The last server does not receive the following messages.
         servers.kill(last);
-        say(alice, ROOM, "the last one is away");
+        send(alice, ROOM, "the last one is away");
       }
       servers.kill(primary);
       servers.kill(other);
@@ -119,7 +119,7 @@ final class SurvivorIT {
       try (RawClient bob = RawClient.connect(servers.clientPort(last))) {
         register(bob, "bob");
         bob.ok("JOIN_ROOM", json("{'room':'%s'}".formatted(ROOM)));
-        say(bob, ROOM, "alone");
+        send(bob, ROOM, "alone");
       }
       servers.start(primary);
       servers.start(other);
@@ -127,7 +127,7 @@ final class SurvivorIT {
       awaitRescued(servers);
       assertEquals(
           List.of("everybody is there", "alone", "the last one is away"),
-          everywhere(servers, "alice", ROOM));
+          readFromAll(servers, "alice", ROOM));
       assertFalse(servers.status(last).path("solo").asBoolean());
       servers.passed();
     }
@@ -157,7 +157,7 @@ final class SurvivorIT {
         try (RawClient client = RawClient.connect(servers.clientPort(side))) {
           register(client, "bob");
           client.ok("CREATE_ROOM", json("{'room':'%s'}".formatted(ROOM)));
-          say(client, ROOM, "on side " + side);
+          send(client, ROOM, "on side " + side);
         }
       }
       servers.heal();
@@ -165,9 +165,9 @@ final class SurvivorIT {
       servers.awaitVoters(servers.all(), servers.all());
       // Of two timelines with the same number, the one whose creator has the higher id wins.
       ServerProcesses.await(
-          "server 1 has finished replaying, in " + servers.folder(),
+          "server 1 has finished replaying, in " + servers.workDirectory(),
           () -> unreplayable(servers, 1) == 3);
-      assertEquals(List.of("on side 2"), everywhere(servers, "bob", ROOM));
+      assertEquals(List.of("on side 2"), readFromAll(servers, "bob", ROOM));
       JsonNode status = servers.status(servers.awaitPrimary());
       assertTrue(
           status.path("warning").asString().contains("survivor unreplayable 1"), status::toString);
@@ -177,7 +177,7 @@ final class SurvivorIT {
       Commands.ok(servers, "survivor", "unreplayable", "1", "--forget", "--yes");
       assertEquals(0, unreplayable(servers, 1));
       ServerProcesses.await(
-          "the warning is gone, in " + servers.folder(),
+          "the warning is gone, in " + servers.workDirectory(),
           () ->
               !servers
                   .status(servers.awaitPrimary())
@@ -190,8 +190,8 @@ final class SurvivorIT {
 
   private static int unreplayable(ServerProcesses servers, int number)
       throws IOException, InterruptedException {
-    String said = Commands.ok(servers, "survivor", "unreplayable", Integer.toString(number));
-    String count = said.lines().toList().getLast().replaceAll(".*: (\\d+) writes could.*", "$1");
+    String output = Commands.ok(servers, "survivor", "unreplayable", Integer.toString(number));
+    String count = output.lines().toList().getLast().replaceAll(".*: (\\d+) writes could.*", "$1");
     return Integer.parseInt(count);
   }
 
@@ -202,7 +202,7 @@ final class SurvivorIT {
       servers.startAll();
       try (RawClient alice = RawClient.connect(servers.clientPort(servers.awaitPrimary()))) {
         register(alice, "alice");
-        sayToAll(alice, "@alice", "everybody is there");
+        sendWithAckAll(alice, "@alice", "everybody is there");
       }
       servers.kill(3);
       servers.awaitVoters(List.of(1, 2), List.of(1, 2));

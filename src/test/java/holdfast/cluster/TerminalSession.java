@@ -22,7 +22,7 @@ public final class TerminalSession implements AutoCloseable {
   private static final int WATCH_SECONDS = 2;
 
   private final Path socket;
-  private final Thread ending = new Thread(this::end, "terminal-end");
+  private final Thread shutdownHook = new Thread(this::killTmux, "terminal-end");
 
   private TerminalSession(Path socket) {
     this.socket = socket;
@@ -33,11 +33,11 @@ public final class TerminalSession implements AutoCloseable {
   /// @param directory where tmux creates its socket
   /// @param environment additional environment variables
   public static TerminalSession start(
-      Path folder, int columns, int rows, Map<String, String> environment, List<String> command)
+      Path directory, int columns, int rows, Map<String, String> environment, List<String> command)
       throws IOException, InterruptedException {
     TerminalSession session =
-        new TerminalSession(folder.resolve("terminal-" + NUMBERS.incrementAndGet()));
-    Runtime.getRuntime().addShutdownHook(session.ending);
+        new TerminalSession(directory.resolve("terminal-" + NUMBERS.incrementAndGet()));
+    Runtime.getRuntime().addShutdownHook(session.shutdownHook);
     List<String> whole = new ArrayList<>(List.of("env"));
     environment.forEach((name, value) -> whole.add(name + "=" + value));
     whole.addAll(command);
@@ -68,12 +68,13 @@ public final class TerminalSession implements AutoCloseable {
     Map<String, String> all = new LinkedHashMap<>(Map.of("LC_ALL", "C.UTF-8", "TZ", "UTC"));
     all.put("TERM", "xterm-256color");
     // A new state directory, so that the console has no saved session.
-    all.put("XDG_STATE_HOME", Files.createTempDirectory(servers.folder(), "state").toString());
+    all.put(
+        "XDG_STATE_HOME", Files.createTempDirectory(servers.workDirectory(), "state").toString());
     all.putAll(environment);
     List<String> command = TestJvm.command("-Dstdout.encoding=UTF-8");
     command.addAll(List.of("chat", "--config", servers.file(1).toString()));
     command.addAll(List.of(options));
-    return start(servers.folder(), columns, rows, all, command);
+    return start(servers.workDirectory(), columns, rows, all, command);
   }
 
   private String tmux(String... arguments) throws IOException, InterruptedException {
@@ -126,18 +127,18 @@ public final class TerminalSession implements AutoCloseable {
     return await(part, screen -> screen.stream().anyMatch(line -> line.contains(part)));
   }
 
-  interface Look {
-    boolean fits(List<String> screen) throws IOException, InterruptedException;
+  interface ScreenCondition {
+    boolean holds(List<String> screen) throws IOException, InterruptedException;
   }
 
-  List<String> await(String what, Look look) throws InterruptedException {
+  List<String> await(String what, ScreenCondition condition) throws InterruptedException {
     List<List<String>> last = new ArrayList<>(List.of(List.of()));
     try {
       ServerProcesses.await(
           what,
           () -> {
             last.set(0, screen());
-            return look.fits(last.getFirst());
+            return condition.holds(last.getFirst());
           });
     } catch (AssertionError e) {
       throw new AssertionError(
@@ -148,15 +149,15 @@ public final class TerminalSession implements AutoCloseable {
 
   @Override
   public void close() {
-    end();
+    killTmux();
     try {
-      Runtime.getRuntime().removeShutdownHook(ending);
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
       // The JVM is already shutting down.
     }
   }
 
-  private void end() {
+  private void killTmux() {
     try {
       tmux("kill-server");
     } catch (IOException e) {

@@ -16,12 +16,12 @@ import tools.jackson.databind.JsonNode;
 /// The cluster that `Torture` runs: its members, its writers, and their acknowledged messages.
 public final class TortureCluster implements AutoCloseable {
   /// The number of servers listed in the config files; the others join later.
-  static final int FIRST = 3;
+  static final int INITIAL_MEMBERS = 3;
 
   static final int MEMBERS_MAX = 5;
 
   /// The number of available server ids. No id is reused.
-  private static final int NUMBERS = 60;
+  private static final int SERVER_IDS = 60;
 
   private static final int WRITERS = 2;
 
@@ -35,10 +35,10 @@ public final class TortureCluster implements AutoCloseable {
   private static final int FLOOD_TEXT = 8_000;
 
   /// How all servers are stopped after each step.
-  public enum End {
-    EACH_IN_ORDER,
+  public enum StopMode {
+    EACH_GRACEFULLY,
     EACH_KILLED,
-    ALL_IN_ORDER,
+    ALL_GRACEFULLY,
     ALL_KILLED
   }
 
@@ -46,7 +46,7 @@ public final class TortureCluster implements AutoCloseable {
 
   public final ServerProcesses servers;
   final SplittableRandom random;
-  final boolean survives;
+  final boolean takeoverEnabled;
   final Optional<FaultShim> faults;
   private final TreeSet<Integer> members = new TreeSet<>(List.of(1, 2, 3));
 
@@ -54,38 +54,38 @@ public final class TortureCluster implements AutoCloseable {
   private final Set<Integer> down = new HashSet<>();
 
   private final List<Load> loads = new ArrayList<>();
-  private int numbersUsed = FIRST;
+  private int numbersUsed = INITIAL_MEMBERS;
 
   private TortureCluster(
       ServerProcesses servers,
       SplittableRandom random,
-      boolean survives,
+      boolean takeoverEnabled,
       Optional<FaultShim> faults) {
     this.servers = servers;
     this.random = random;
-    this.survives = survives;
+    this.takeoverEnabled = takeoverEnabled;
     this.faults = faults;
   }
 
   /// Starts a cluster whose faults will be drawn from `random`.
   ///
   /// @param takeoverEnabled whether `survivor.takeover` is on
-  public static TortureCluster start(SplittableRandom random, boolean survives)
+  public static TortureCluster start(SplittableRandom random, boolean takeoverEnabled)
       throws IOException, InterruptedException {
     ServerProcesses servers =
-        ServerProcesses.createWithProxiesForMore(
-            FIRST,
-            NUMBERS,
+        ServerProcesses.createWithProxiesAndSpares(
+            INITIAL_MEMBERS,
+            SERVER_IDS,
             // The log is not compacted while a member is not a voter, so it needs more space.
-            survives ? "log.keep=16MiB" : "log.keep=1MiB",
-            "survivor.takeover=" + (survives ? "6s" : "off"));
+            takeoverEnabled ? "log.keep=16MiB" : "log.keep=1MiB",
+            "survivor.takeover=" + (takeoverEnabled ? "6s" : "off"));
     Optional<FaultShim> faults = servers.withFaultsIfPossible();
     if (faults.isEmpty()) {
       System.out.println("no C compiler: no disk and clock faults");
     }
     servers.startAll();
     servers.awaitPrimary();
-    return new TortureCluster(servers, random, survives, faults);
+    return new TortureCluster(servers, random, takeoverEnabled, faults);
   }
 
   // ---- members
@@ -100,8 +100,8 @@ public final class TortureCluster implements AutoCloseable {
 
   /// Returns whether a server may be removed. At least one server listed in the config files must
   /// remain, so that commands and joining servers can find the cluster.
-  boolean mayGo(int number) {
-    return members.stream().anyMatch(other -> other <= FIRST && other != number);
+  boolean mayRemove(int number) {
+    return members.stream().anyMatch(other -> other <= INITIAL_MEMBERS && other != number);
   }
 
   int newNumber() {
@@ -113,7 +113,7 @@ public final class TortureCluster implements AutoCloseable {
     for (int attempt = 0; attempt < JOIN_ATTEMPTS_MAX; attempt++) {
       servers.join(number, seed);
       ServerProcesses.await(
-          "server " + number + " joins in " + servers.folder(),
+          "server " + number + " joins in " + servers.workDirectory(),
           () -> !servers.isAlive(number) || servers.hello(number).isPresent());
       if (servers.isAlive(number)) {
         members.add(number);
@@ -139,38 +139,38 @@ public final class TortureCluster implements AutoCloseable {
     start(number);
     if (interruption.happens()) {
       Thread.sleep(interruption.afterMs());
-      end(number, false);
+      stop(number, false);
       start(number);
     }
   }
 
-  void left(int number) {
+  void markRemoved(int number) {
     members.remove(number);
     down.remove(number);
   }
 
   /// Resets the members to the servers in the config files, after a restore.
-  void begunAnew() {
+  void resetMembers() {
     members.clear();
     down.clear();
-    for (int number = 1; number <= FIRST; number++) {
+    for (int number = 1; number <= INITIAL_MEMBERS; number++) {
       members.add(number);
     }
   }
 
-  void end(int number, boolean inOrder) throws IOException, InterruptedException {
-    end(List.of(number), inOrder);
+  void stop(int number, boolean graceful) throws IOException, InterruptedException {
+    stop(List.of(number), graceful);
   }
 
   /// Stops the given servers simultaneously.
-  void end(List<Integer> numbers, boolean inOrder) throws IOException, InterruptedException {
+  void stop(List<Integer> numbers, boolean graceful) throws IOException, InterruptedException {
     for (int number : numbers) {
       down.add(number);
-      servers.signal(number, inOrder ? "TERM" : "KILL");
+      servers.signal(number, graceful ? "TERM" : "KILL");
     }
     for (int number : numbers) {
       int status = servers.awaitExit(number);
-      if (inOrder && status != 0) {
+      if (graceful && status != 0) {
         throw new AssertionError(
             "server " + number + " exited after SIGTERM with status " + status);
       }
@@ -184,7 +184,7 @@ public final class TortureCluster implements AutoCloseable {
 
   // ---- writers
 
-  public void beginWriting() throws InterruptedException {
+  public void startWriting() throws InterruptedException {
     int load = loads.size() + 1;
     String room = "#room" + load;
     List<Writer> writers = new ArrayList<>();
@@ -205,7 +205,7 @@ public final class TortureCluster implements AutoCloseable {
     }
   }
 
-  void endWriting() throws InterruptedException {
+  void stopWriting() throws InterruptedException {
     for (Writer writer : loads.getLast().writers()) {
       writer.stop();
     }
@@ -215,7 +215,7 @@ public final class TortureCluster implements AutoCloseable {
   void flood() throws InterruptedException {
     int[] sent = {0};
     ServerProcesses.await(
-        "the flood is written in " + servers.folder(),
+        "the flood is written in " + servers.workDirectory(),
         () -> {
           int port = servers.clientPort(draw(up()));
           try (RawClient client = RawClient.connect(port)) {
@@ -266,23 +266,23 @@ public final class TortureCluster implements AutoCloseable {
 
   /// Like `awaitMembers`, but also waits until all have applied the same entries. The writers must
   /// be stopped.
-  void awaitLevel() throws InterruptedException {
+  void awaitCaughtUp() throws InterruptedException {
     await("have caught up", true);
   }
 
   /// Waits until the cluster tolerates one more failure, as reported by server `number`.
-  void awaitOneMayFail(int number) throws InterruptedException {
+  void awaitOneFailureTolerated(int number) throws InterruptedException {
     ServerProcesses.await(
-        "one more failure is tolerated in " + servers.folder(),
+        "one more failure is tolerated in " + servers.workDirectory(),
         () -> {
           checkAlive();
           return servers.status(number).path("failures_tolerated").asInt() == 1;
         });
   }
 
-  private void await(String what, boolean level) throws InterruptedException {
+  private void await(String what, boolean caughtUp) throws InterruptedException {
     ServerProcesses.await(
-        "all of " + members + " " + what + " in " + servers.folder(),
+        "all of " + members + " " + what + " in " + servers.workDirectory(),
         () -> {
           checkAlive();
           Set<String> primaries = new HashSet<>();
@@ -293,11 +293,11 @@ public final class TortureCluster implements AutoCloseable {
           String primary = primaries.iterator().next();
           return primaries.size() == 1
               && !primary.isEmpty()
-              && isWell(Integer.parseInt(primary), level);
+              && isHealthy(Integer.parseInt(primary), caughtUp);
         });
   }
 
-  private boolean isWell(int primary, boolean level) throws IOException {
+  private boolean isHealthy(int primary, boolean caughtUp) throws IOException {
     Set<Integer> voters = new TreeSet<>();
     Set<Long> applied = new HashSet<>();
     for (JsonNode server : servers.status(primary).path("servers")) {
@@ -308,25 +308,25 @@ public final class TortureCluster implements AutoCloseable {
       applied.add(server.path("applied_index").asLong());
     }
     boolean rescuing = servers.status(primary).path("warning").asString("").contains("replayed");
-    return !rescuing && voters.equals(members) && (!level || applied.size() == 1);
+    return !rescuing && voters.equals(members) && (!caughtUp || applied.size() == 1);
   }
 
-  public End drawEnd() {
-    return End.values()[random.nextInt(End.values().length)];
+  public StopMode drawStopMode() {
+    return StopMode.values()[random.nextInt(StopMode.values().length)];
   }
 
   /// Stops and restarts every server.
-  public void endAndStartAll(End end) throws IOException, InterruptedException {
+  public void restartAll(StopMode mode) throws IOException, InterruptedException {
     List<Integer> all = members();
-    boolean inOrder = end == End.EACH_IN_ORDER || end == End.ALL_IN_ORDER;
-    if (end == End.ALL_IN_ORDER || end == End.ALL_KILLED) {
-      end(all, inOrder);
+    boolean graceful = mode == StopMode.EACH_GRACEFULLY || mode == StopMode.ALL_GRACEFULLY;
+    if (mode == StopMode.ALL_GRACEFULLY || mode == StopMode.ALL_KILLED) {
+      stop(all, graceful);
       for (int number : all) {
         start(number);
       }
     } else {
       for (int number : all) {
-        end(number, inOrder);
+        stop(number, graceful);
         start(number);
         awaitMore(2);
       }
@@ -336,14 +336,14 @@ public final class TortureCluster implements AutoCloseable {
 
   /// Checks that every server has all messages of this round. With `checkTables`, also runs the
   /// `check` command.
-  public void checkRound(boolean deeply) throws IOException, InterruptedException {
-    endWriting();
-    awaitLevel();
+  public void checkRound(boolean checkTables) throws IOException, InterruptedException {
+    stopWriting();
+    awaitCaughtUp();
     check(loads.getLast());
-    if (deeply) {
-      Commands.Said said = Commands.run(servers, "check");
-      if (said.status() != 0) {
-        throw new AssertionError("check: " + said.text());
+    if (checkTables) {
+      Commands.Result result = Commands.run(servers, "check");
+      if (result.status() != 0) {
+        throw new AssertionError("check: " + result.text());
       }
     }
   }
@@ -356,7 +356,7 @@ public final class TortureCluster implements AutoCloseable {
   }
 
   private void check(Load load) throws IOException, InterruptedException {
-    if (survives) {
+    if (takeoverEnabled) {
       Histories.checkAfterSplit(servers, members(), load.writers(), load.room());
     } else {
       Histories.check(servers, members(), load.writers(), load.room());

@@ -11,9 +11,9 @@ import java.util.List;
 /// @param graceful whether servers are stopped with SIGTERM instead of SIGKILL
 /// @param interruption how the CLI commands of this step are interrupted
 public record TortureStep(
-    Kind kind, int subject, int amount, boolean inOrder, Interruption interruption) {
-  private static final int LAST_MS_MIN = 500;
-  private static final int LAST_MS_MAX = 6_000;
+    Kind kind, int subject, int amount, boolean graceful, Interruption interruption) {
+  private static final int DURATION_MS_MIN = 500;
+  private static final int DURATION_MS_MAX = 6_000;
 
   /// The number of messages to wait for after a step, so that it can take effect.
   private static final int MESSAGES = 20;
@@ -56,7 +56,7 @@ public record TortureStep(
     while (true) {
       Kind kind = among.get(cluster.random.nextInt(among.size()));
       int subject = cluster.draw(cluster.members());
-      int amount = cluster.random.nextInt(LAST_MS_MIN, LAST_MS_MAX);
+      int amount = cluster.random.nextInt(DURATION_MS_MIN, DURATION_MS_MAX);
       TortureStep drawn =
           new TortureStep(
               kind,
@@ -72,13 +72,15 @@ public record TortureStep(
 
   private boolean isPossible(TortureCluster cluster) {
     return switch (kind) {
-      case CUT_OFF, SLOW_COPY -> subject <= TortureCluster.FIRST;
+      case CUT_OFF, SLOW_COPY -> subject <= TortureCluster.INITIAL_MEMBERS;
       case JOIN -> cluster.members().size() < TortureCluster.MEMBERS_MAX;
-      case REMOVE -> cluster.members().size() > TortureCluster.FIRST && cluster.mayGo(subject);
-      case REPLACE -> cluster.mayGo(subject);
+      case REMOVE ->
+          cluster.members().size() > TortureCluster.INITIAL_MEMBERS && cluster.mayRemove(subject);
+      case REPLACE -> cluster.mayRemove(subject);
       case SLOW_DISK, HANGING_DISK, FULL_DISK, WRONG_CLOCK, AWAY_FOR_DAYS, ALL_SUSPENDED_FOR_DAYS ->
           cluster.faults.isPresent();
-      case LAST_SURVIVOR -> cluster.survives && cluster.members().size() == TortureCluster.FIRST;
+      case LAST_SURVIVOR ->
+          cluster.takeoverEnabled && cluster.members().size() == TortureCluster.INITIAL_MEMBERS;
       case AWAY_FOR_LONG,
           PAUSED,
           HAND_OVER,
@@ -91,11 +93,11 @@ public record TortureStep(
     };
   }
 
-  public void happen(TortureCluster cluster) throws IOException, InterruptedException {
+  public void run(TortureCluster cluster) throws IOException, InterruptedException {
     ServerProcesses servers = cluster.servers;
     switch (kind) {
       case AWAY_FOR_LONG -> {
-        cluster.end(subject, inOrder);
+        cluster.stop(subject, graceful);
         cluster.flood();
         cluster.start(subject);
       }
@@ -110,8 +112,8 @@ public record TortureStep(
         servers.heal();
       }
       case AWAY_FOR_DAYS -> {
-        cluster.end(subject, inOrder);
-        cluster.faults.orElseThrow().pass(days());
+        cluster.stop(subject, graceful);
+        cluster.faults.orElseThrow().advanceClocks(days());
         cluster.flood();
         cluster.start(subject);
       }
@@ -120,7 +122,7 @@ public record TortureStep(
       case HAND_OVER -> interruption.run(cluster, subject, "transfer", Integer.toString(subject));
       case JOIN -> add(cluster);
       case REMOVE -> {
-        cluster.left(subject);
+        cluster.markRemoved(subject);
         interruption.run(cluster, subject, "remove", Integer.toString(subject));
         int status = servers.awaitExit(subject);
         if (status != 4) {
@@ -129,31 +131,31 @@ public record TortureStep(
       }
       case REPLACE -> replace(cluster);
       case MOVE -> {
-        cluster.end(subject, inOrder);
+        cluster.stop(subject, graceful);
         servers.move(subject);
         interruption.run(
             cluster, subject, "move", Integer.toString(subject), address(servers, subject));
         cluster.join(subject, seed(cluster));
       }
       case BACKUP -> {
-        newCluster(cluster).backUp();
-        newCluster(cluster).tryBackup();
+        restoreSteps(cluster).backUp();
+        restoreSteps(cluster).checkBackup();
       }
-      case RESTORE -> newCluster(cluster).restore(false);
-      case RESTORE_WITH_A_STRAGGLER -> newCluster(cluster).restore(true);
-      case RECOVER -> newCluster(cluster).recover(subject);
-      case SLOW_DISK -> last(cluster, "sync " + amount / 20);
-      case HANGING_DISK -> last(cluster, "hang 1");
-      case FULL_DISK -> last(cluster, "full 1");
-      case WRONG_CLOCK -> last(cluster, "clock " + (amount / 50 - 60));
+      case RESTORE -> restoreSteps(cluster).restore(false);
+      case RESTORE_WITH_A_STRAGGLER -> restoreSteps(cluster).restore(true);
+      case RECOVER -> restoreSteps(cluster).recover(subject);
+      case SLOW_DISK -> injectTemporarily(cluster, "sync " + amount / 20);
+      case HANGING_DISK -> injectTemporarily(cluster, "hang 1");
+      case FULL_DISK -> injectTemporarily(cluster, "full 1");
+      case WRONG_CLOCK -> injectTemporarily(cluster, "clock " + (amount / 50 - 60));
       case LAST_SURVIVOR -> leaveAlone(cluster);
     }
     cluster.awaitMore(MESSAGES);
     cluster.awaitMembers();
   }
 
-  private NewClusterSteps newCluster(TortureCluster cluster) {
-    return new NewClusterSteps(cluster, interruption, inOrder, amount);
+  private RestoreSteps restoreSteps(TortureCluster cluster) {
+    return new RestoreSteps(cluster, interruption, graceful, amount);
   }
 
   /// Returns a member other than the subject, through which the subject can join.
@@ -165,7 +167,7 @@ public record TortureStep(
     return "127.0.0.1:%d:%d".formatted(servers.clientPort(number), servers.peerPort(number));
   }
 
-  private void last(TortureCluster cluster, String faults)
+  private void injectTemporarily(TortureCluster cluster, String faults)
       throws IOException, InterruptedException {
     FaultShim shim = cluster.faults.orElseThrow();
     shim.set(subject, faults);
@@ -184,9 +186,9 @@ public record TortureStep(
   private void replace(TortureCluster cluster) throws IOException, InterruptedException {
     ServerProcesses servers = cluster.servers;
     int number = cluster.newNumber();
-    cluster.end(subject, false);
-    NewClusterSteps.delete(servers.directory(subject));
-    cluster.left(subject);
+    cluster.stop(subject, false);
+    RestoreSteps.delete(servers.directory(subject));
+    cluster.markRemoved(subject);
     interruption.run(
         cluster,
         subject,
@@ -204,7 +206,7 @@ public record TortureStep(
     for (int number : all) {
       cluster.servers.signal(number, "STOP");
     }
-    cluster.faults.orElseThrow().pass(days());
+    cluster.faults.orElseThrow().advanceClocks(days());
     for (int number : all) {
       cluster.servers.signal(number, "CONT");
       Thread.sleep(amount / all.size());
@@ -212,22 +214,22 @@ public record TortureStep(
   }
 
   private Duration days() {
-    return Duration.ofDays(1 + amount * DAYS_MAX / LAST_MS_MAX);
+    return Duration.ofDays(1 + amount * DAYS_MAX / DURATION_MS_MAX);
   }
 
   /// Makes the subject fetch a snapshot over a slow link, and kills the primary during the
   /// transfer.
   private void copySlowly(TortureCluster cluster) throws IOException, InterruptedException {
     ServerProcesses servers = cluster.servers;
-    cluster.end(subject, inOrder);
+    cluster.stop(subject, graceful);
     cluster.flood();
-    servers.narrow(subject, BYTES_PER_SECOND_MIN + (long) amount * BYTES_PER_MS);
+    servers.throttle(subject, BYTES_PER_SECOND_MIN + (long) amount * BYTES_PER_MS);
     cluster.start(subject);
     Thread.sleep(amount);
     List<Integer> others = cluster.members().stream().filter(n -> n != subject).toList();
     int primary = servers.awaitPrimary(others);
     if (others.contains(primary)) {
-      cluster.end(primary, false);
+      cluster.stop(primary, false);
       cluster.start(primary);
     }
     cluster.awaitMore(MESSAGES);
@@ -239,12 +241,12 @@ public record TortureStep(
   private void leaveAlone(TortureCluster cluster) throws IOException, InterruptedException {
     List<Integer> others = cluster.members().stream().filter(n -> n != subject).toList();
     cluster.awaitMembers();
-    cluster.end(others.getFirst(), inOrder);
+    cluster.stop(others.getFirst(), graceful);
     List<Integer> two =
         cluster.members().stream().filter(n -> !n.equals(others.getFirst())).toList();
     cluster.servers.awaitVoters(two, two);
-    cluster.awaitOneMayFail(subject);
-    cluster.end(others.getLast(), inOrder);
+    cluster.awaitOneFailureTolerated(subject);
+    cluster.stop(others.getLast(), graceful);
     cluster.awaitMore(MESSAGES);
     for (int number : others) {
       cluster.start(number);
@@ -258,7 +260,7 @@ public record TortureStep(
             kind.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' '),
             subject,
             amount,
-            inOrder ? ", graceful" : "",
+            graceful ? ", graceful" : "",
             hasCommand() ? interruption : "");
   }
 

@@ -49,11 +49,11 @@ final class TunnelProxy implements AutoCloseable {
               .toList();
       String credentials = "Basic " + Base64.getEncoder().encodeToString(LOGIN.getBytes(US_ASCII));
       if (head.stream().noneMatch(line -> line.endsWith(credentials))) {
-        answer(client, "407 No\r\nProxy-Authenticate: Basic realm=\"test\"\r\nConnection: close");
+        respond(client, "407 No\r\nProxy-Authenticate: Basic realm=\"test\"\r\nConnection: close");
         return;
       }
       try (Socket server = new Socket(InetAddress.getLoopbackAddress(), target)) {
-        answer(client, "200 OK");
+        respond(client, "200 OK");
         Thread.ofVirtual().start(() -> copy(server, client));
         copy(client, server);
       }
@@ -62,7 +62,7 @@ final class TunnelProxy implements AutoCloseable {
     }
   }
 
-  private static void answer(Socket client, String head) throws IOException {
+  private static void respond(Socket client, String head) throws IOException {
     client.getOutputStream().write(("HTTP/1.1 " + head + "\r\n\r\n").getBytes(US_ASCII));
   }
 

@@ -32,7 +32,7 @@ final class UsersIT {
     return ChatClient.open(settings);
   }
 
-  private static ErrorCode refusal(ChatClient client, String name, String password) {
+  private static ErrorCode loginError(ChatClient client, String name, String password) {
     return Assertions.assertThrows(
             ChatException.Rejected.class, () -> ChatClient.await(client.login(name, password)))
         .code();
@@ -52,13 +52,14 @@ final class UsersIT {
             client.ask(
                 new ClientRequest.Logout(RequestHeader.PLAIN, false, false),
                 OkPayload.Empty.class));
-        String said = Commands.ok(servers, "user", "reset", "bob");
-        String oneTime = said.substring(said.indexOf(": ") + 2).lines().findFirst().orElseThrow();
+        String output = Commands.ok(servers, "user", "reset", "bob");
+        String oneTime =
+            output.substring(output.indexOf(": ") + 2).lines().findFirst().orElseThrow();
         Commands.ok(servers, "user", "disable", "eve");
         servers.kill(primary);
-        assertEquals(ErrorCode.BAD_CREDENTIALS, refusal(client, "bob", PASSWORD));
-        assertEquals(ErrorCode.PASSWORD_EXPIRED, refusal(client, "bob", oneTime));
-        assertEquals(ErrorCode.FORBIDDEN, refusal(client, "eve", PASSWORD));
+        assertEquals(ErrorCode.BAD_CREDENTIALS, loginError(client, "bob", PASSWORD));
+        assertEquals(ErrorCode.PASSWORD_EXPIRED, loginError(client, "bob", oneTime));
+        assertEquals(ErrorCode.FORBIDDEN, loginError(client, "eve", PASSWORD));
         ChatClient.await(
             client.ask(
                 new ClientRequest.SetPassword(

@@ -21,11 +21,11 @@ public final class Writer implements AutoCloseable {
 
   /// How long to wait for a response before switching to the next server. It matches the client
   /// library, which waits 400 ms before its PING and 300 ms after it.
-  private static final int PATIENCE_MS = 700;
+  private static final int TIMEOUT_MS = 700;
 
   /// Timeout for requests that hash a password. They are slow on a busy machine, and retries would
   /// slow them further.
-  private static final int HASHING_MS = 20_000;
+  private static final int HASHING_TIMEOUT_MS = 20_000;
 
   private static final long BACKOFF_MS = 20;
 
@@ -34,11 +34,11 @@ public final class Writer implements AutoCloseable {
   private static final long PAUSE_MS = 10;
 
   /// Delay between two messages while the test waits for something else, such as a server's start.
-  private static final long RELAXED_PAUSE_MS = 50;
+  private static final long SLOW_PAUSE_MS = 50;
 
   /// How long the short delay stays in effect after the test has waited for messages. Tests inject
   /// their faults in this period.
-  private static final Duration HURRY = Duration.ofSeconds(2);
+  private static final Duration FAST_PERIOD = Duration.ofSeconds(2);
 
   /// The prefix of a reply. It contains no spaces. Versions 1.0 and 1.1 parse different mentions
   /// from it.
@@ -49,7 +49,7 @@ public final class Writer implements AutoCloseable {
 
   private final String name;
   private final String room;
-  private final int patienceMs;
+  private final int timeoutMs;
   private final String padding;
   private final List<Integer> ports;
   private final List<Acknowledged> acknowledged = new ArrayList<>();
@@ -58,52 +58,52 @@ public final class Writer implements AutoCloseable {
   private Optional<RawClient> client = Optional.empty();
   private Optional<String> token = Optional.empty();
   private boolean isLoggedIn;
-  private int at;
-  private final AtomicInteger refusals = new AtomicInteger();
+  private int portIndex;
+  private final AtomicInteger rejections = new AtomicInteger();
   private volatile boolean stopping;
-  private volatile boolean relaxes;
+  private volatile boolean maySlowDown;
   private volatile Optional<String> addressee = Optional.empty();
-  private volatile long hurryEndNanos = System.nanoTime();
+  private volatile long fastUntilNanos = System.nanoTime();
   private volatile Optional<String> failure = Optional.empty();
 
   private Writer(
-      String name, String room, List<Integer> ports, int first, int patienceMs, String padding) {
-    this.patienceMs = patienceMs;
+      String name, String room, List<Integer> ports, int first, int timeoutMs, String padding) {
+    this.timeoutMs = timeoutMs;
     this.padding = padding;
     this.name = name;
     this.room = room;
     this.ports = List.copyOf(ports);
-    this.at = first % ports.size();
+    this.portIndex = first % ports.size();
     this.thread = Thread.ofVirtual().name(name).unstarted(this::run);
   }
 
   /// Starts a writer at the port with index `first` in `ports`. It creates the room if necessary.
   public static Writer start(String name, String room, List<Integer> ports, int first) {
-    return start(name, room, ports, first, PATIENCE_MS, "");
+    return start(name, room, ports, first, TIMEOUT_MS, "");
   }
 
   /// Like the other overload, with a custom timeout for slow links.
   ///
   /// @param padding a prefix for each text; must not contain spaces
   public static Writer start(
-      String name, String room, List<Integer> ports, int first, int patienceMs, String padding) {
-    Writer writer = new Writer(name, room, ports, first, patienceMs, padding);
+      String name, String room, List<Integer> ports, int first, int timeoutMs, String padding) {
+    Writer writer = new Writer(name, room, ports, first, timeoutMs, padding);
     writer.thread.start();
     return writer;
   }
 
   private void run() {
     try {
-      until("REGISTER", credentials(), name + "-register", false);
-      until("CREATE_ROOM", json("{'room':'" + room + "'}"), name + "-create", true);
-      until("JOIN_ROOM", json("{'room':'" + room + "'}"), name + "-join", true);
+      retryUntilOk("REGISTER", credentials(), name + "-register", false);
+      retryUntilOk("CREATE_ROOM", json("{'room':'" + room + "'}"), name + "-create", true);
+      retryUntilOk("JOIN_ROOM", json("{'room':'" + room + "'}"), name + "-join", true);
       long parentSeq = 1;
       for (int number = 1; !stopping; number++) {
         Optional<String> mentioned = addressee;
         String text = padding + mentioned.map(MENTIONS::formatted).orElse("") + name + " " + number;
         String more = mentioned.isPresent() ? ",'reply_to':" + parentSeq : "";
         JsonNode sent =
-            until(
+            retryUntilOk(
                 "SEND",
                 json("{'to':'%s','text':'%s'%s}".formatted(room, text, more)),
                 name + number,
@@ -114,14 +114,14 @@ public final class Writer implements AutoCloseable {
         }
         ready.countDown();
         Thread.sleep(
-            relaxes && System.nanoTime() - hurryEndNanos > 0 ? RELAXED_PAUSE_MS : PAUSE_MS);
+            maySlowDown && System.nanoTime() - fastUntilNanos > 0 ? SLOW_PAUSE_MS : PAUSE_MS);
       }
     } catch (InterruptedException e) {
       // The writer was closed.
     } catch (RuntimeException e) {
       failure = Optional.of(name + ": " + e);
     } finally {
-      leave();
+      disconnect();
       ready.countDown();
     }
   }
@@ -131,7 +131,7 @@ public final class Writer implements AutoCloseable {
   }
 
   /// Retries a request until it succeeds, and returns the payload of the response.
-  private JsonNode until(String type, String payload, String requestId, boolean loggedIn)
+  private JsonNode retryUntilOk(String type, String payload, String requestId, boolean loggedIn)
       throws InterruptedException {
     while (true) {
       try {
@@ -147,12 +147,12 @@ public final class Writer implements AutoCloseable {
           throw new IllegalStateException(type + " was rejected: " + reply);
         }
         if (body.path("code").asString().equals("SHUTTING_DOWN")) {
-          moveOn();
+          switchServer();
         }
-        refusals.incrementAndGet();
+        rejections.incrementAndGet();
         Thread.sleep(BACKOFF_MS);
       } catch (IOException | AssertionError e) {
-        moveOn();
+        switchServer();
         Thread.sleep(BACKOFF_MS);
       }
     }
@@ -160,28 +160,28 @@ public final class Writer implements AutoCloseable {
 
   private RawClient connection(boolean loggedIn) throws IOException {
     if (client.isEmpty()) {
-      RawClient opened = RawClient.connect(ports.get(at));
+      RawClient opened = RawClient.connect(ports.get(portIndex));
       client = Optional.of(opened);
-      opened.setTimeoutMs(token.isPresent() ? patienceMs : HASHING_MS);
+      opened.setTimeoutMs(token.isPresent() ? timeoutMs : HASHING_TIMEOUT_MS);
     }
     if (loggedIn && !isLoggedIn) {
       String proof = token.map(t -> json("{'token':'" + t + "'}")).orElse(credentials());
       token = Optional.of(client.get().ok("LOGIN", proof).path("token").asString());
-      client.get().setTimeoutMs(patienceMs);
+      client.get().setTimeoutMs(timeoutMs);
       isLoggedIn = true;
     }
     return client.get();
   }
 
-  private void moveOn() throws InterruptedException {
-    leave();
-    at = (at + 1) % ports.size();
+  private void switchServer() throws InterruptedException {
+    disconnect();
+    portIndex = (portIndex + 1) % ports.size();
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
   }
 
-  private void leave() {
+  private void disconnect() {
     try {
       if (client.isPresent()) {
         client.get().close();
@@ -204,8 +204,8 @@ public final class Writer implements AutoCloseable {
   }
 
   /// Returns the number of retryable errors received so far.
-  int refusals() {
-    return refusals.get();
+  int rejections() {
+    return rejections.get();
   }
 
   Optional<String> failure() {
@@ -213,7 +213,7 @@ public final class Writer implements AutoCloseable {
   }
 
   public void awaitReady() throws InterruptedException {
-    if (!ready.await(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS) || failure.isPresent()) {
+    if (!ready.await(ServerProcesses.TIMEOUT_SECONDS, TimeUnit.SECONDS) || failure.isPresent()) {
       throw new AssertionError(name + " never wrote a message: " + failure.orElse("no OK"));
     }
   }
@@ -224,8 +224,8 @@ public final class Writer implements AutoCloseable {
   }
 
   /// Lets this writer slow down while the test is not waiting for its messages.
-  void relax() {
-    relaxes = true;
+  void allowSlowdown() {
+    maySlowDown = true;
   }
 
   /// Waits until `more` further messages are acknowledged.
@@ -242,7 +242,8 @@ public final class Writer implements AutoCloseable {
       ServerProcesses.await(
           writer.name + " acknowledged " + wanted,
           () -> {
-            writers.forEach(each -> each.hurryEndNanos = System.nanoTime() + HURRY.toNanos());
+            writers.forEach(
+                each -> each.fastUntilNanos = System.nanoTime() + FAST_PERIOD.toNanos());
             return writer.acknowledged().size() >= wanted || writer.failure.isPresent();
           });
       if (writer.failure.isPresent()) {
@@ -254,7 +255,7 @@ public final class Writer implements AutoCloseable {
   /// Stops after the current message.
   public void stop() throws InterruptedException {
     stopping = true;
-    if (!thread.join(Duration.ofSeconds(ServerProcesses.PATIENCE_SECONDS))) {
+    if (!thread.join(Duration.ofSeconds(ServerProcesses.TIMEOUT_SECONDS))) {
       throw new AssertionError(name + " got no acknowledgement for its last message");
     }
     if (failure.isPresent()) {
@@ -276,6 +277,6 @@ public final class Writer implements AutoCloseable {
   public void close() {
     stopping = true;
     thread.interrupt();
-    leave();
+    disconnect();
   }
 }

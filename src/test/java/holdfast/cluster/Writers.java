@@ -31,7 +31,7 @@ public final class Writers implements AutoCloseable {
       }
       for (Writer writer : writers.all) {
         writer.awaitReady();
-        writer.relax();
+        writer.allowSlowdown();
       }
     } catch (InterruptedException | AssertionError e) {
       writers.close();
@@ -65,8 +65,8 @@ public final class Writers implements AutoCloseable {
   }
 
   /// Returns the number of retryable errors that all writers have received.
-  int refusals() {
-    return all.stream().mapToInt(Writer::refusals).sum();
+  int rejections() {
+    return all.stream().mapToInt(Writer::rejections).sum();
   }
 
   /// Returns the highest `seq` acknowledged to any writer.

@@ -29,8 +29,8 @@ final class AlertsTest {
     Matcher runbook = RUNBOOK.matcher(Files.readString(Path.of(RULES)));
     int count = 0;
     while (runbook.find()) {
-      Page page = Page.of(Path.of(runbook.group(1)));
-      assertTrue(page.anchors().contains(runbook.group(2)), runbook.group());
+      Document document = Document.of(Path.of(runbook.group(1)));
+      assertTrue(document.anchors().contains(runbook.group(2)), runbook.group());
       count++;
     }
     assertEquals(Files.readString(Path.of(RULES)).split("- alert: ", -1).length - 1, count);

@@ -21,14 +21,14 @@ final class ComposeTest {
   private static final Pattern VARIABLE = Pattern.compile("(?m)^ +(HOLDFAST_\\w+): \"?(.*?)\"?$");
 
   @Test
-  void everyServerAdvertisesAWebAddressThatItsContainerPublishes(@TempDir Path folder)
+  void everyServerAdvertisesAWebAddressThatItsContainerPublishes(@TempDir Path directory)
       throws Exception {
     String compose = Files.readString(Path.of("compose.yaml"));
     Map<String, String> environment = new HashMap<>();
     VARIABLE.matcher(compose).results().forEach(it -> environment.put(it.group(1), it.group(2)));
-    Path secret = Files.writeString(folder.resolve("secret"), "s".repeat(44));
+    Path secret = Files.writeString(directory.resolve("secret"), "s".repeat(44));
     environment.replace("HOLDFAST_CLUSTER_SECRET_FILE", secret.toString());
-    Path file = Files.createFile(folder.resolve("servers.properties"));
+    Path file = Files.createFile(directory.resolve("servers.properties"));
 
     ServerConfig config = ServerConfig.load(file, environment, List.of());
 
@@ -36,10 +36,10 @@ final class ComposeTest {
     assertTrue(config.web().isOpen());
     assertTrue(config.encryption().plainClients());
     for (Member server : config.servers()) {
-      URI page = URI.create(config.webUrl(server).orElseThrow());
+      URI webUrl = URI.create(config.webUrl(server).orElseThrow());
       int port = config.web().address().orElseThrow().portFor(server.clientPort());
-      String published = "\"127.0.0.1:" + page.getPort() + ":" + port + "\"";
-      assertEquals("localhost", page.getHost());
+      String published = "\"127.0.0.1:" + webUrl.getPort() + ":" + port + "\"";
+      assertEquals("localhost", webUrl.getHost());
       assertTrue(compose.contains(published), published);
     }
   }

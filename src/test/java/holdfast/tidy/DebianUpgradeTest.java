@@ -23,25 +23,25 @@ import org.junit.jupiter.api.io.TempDirFactory;
 /// that would change this machine are stubbed. dpkg has no standard input, so any prompt fails the
 /// test.
 final class DebianUpgradeTest {
-  private static final String OWN = "server.2=10.0.0.2:8091:8081\n";
+  private static final String EDITED_CONFIG = "server.2=10.0.0.2:8091:8081\n";
   private static final String CONFIG = "etc/holdfast/servers.properties";
 
   /// Uses a directory on disk, since the default in-memory one may be mounted `noexec`.
   @TempDir(factory = TempDirFactory.Standard.class)
-  private Path folder;
+  private Path directory;
 
   private Path root;
 
   @BeforeEach
   void createSystem() throws IOException {
     Programs.require("dpkg-deb");
-    root = folder.resolve("root");
+    root = directory.resolve("root");
     Files.createDirectories(root.resolve("var/lib/holdfast"));
     Files.createDirectories(root.resolve("var/lib/dpkg/updates"));
     write(root.resolve("var/lib/dpkg/status"), "");
     for (String name :
         List.of("adduser", "chown", "systemctl", "deb-systemd-helper", "deb-systemd-invoke")) {
-      write(folder.resolve("bin").resolve(name), "#!/bin/sh\n");
+      write(directory.resolve("bin").resolve(name), "#!/bin/sh\n");
     }
   }
 
@@ -56,7 +56,7 @@ final class DebianUpgradeTest {
   private void run(String... command) throws Exception {
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectInput(new File("/dev/null")).redirectErrorStream(true);
-    builder.environment().put("PATH", folder.resolve("bin") + ":/usr/sbin:/usr/bin:/sbin:/bin");
+    builder.environment().put("PATH", directory.resolve("bin") + ":/usr/sbin:/usr/bin:/sbin:/bin");
     Process process = Processes.start(builder);
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, process.waitFor(), output);
@@ -66,7 +66,7 @@ final class DebianUpgradeTest {
     run(
         "dpkg",
         "--root=" + root,
-        "--log=" + folder.resolve("dpkg.log"),
+        "--log=" + directory.resolve("dpkg.log"),
         "--force-not-root,script-chrootless,depends,bad-path",
         action,
         subject);
@@ -74,7 +74,7 @@ final class DebianUpgradeTest {
 
   /// Installs a package whose default configuration names its version.
   private void install(String version) throws Exception {
-    Path tree = folder.resolve(version);
+    Path tree = directory.resolve(version);
     String packaged = "# " + version + "\n";
     try (Stream<Path> files = Files.list(Path.of("src/package/debian"))) {
       for (Path file : files.toList()) {
@@ -114,11 +114,11 @@ final class DebianUpgradeTest {
   void conffileOfTheFirstReleaseIsKeptUntilAPurge() throws Exception {
     Path config = root.resolve(CONFIG);
     install("1.0.0");
-    Files.writeString(config, OWN);
+    Files.writeString(config, EDITED_CONFIG);
     install("1.1.0");
     dpkg("--remove", "holdfast");
     install("1.2.0");
-    assertEquals(OWN, Files.readString(config));
+    assertEquals(EDITED_CONFIG, Files.readString(config));
     dpkg("--purge", "holdfast");
     assertFalse(Files.exists(config));
   }

@@ -31,19 +31,19 @@ final class DocumentsTest {
   @Test
   void relativeLinksHaveATarget() {
     List<String> broken = new ArrayList<>();
-    for (Page page : Page.all()) {
-      for (String link : links(page)) {
-        if (!link.matches("[a-z]+:.*") && !leadsSomewhere(page, link)) {
-          broken.add(page.file() + ": " + link);
+    for (Document document : Document.all()) {
+      for (String link : links(document)) {
+        if (!link.matches("[a-z]+:.*") && !targetExists(document, link)) {
+          broken.add(document.file() + ": " + link);
         }
       }
     }
     assertEquals(List.of(), broken);
   }
 
-  private static List<String> links(Page page) {
+  private static List<String> links(Document document) {
     List<String> links = new ArrayList<>();
-    for (String line : page.prose()) {
+    for (String line : document.prose()) {
       Matcher link = LINK.matcher(line);
       while (link.find()) {
         links.add(link.group(1));
@@ -52,24 +52,24 @@ final class DocumentsTest {
     return links;
   }
 
-  private static boolean leadsSomewhere(Page from, String link) {
+  private static boolean targetExists(Document from, String link) {
     String[] parts = link.split("#", 2);
     Path target =
         parts[0].isEmpty() ? from.file() : from.file().resolveSibling(parts[0]).normalize();
     if (!Files.exists(target)) {
       return false;
     }
-    return parts.length == 1 || Page.of(target).anchors().contains(parts[1]);
+    return parts.length == 1 || Document.of(target).anchors().contains(parts[1]);
   }
 
   @Test
   void filesNamedInDocumentsExist() {
     List<String> missing = new ArrayList<>();
-    for (Page page : Page.all()) {
-      for (String code : page.codes()) {
+    for (Document document : Document.all()) {
+      for (String code : document.codeSpans()) {
         Matcher path = PATH.matcher(code.split(" ", 2)[0]);
         if (path.matches() && !exists(path.group(1))) {
-          missing.add(page.file() + ": " + code);
+          missing.add(document.file() + ": " + code);
         }
       }
     }
@@ -89,11 +89,11 @@ final class DocumentsTest {
   void classesNamedInDocumentsExist() throws IOException {
     Set<String> known = classes();
     List<String> unknown = new ArrayList<>();
-    for (Page page : Page.all()) {
-      for (String code : page.codes()) {
+    for (Document document : Document.all()) {
+      for (String code : document.codeSpans()) {
         Matcher named = CLASS.matcher(code);
         if (named.matches() && !known.contains(named.group(1))) {
-          unknown.add(page.file() + ": " + code);
+          unknown.add(document.file() + ": " + code);
         }
       }
     }
@@ -116,9 +116,9 @@ final class DocumentsTest {
 
   @Test
   void fencedBlocksAreClosed() {
-    for (Page page : Page.all()) {
-      long fences = page.lines().stream().filter(line -> line.startsWith("```")).count();
-      assertEquals(0, fences % 2, page.file() + " has a fence that is not closed");
+    for (Document document : Document.all()) {
+      long fences = document.lines().stream().filter(line -> line.startsWith("```")).count();
+      assertEquals(0, fences % 2, document.file() + " has a fence that is not closed");
     }
   }
 }

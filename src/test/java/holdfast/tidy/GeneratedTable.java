@@ -34,23 +34,23 @@ public final class GeneratedTable {
       prose.put(cells.getFirst(), cells.getLast());
     }
     int columns = cells(lines.get(first - HEADER_LINES)).size();
-    List<String> made = new ArrayList<>();
+    List<String> generated = new ArrayList<>();
     for (List<String> row : rows) {
       List<String> cells = new ArrayList<>(row);
       if (cells.size() < columns) {
         cells.add(prose.getOrDefault(row.getFirst(), ""));
       }
-      made.add("| " + String.join(" | ", cells) + " |");
+      generated.add("| " + String.join(" | ", cells) + " |");
     }
     List<String> written = lines.subList(first, end);
     List<String> before = List.copyOf(written);
-    if (!made.equals(before)) {
+    if (!generated.equals(before)) {
       written.clear();
-      written.addAll(made);
+      written.addAll(generated);
       Files.write(file, lines);
     }
     assertEquals(
-        String.join("\n", made),
+        String.join("\n", generated),
         String.join("\n", before),
         document
             + ": the table `"

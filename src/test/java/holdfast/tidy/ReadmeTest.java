@@ -24,15 +24,15 @@ final class ReadmeTest {
 
   @Test
   void commandsOfSetupDistributedExist() {
-    Set<String> served = verbs();
+    Set<String> known = commands();
     List<String> unknown = new ArrayList<>();
-    for (Page page : Page.all()) {
-      for (String line : page.lines()) {
-        Matcher verb = SETUP.matcher(line);
-        while (verb.find()) {
+    for (Document document : Document.all()) {
+      for (String line : document.lines()) {
+        Matcher command = SETUP.matcher(line);
+        while (command.find()) {
           // N stands for a server id.
-          if (!verb.group(1).matches("N|[0-9]+") && !served.contains(verb.group(1))) {
-            unknown.add(page.file() + ": " + verb.group());
+          if (!command.group(1).matches("N|[0-9]+") && !known.contains(command.group(1))) {
+            unknown.add(document.file() + ": " + command.group());
           }
         }
       }
@@ -41,17 +41,17 @@ final class ReadmeTest {
   }
 
   /// Returns the program's commands, plus those that only the script has.
-  private static Set<String> verbs() {
-    Set<String> verbs = new TreeSet<>(SCRIPT_ONLY);
-    verbs.addAll(HoldfastCommand.commandLine().getSubcommands().keySet());
-    return verbs;
+  private static Set<String> commands() {
+    Set<String> commands = new TreeSet<>(SCRIPT_ONLY);
+    commands.addAll(HoldfastCommand.commandLine().getSubcommands().keySet());
+    return commands;
   }
 
   @Test
   void scriptHasItsOwnCommands() throws IOException {
     String script = Files.readString(Path.of("setup_distributed.sh"));
-    for (String verb : SCRIPT_ONLY) {
-      assertTrue(script.contains("\n  " + verb + ")"), verb);
+    for (String command : SCRIPT_ONLY) {
+      assertTrue(script.contains("\n  " + command + ")"), command);
     }
   }
 }

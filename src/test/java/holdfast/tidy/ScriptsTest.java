@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /// Rules for shell scripts and build files.
 final class ScriptsTest {
-  private static final Pattern CHANGES_FOLDER = Pattern.compile("(?m)(^|[ (;&])cd [^.]");
-  private static final List<String> PLACES =
+  private static final Pattern CHANGES_DIRECTORY = Pattern.compile("(?m)(^|[ (;&])cd [^.]");
+  private static final List<String> ROOTS =
       List.of(
           "setup_distributed.sh",
           "pom.xml",
@@ -35,8 +35,8 @@ final class ScriptsTest {
 
   private static List<Path> files() throws IOException {
     List<Path> files = new ArrayList<>();
-    for (String place : PLACES) {
-      try (Stream<Path> found = Files.walk(Path.of(place))) {
+    for (String root : ROOTS) {
+      try (Stream<Path> found = Files.walk(Path.of(root))) {
         found.filter(Files::isRegularFile).sorted().forEach(files::add);
       }
     }
@@ -60,7 +60,7 @@ final class ScriptsTest {
     for (Path file : files()) {
       String text = Files.readString(file, StandardCharsets.ISO_8859_1);
       if (text.startsWith("#!")
-          && CHANGES_FOLDER.matcher(text).find()
+          && CHANGES_DIRECTORY.matcher(text).find()
           && !text.contains("\nunset CDPATH\n")) {
         faults.add(file);
       }

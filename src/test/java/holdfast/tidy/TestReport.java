@@ -27,11 +27,11 @@ import org.junit.platform.launcher.TestPlan;
 /// directory named by the property `test.logs`, and is shown only if a test fails. At the end, it
 /// lists the skipped tests and the slowest classes. It does nothing if the property is not set.
 public final class TestReport implements TestExecutionListener {
-  private static final String FOLDER = System.getProperty("test.logs", "");
+  private static final String LOG_DIRECTORY = System.getProperty("test.logs", "");
   private static final int SHOWN_LINES_MAX = 150;
   private static final int SLOWEST_CLASSES = 10;
 
-  private final Path file = Path.of(FOLDER, ProcessHandle.current().pid() + ".log");
+  private final Path file = Path.of(LOG_DIRECTORY, ProcessHandle.current().pid() + ".log");
   private final Map<String, Start> starts = new ConcurrentHashMap<>();
   private final Map<String, Duration> classTimes = new ConcurrentHashMap<>();
   private final Queue<String> skipped = new ConcurrentLinkedQueue<>();
@@ -42,7 +42,7 @@ public final class TestReport implements TestExecutionListener {
 
   @Override
   public void testPlanExecutionStarted(TestPlan plan) {
-    if (FOLDER.isEmpty()) {
+    if (LOG_DIRECTORY.isEmpty()) {
       return;
     }
     console = System.out;
@@ -59,7 +59,7 @@ public final class TestReport implements TestExecutionListener {
 
   @Override
   public void executionStarted(TestIdentifier test) {
-    if (!FOLDER.isEmpty()) {
+    if (!LOG_DIRECTORY.isEmpty()) {
       starts.put(test.getUniqueId(), new Start(System.nanoTime(), file.toFile().length()));
     }
   }
@@ -83,7 +83,7 @@ public final class TestReport implements TestExecutionListener {
 
   @Override
   public void testPlanExecutionFinished(TestPlan plan) {
-    if (FOLDER.isEmpty()) {
+    if (LOG_DIRECTORY.isEmpty()) {
       return;
     }
     StringBuilder report = new StringBuilder("\nSlowest classes:\n");

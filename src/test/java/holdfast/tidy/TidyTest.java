@@ -141,12 +141,12 @@ class TidyTest {
   @Test
   void packagesAreDocumented() throws IOException {
     Set<String> faults = new TreeSet<>();
-    try (Stream<Path> folders = Files.walk(Path.of("src/main/java/holdfast"))) {
-      for (Path folder : folders.filter(Files::isDirectory).toList()) {
-        try (Stream<Path> inside = Files.list(folder)) {
+    try (Stream<Path> directories = Files.walk(Path.of("src/main/java/holdfast"))) {
+      for (Path directory : directories.filter(Files::isDirectory).toList()) {
+        try (Stream<Path> inside = Files.list(directory)) {
           List<Path> files = inside.filter(f -> f.toString().endsWith(".java")).toList();
-          if (!files.isEmpty() && !files.contains(folder.resolve("package-info.java"))) {
-            faults.add(folder + " has no package-info.java");
+          if (!files.isEmpty() && !files.contains(directory.resolve("package-info.java"))) {
+            faults.add(directory + " has no package-info.java");
           }
         }
       }

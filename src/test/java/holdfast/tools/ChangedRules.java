@@ -35,12 +35,12 @@ final class ChangedRules {
     ok(1, "", "REGISTER", credentials(OWNER));
     ok(1, "", "REGISTER", credentials("all"));
     Commands.ok(servers, "user", "admin", OWNER);
-    beforeUpgrade = issueAndLoseRights(1);
+    beforeUpgrade = issueAndDemote(1);
   }
 
   /// Checks at server `number` that the cluster still applies the rules of the last release.
   void checkOldRules(int number) throws IOException, InterruptedException {
-    Issued issued = issueAndLoseRights(number);
+    Issued issued = issueAndDemote(number);
     assertEquals("OK", signUp(number, issued.signUpCode()));
     assertEquals("OK", chooseFirstPassword(number, issued));
     assertTrue(recordsRequestWithoutEffect(number));
@@ -50,7 +50,7 @@ final class ChangedRules {
   /// valid.
   void checkNewRules() throws IOException, InterruptedException {
     ServerProcesses.await("the new rules", () -> !recordsRequestWithoutEffect(1));
-    Issued issued = issueAndLoseRights(2);
+    Issued issued = issueAndDemote(2);
     assertEquals("INVITE_CODE_NEEDED", signUp(3, issued.signUpCode()));
     assertEquals("OK", signUp(3, beforeUpgrade.signUpCode()), "its issuer was not recorded");
     for (Issued revoked : List.of(beforeUpgrade, issued)) {
@@ -68,7 +68,7 @@ final class ChangedRules {
 
   /// Creates an administrator who issues one credential of each kind, and then demotes and disables
   /// that account.
-  private Issued issueAndLoseRights(int number) throws IOException, InterruptedException {
+  private Issued issueAndDemote(int number) throws IOException, InterruptedException {
     String name = "issuer" + ++rounds;
     Issued issued = new Issued(name, "#" + name, secret(), secret(), secret());
     String room = "'room':'%s'".formatted(issued.room());
@@ -125,7 +125,7 @@ final class ChangedRules {
       throws InterruptedException {
     String requestId = "'request_id':'%s'".formatted(secret());
     AtomicReference<JsonNode> response = new AtomicReference<>();
-    MixedVersions.repeat(
+    MixedVersions.retry(
         type + " at server " + number,
         () -> {
           try (RawClient client = RawClient.connect(servers.clientPort(number))) {

@@ -41,11 +41,11 @@ final class DemoRecording {
             .start();
     demo.getOutputStream().close();
     Runtime.getRuntime().addShutdownHook(new Thread(demo::destroy));
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     try (BufferedReader out =
         new BufferedReader(new InputStreamReader(demo.getInputStream(), StandardCharsets.UTF_8))) {
       for (String line = out.readLine(); line != null; line = out.readLine()) {
-        lines.add(new Line((System.nanoTime() - begun) / 1e9, line));
+        lines.add(new Line((System.nanoTime() - startNanos) / 1e9, line));
         System.out.println(line);
       }
     }

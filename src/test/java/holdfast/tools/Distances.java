@@ -18,7 +18,7 @@ public final class Distances {
   private static final long BYTES_PER_SECOND = 100_000_000 / 8;
   private static final int SERVERS = 3;
   private static final int WRITES = 40;
-  private static final int DEATHS = 5;
+  private static final int CRASHES = 5;
   private static final int SETTLE_SECONDS = 4;
 
   private Distances() {}
@@ -49,7 +49,7 @@ public final class Distances {
       double near = write(servers.clientPort(primary), "near");
       double far = write(servers.clientPort(primary % SERVERS + 1), "far");
       List<Double> outages = new ArrayList<>();
-      for (int death = 0; death < DEATHS; death++) {
+      for (int crash = 0; crash < CRASHES; crash++) {
         TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
         outages.add(outage(servers, servers.awaitPrimary()));
       }
@@ -62,10 +62,10 @@ public final class Distances {
           lossPercent,
           near,
           far,
-          outages.get(DEATHS / 2) / 1_000,
+          outages.get(CRASHES / 2) / 1_000,
           outages.getLast() / 1_000,
           terms,
-          DEATHS);
+          CRASHES);
       servers.passed();
     }
   }
@@ -79,9 +79,9 @@ public final class Distances {
       client.ok("LOGIN", credentials);
       List<Double> took = new ArrayList<>();
       for (int i = 0; i < WRITES; i++) {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         client.ok("SEND", "{'to':'@%s','text':'hello'}".formatted(name));
-        took.add(millisSince(begun));
+        took.add(millisSince(startNanos));
       }
       Collections.sort(took);
       return took.get(WRITES / 2);
@@ -94,15 +94,15 @@ public final class Distances {
       client.ok("LOGIN", "{'username':'near','password':'%s'}".formatted(Writer.PASSWORD));
       client.ok("SEND", "{'to':'@near','text':'before'}");
       servers.kill(primary);
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       while (!client
-          .ask("SEND", "{'to':'@near','text':'after'}", "'request_id':'after " + begun + "'")
+          .ask("SEND", "{'to':'@near','text':'after'}", "'request_id':'after " + startNanos + "'")
           .path("type")
           .asString()
           .equals("OK")) {
         // Retry as a client would. NO_PRIMARY arrives after 3 s.
       }
-      double took = millisSince(begun);
+      double took = millisSince(startNanos);
       servers.start(primary);
       return took;
     }

@@ -115,11 +115,11 @@ public final class DistantSites {
       waits.add(waitAfterOutage(OUTAGE_MS + round * OUTAGE_STEP_MS));
     }
     Collections.sort(waits);
-    long aimMs = WAIT_MS_MAX + WAIT_ROUND_TRIPS_MAX * roundTripMs;
+    long targetMs = WAIT_MS_MAX + WAIT_ROUND_TRIPS_MAX * roundTripMs;
     return report(
-        waits.get(OUTAGES / 2) <= aimMs,
+        waits.get(OUTAGES / 2) <= targetMs,
         "outage: clients waited %s ms longer than the link was down; the target is %d ms"
-            .formatted(waits, aimMs));
+            .formatted(waits, targetMs));
   }
 
   private long waitAfterOutage(long outageMs) throws Exception {

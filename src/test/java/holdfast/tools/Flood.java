@@ -125,12 +125,12 @@ public final class Flood {
     Kind kind = Kind.valueOf(args[0].toUpperCase(Locale.ROOT));
     Flood flood = new Flood(kind, new InetSocketAddress(args[1], Integer.parseInt(args[2])));
     for (int i = 0; i < kind.connections; i++) {
-      Thread.ofVirtual().start(flood::attackAgainAndAgain);
+      Thread.ofVirtual().start(flood::attackForever);
     }
     Thread.currentThread().join();
   }
 
-  private void attackAgainAndAgain() {
+  private void attackForever() {
     while (true) {
       try (Socket socket = new Socket()) {
         socket.connect(server, CONNECT_MS);

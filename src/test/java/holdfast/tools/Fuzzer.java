@@ -28,7 +28,7 @@ public final class Fuzzer {
   private static final int CONNECTIONS = 24;
   private static final int FRAMES_MAX = 60;
   private static final int PAUSE_MS_MAX = 20;
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /// Allowed heap growth after the first third of the run, for caches and new accounts.
   private static final long GROWTH_BYTES_MAX = 16 << 20;
@@ -52,9 +52,9 @@ public final class Fuzzer {
   }
 
   /// Starts a server and fuzzes it.
-  public static void run(Path folder, long seed, long seconds) throws Exception {
-    System.out.printf("fuzzing for %d s with seed %d; log in %s%n", seconds, seed, folder);
-    try (LaunchedServer server = new LaunchedServer(folder)) {
+  public static void run(Path directory, long seed, long seconds) throws Exception {
+    System.out.printf("fuzzing for %d s with seed %d; log in %s%n", seconds, seed, directory);
+    try (LaunchedServer server = new LaunchedServer(directory)) {
       Fuzzer fuzzer = new Fuzzer(server);
       fuzzer.fuzz(seed, seconds / 3 + 1);
       long before = server.heapBytes();
@@ -94,9 +94,9 @@ public final class Fuzzer {
     boolean isEncrypted = server.encrypts() && random.nextInt(3) == 0;
     try (Socket socket = new Socket()) {
       int port = isPeer ? server.peerPort() : server.clientPort();
-      socket.connect(new InetSocketAddress(server.host(), port), (int) PATIENCE.toMillis());
+      socket.connect(new InetSocketAddress(server.host(), port), (int) TIMEOUT.toMillis());
       SecuredSocket secured =
-          isEncrypted ? trust.secure(socket, server.host(), PATIENCE) : SecuredSocket.plain(socket);
+          isEncrypted ? trust.secure(socket, server.host(), TIMEOUT) : SecuredSocket.plain(socket);
       if (!isPeer && random.nextBoolean()) {
         signIn(secured.out(), random);
       }

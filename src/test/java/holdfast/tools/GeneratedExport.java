@@ -23,7 +23,7 @@ public final class GeneratedExport {
   }
 
   /// Writes the export. The last two users are deactivated, and `room-0` is archived.
-  public static void write(Path file, int messages, int people) throws IOException {
+  public static void write(Path file, int messages, int users) throws IOException {
     try (Writer out = Files.newBufferedWriter(file)) {
       line(out, "version", "1");
       line(out, "team", "{'name':'t','type':'O'}");
@@ -39,21 +39,21 @@ public final class GeneratedExport {
                 + "}");
         memberships.add("{'name':'room-" + room + "'}");
       }
-      for (int user = 0; user < people; user++) {
+      for (int user = 0; user < users; user++) {
         line(
             out,
             "user",
             "{'username':'user"
                 + user
                 + "','delete_at':"
-                + (user >= people - 2 ? 1 : 0)
+                + (user >= users - 2 ? 1 : 0)
                 + ",'teams':[{'name':'t','channels':"
                 + memberships
                 + "}]}");
       }
       Random random = new Random(1);
       for (int i = 0; i < messages; i++) {
-        int user = random.nextInt(people);
+        int user = random.nextInt(users);
         String post = post(i, user);
         if (i % 4 == 0 && i + 1 < messages) {
           post +=
@@ -68,7 +68,7 @@ public final class GeneratedExport {
               "{'channel_members':['user"
                   + user
                   + "','user"
-                  + (user + 1) % people
+                  + (user + 1) % users
                   + "'],"
                   + post
                   + "}");

@@ -32,17 +32,17 @@ public final class IrcClients implements AutoCloseable {
   private static final String ROOM = "#town";
 
   /// WeeChat and irssi throttle lines that are typed faster than this.
-  private static final Duration PACE = Duration.ofMillis(2_500);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(2_500);
 
   /// The interval of the reference writer. Its first line after a failure shows which clients have
   /// reconnected.
-  private static final Duration STEADY_PACE = Duration.ofMillis(400);
+  private static final Duration REFERENCE_INTERVAL = Duration.ofMillis(400);
 
   /// Time of undisturbed chat between two failures.
-  private static final Duration CALM = Duration.ofSeconds(10);
+  private static final Duration QUIET_PERIOD = Duration.ofSeconds(10);
 
   /// Timeout for reconnecting. Clients notice an unresponsive server after 10 to 45 s.
-  private static final Duration BACK_MAX = Duration.ofMinutes(2);
+  private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(2);
 
   private static final int COLUMNS = 130;
   private static final int ROWS = 40;
@@ -84,22 +84,22 @@ public final class IrcClients implements AutoCloseable {
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
         var _ = drill.cluster().closeOnSignal(narrator);
         IrcClients clients = new IrcClients(drill, narrator)) {
-      boolean held;
+      boolean passed;
       try {
         drill.startAll();
         drill.awaitAllUp();
         clients.enter(all);
         clients.failures();
-        held = clients.check();
+        passed = clients.check();
       } catch (DrillException e) {
         narrator.bad("FAILED: " + e.getMessage());
-        held = false;
+        passed = false;
       }
-      if (!held) {
+      if (!passed) {
         narrator.say("Logs and databases are kept in " + drill.cluster().directory());
         drill.cluster().keepFiles();
       }
-      return held;
+      return passed;
     }
   }
 
@@ -123,13 +123,13 @@ public final class IrcClients implements AutoCloseable {
             programs.irssi(names.get(2), COLUMNS, ROWS),
             PlainIrcUser.start(names.get(3), ROOM, cluster.config(), 2),
             programs.console(names.get(4), COLUMNS, CONSOLE_ROWS));
-    writers.add(RoomWriter.start(dora, STEADY_PACE));
+    writers.add(RoomWriter.start(dora, REFERENCE_INTERVAL));
     for (RoomUser user : others) {
-      writers.add(RoomWriter.start(user, PACE));
+      writers.add(RoomWriter.start(user, WRITE_INTERVAL));
     }
     awaitAll(nextLine(System.nanoTime()));
     narrator.say("Five users in " + ROOM + ": " + places());
-    Thread.sleep(CALM);
+    Thread.sleep(QUIET_PERIOD);
   }
 
   private String places() throws IOException, InterruptedException {
@@ -150,20 +150,20 @@ public final class IrcClients implements AutoCloseable {
       if (next.isPresent()) {
         return next.get();
       }
-      Thread.sleep(STEADY_PACE);
+      Thread.sleep(REFERENCE_INTERVAL);
     }
   }
 
   private void awaitAll(String line) throws InterruptedException, DrillException {
     for (RoomWriter writer : writers) {
-      writer.awaitShown(line, BACK_MAX);
+      writer.awaitShown(line, RECONNECT_TIMEOUT);
     }
   }
 
   // ---- failures
 
   private interface Failure {
-    long happen(ServerId server) throws IOException, InterruptedException;
+    long inject(ServerId server) throws IOException, InterruptedException;
   }
 
   private void failures() throws IOException, InterruptedException, DrillException {
@@ -174,7 +174,7 @@ public final class IrcClients implements AutoCloseable {
     drill.restart(List.of(killed));
     drill.awaitAllUp();
     narrator.say("Server %s is resumed, server %s is restarted.".formatted(stopped, killed));
-    Thread.sleep(CALM);
+    Thread.sleep(QUIET_PERIOD);
     // The resumed server must not have moved its former client's cursor backwards.
     fail("kill -9", writers.get(2), cluster::kill);
   }
@@ -187,20 +187,20 @@ public final class IrcClients implements AutoCloseable {
             .user()
             .server()
             .orElseThrow(() -> new DrillException(victim.user().name() + " is not connected"));
-    List<RoomWriter> there = new ArrayList<>();
+    List<RoomWriter> affected = new ArrayList<>();
     for (RoomWriter writer : writers) {
       if (writer.user().server().equals(Optional.of(number))) {
-        there.add(writer);
+        affected.add(writer);
       }
     }
     ServerId server = new ServerId(Integer.parseInt(number));
-    long instant = failure.happen(server);
+    long instant = failure.inject(server);
     narrator.chapter("%s for server %s".formatted(how, number));
     String line = nextLine(instant);
     for (RoomWriter writer : writers) {
-      long back = writer.awaitShown(line, BACK_MAX);
-      boolean isHit = there.contains(writer);
-      if (isHit) {
+      long back = writer.awaitShown(line, RECONNECT_TIMEOUT);
+      boolean isAffected = affected.contains(writer);
+      if (isAffected) {
         writer.add(new RoomWriter.Outage(instant, back));
       }
       narrator.say(
@@ -209,11 +209,11 @@ public final class IrcClients implements AutoCloseable {
               "%-6s %-10s %s  new lines after %5.1f s%s",
               writer.user().name(),
               writer.user().program(),
-              isHit ? "affected  " : "unaffected",
+              isAffected ? "affected  " : "unaffected",
               (back - instant) / 1e9,
-              isHit ? ", on server " + writer.user().server().orElse("?") : ""));
+              isAffected ? ", on server " + writer.user().server().orElse("?") : ""));
     }
-    Thread.sleep(CALM);
+    Thread.sleep(QUIET_PERIOD);
     return server;
   }
 
@@ -254,12 +254,12 @@ public final class IrcClients implements AutoCloseable {
     int lost = check.checkWriter(user.name(), written);
     String again = "";
     if (isIrc) {
-      List<String> repeated =
+      List<String> replayed =
           check.checkLog(
               user.name(),
               writer.shown(),
               written.stream().map(RoomCheck.Written::text).collect(Collectors.toSet()));
-      again = ", %d shown again%s".formatted(repeated.size(), age(writer, repeated));
+      again = ", %d shown again%s".formatted(replayed.size(), age(writer, replayed));
     } else {
       check.checkScreen(user.name(), writer.shown());
     }
@@ -269,9 +269,9 @@ public final class IrcClients implements AutoCloseable {
   }
 
   /// Describes how long before a failure the oldest of the replayed lines was written.
-  private String age(RoomWriter reader, List<String> repeated) {
+  private String age(RoomWriter reader, List<String> replayed) {
     long oldest = 0;
-    for (String text : new HashSet<>(repeated)) {
+    for (String text : new HashSet<>(replayed)) {
       for (RoomWriter writer : writers) {
         long at = writer.writtenAt(text).orElse(Long.MAX_VALUE);
         oldest =
@@ -284,7 +284,7 @@ public final class IrcClients implements AutoCloseable {
                     .orElse(0));
       }
     }
-    return repeated.isEmpty()
+    return replayed.isEmpty()
         ? ""
         : String.format(Locale.ROOT, ", of the last %.1f s before a failure", oldest / 1e9);
   }

@@ -63,22 +63,22 @@ public final class IrcCrowd {
             Path.of(arguments[1]), Map.of(), Arrays.asList(arguments).subList(2, arguments.length));
     IrcCrowd crowd = new IrcCrowd(Integer.parseInt(arguments[0]), config);
     crowd.register();
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     System.out.println("registered");
     for (int i = 0; i < crowd.sockets.length; i++) {
       int number = i;
-      Thread.ofVirtual().start(() -> crowd.stay(number));
+      Thread.ofVirtual().start(() -> crowd.runClient(number));
     }
     crowd.entered.await();
     System.out.printf(
         Locale.ROOT,
         "%d clients signed in within %.0f s, with %d connections%n",
         crowd.sockets.length,
-        (System.nanoTime() - begun) / 1e9,
+        (System.nanoTime() - startNanos) / 1e9,
         crowd.attempts.get());
     try (BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
       for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-        crowd.talk(Integer.parseInt(line), commands);
+        crowd.sendLines(Integer.parseInt(line), commands);
       }
     }
     System.exit(0);
@@ -112,7 +112,7 @@ public final class IrcCrowd {
     done.await();
   }
 
-  private void stay(int number) {
+  private void runClient(int number) {
     Member member = members.get(number % members.size());
     while (true) {
       attempts.incrementAndGet();
@@ -140,9 +140,9 @@ public final class IrcCrowd {
       int time = line.indexOf(TIME);
       if (time >= 0) {
         long written = Long.parseLong(line.substring(time + TIME.length()));
-        int place = received.getAndIncrement();
-        if (place < TIMES_MAX) {
-          times[place] = System.nanoTime() - written;
+        int index = received.getAndIncrement();
+        if (index < TIMES_MAX) {
+          times[index] = System.nanoTime() - written;
         }
       } else if (line.startsWith("PING ")) {
         send(socket, "PONG " + line.substring("PING ".length()));
@@ -170,16 +170,16 @@ public final class IrcCrowd {
   }
 
   /// Sends lines until the next command arrives, and then prints their latencies.
-  private void talk(int perSecond, BufferedReader commands) throws IOException {
+  private void sendLines(int perSecond, BufferedReader commands) throws IOException {
     if (perSecond == 0) {
       return;
     }
     received.set(0);
-    int said = 0;
+    int sent = 0;
     while (!commands.ready()) {
       try {
-        send(sockets[said % sockets.length], "PRIVMSG " + ROOM + TIME + System.nanoTime());
-        said++;
+        send(sockets[sent % sockets.length], "PRIVMSG " + ROOM + TIME + System.nanoTime());
+        sent++;
       } catch (IOException e) {
         // This client is reconnecting.
       }
@@ -195,16 +195,16 @@ public final class IrcCrowd {
     System.out.printf(
         Locale.ROOT,
         "%,d lines reached %,d clients each: median %d ms, p99 %d ms, slowest %d ms%n",
-        said,
-        said == 0 ? 0 : Math.round((double) before / said),
+        sent,
+        sent == 0 ? 0 : Math.round((double) before / sent),
         millis(sorted, 0.5),
         millis(sorted, 0.99),
         millis(sorted, 1));
   }
 
   /// Returns the given quantile of the sorted latencies, in ms.
-  static long millis(long[] sorted, double share) {
-    int place = (int) Math.ceil(share * sorted.length) - 1;
-    return sorted.length == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(sorted[Math.max(0, place)]);
+  static long millis(long[] sorted, double quantile) {
+    int index = (int) Math.ceil(quantile * sorted.length) - 1;
+    return sorted.length == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(sorted[Math.max(0, index)]);
   }
 }

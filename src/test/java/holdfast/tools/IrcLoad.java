@@ -1,5 +1,7 @@
 package holdfast.tools;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import holdfast.client.ChatClient;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
@@ -17,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /// The check behind test-scripts/irc-load.sh. Measures the write latency of a JSON client,
 /// alternately with and without load on the IRC ports. The load is a thousand clients that sign in
@@ -33,12 +34,12 @@ public final class IrcLoad implements AutoCloseable {
   private static final int LINES_PER_SECOND = 10;
 
   /// Duration of one measurement, with or without load.
-  private static final Duration SIDE = Duration.ofSeconds(4);
+  private static final Duration MEASUREMENT = Duration.ofSeconds(4);
 
   /// Time for a load to ramp up or down.
-  private static final Duration CHANGE = Duration.ofSeconds(2);
+  private static final Duration RAMP = Duration.ofSeconds(2);
 
-  private static final Duration PACE = Duration.ofMillis(10);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
 
   private final ClusterDrill drill;
   private final Narrator narrator;
@@ -94,28 +95,29 @@ public final class IrcLoad implements AutoCloseable {
   private void measure(int clients) throws IOException, InterruptedException {
     ChatClient.await(writer.register("writer", IrcUsers.PASSWORD));
     ChatClient.await(writer.login("writer", IrcUsers.PASSWORD));
-    write(SIDE);
+    write(MEASUREMENT);
     narrator.chapter("Write latency of a JSON client (median, p99, max), without and with load");
-    long[] before = write(SIDE);
+    long[] before = write(MEASUREMENT);
     Process crowd = crowd(clients);
-    BufferedReader said = new BufferedReader(new InputStreamReader(crowd.getInputStream(), UTF_8));
-    said.readLine();
+    BufferedReader output =
+        new BufferedReader(new InputStreamReader(crowd.getInputStream(), UTF_8));
+    output.readLine();
     List<Long> meanwhile = new ArrayList<>();
-    while (!said.ready() && crowd.isAlive()) {
-      Arrays.stream(write(CHANGE)).forEach(meanwhile::add);
+    while (!output.ready() && crowd.isAlive()) {
+      Arrays.stream(write(RAMP)).forEach(meanwhile::add);
     }
     report(
         clients + " clients sign in",
         before,
         meanwhile.stream().mapToLong(Long::longValue).sorted().toArray());
-    String signedIn = said.readLine();
+    String signedIn = output.readLine();
     List<String> reports = new ArrayList<>();
     pairs(
         "the clients chat",
         () -> command(crowd, LINES_PER_SECOND),
         () -> {
           command(crowd, 0);
-          reports.add(said.readLine());
+          reports.add(output.readLine());
         });
     for (String flood : FLOODS) {
       pairs("flood: " + flood, () -> flood(flood), () -> processes.getLast().destroyForcibly());
@@ -130,12 +132,12 @@ public final class IrcLoad implements AutoCloseable {
     List<Long> without = new ArrayList<>();
     List<Long> with = new ArrayList<>();
     for (int i = 0; i < PAIRS; i++) {
-      Arrays.stream(write(SIDE)).forEach(without::add);
+      Arrays.stream(write(MEASUREMENT)).forEach(without::add);
       begin.change();
-      write(CHANGE);
-      Arrays.stream(write(SIDE)).forEach(with::add);
+      write(RAMP);
+      Arrays.stream(write(MEASUREMENT)).forEach(with::add);
       end.change();
-      write(CHANGE);
+      write(RAMP);
     }
     report(
         what,
@@ -162,11 +164,11 @@ public final class IrcLoad implements AutoCloseable {
     List<Long> nanos = new ArrayList<>();
     long end = System.nanoTime() + length.toNanos();
     while (System.nanoTime() - end < 0) {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       String text = "write " + ++writes;
       ChatClient.await(writer.send("@writer", text));
-      nanos.add(System.nanoTime() - begun);
-      Thread.sleep(PACE);
+      nanos.add(System.nanoTime() - startNanos);
+      Thread.sleep(WRITE_INTERVAL);
     }
     return nanos.stream().mapToLong(Long::longValue).sorted().toArray();
   }

@@ -31,7 +31,7 @@ final class IrcUsers {
   private static final Map<String, String> TERMINAL =
       Map.of("LC_ALL", "C.UTF-8", "TZ", "UTC", "TERM", "screen-256color");
 
-  private final Path folder;
+  private final Path directory;
   private final ServerConfig config;
 
   /// Options that every command needs to find the cluster.
@@ -40,8 +40,8 @@ final class IrcUsers {
   private final String room;
 
   /// @param options `--config` and `--set` options of the cluster
-  IrcUsers(Path folder, ServerConfig config, List<String> options, String room) {
-    this.folder = folder;
+  IrcUsers(Path directory, ServerConfig config, List<String> options, String room) {
+    this.directory = directory;
     this.config = config;
     this.options = List.copyOf(options);
     this.room = room;
@@ -71,7 +71,7 @@ final class IrcUsers {
   /// @param client the heading above these lines
   List<String> settings(String name, String client) throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(List.of("user", "irc", name));
-    arguments.addAll(List.of("--certificate", folder.resolve("holdfast-ca.pem").toString()));
+    arguments.addAll(List.of("--certificate", directory.resolve("holdfast-ca.pem").toString()));
     arguments.addAll(options);
     Process process =
         new ProcessBuilder(JavaCommand.with(arguments))
@@ -93,10 +93,10 @@ final class IrcUsers {
 
   /// Starts WeeChat and joins the room.
   Program weechat(String name, int columns, int rows) throws IOException, InterruptedException {
-    Path home = folder.resolve("weechat-" + name);
+    Path home = directory.resolve("weechat-" + name);
     TerminalSession terminal =
         TerminalSession.start(
-            folder, columns, rows, TERMINAL, List.of("weechat", "--dir", home.toString()));
+            directory, columns, rows, TERMINAL, List.of("weechat", "--dir", home.toString()));
     terminal.await("weechat");
     terminal.line("/set logger.file.flush_delay 0");
     Path log = home.resolve("logs").resolve("irc.holdfast." + room + ".weechatlog");
@@ -105,9 +105,10 @@ final class IrcUsers {
 
   /// Starts irssi and joins the room.
   Program irssi(String name, int columns, int rows) throws IOException, InterruptedException {
-    Path home = folder.resolve("irssi-" + name);
+    Path home = directory.resolve("irssi-" + name);
     TerminalSession terminal =
-        TerminalSession.start(folder, columns, rows, TERMINAL, List.of("irssi", "--home=" + home));
+        TerminalSession.start(
+            directory, columns, rows, TERMINAL, List.of("irssi", "--home=" + home));
     terminal.await("Irssi v");
     Path log = home.resolve("room.log");
     terminal.line("/set autolog_path " + log);
@@ -132,11 +133,11 @@ final class IrcUsers {
   ConsoleUser console(String name, int columns, int rows) throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(List.of("chat"));
     arguments.addAll(options);
-    Path state = Files.createDirectories(folder.resolve("console-" + name));
+    Path state = Files.createDirectories(directory.resolve("console-" + name));
     Map<String, String> environment = new HashMap<>(TERMINAL);
     environment.put("XDG_STATE_HOME", state.toString());
     TerminalSession terminal =
-        TerminalSession.start(folder, columns, rows, environment, JavaCommand.with(arguments));
+        TerminalSession.start(directory, columns, rows, environment, JavaCommand.with(arguments));
     terminal.await("name:");
     terminal.line(name);
     terminal.await("password:");

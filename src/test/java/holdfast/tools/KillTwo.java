@@ -20,10 +20,10 @@ public final class KillTwo {
   private static final int SERVERS = 5;
 
   /// Time between two messages of a writer.
-  private static final Duration PACE = Duration.ofMillis(20);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(20);
 
   /// Number of undisturbed messages before each kill.
-  private static final int CALM_MESSAGES = 200;
+  private static final int MESSAGES_BEFORE_KILL = 200;
 
   private final ClusterDrill drill;
   private final Narrator narrator;
@@ -58,25 +58,25 @@ public final class KillTwo {
         "Five servers in %s, %d writers. Each round kills the primary and then its successor"
                 .formatted(drill.cluster().directory(), writers)
             + " (kill -9), restarts both, and compares all five databases.");
-    boolean held =
+    boolean passed =
         rounds.run(
             number,
             () -> {
               drill.startAll();
-              drill.startLoad(writers, PACE);
+              drill.startLoad(writers, WRITE_INTERVAL);
             },
             this::round);
-    if (held) {
+    if (passed) {
       conclude(number);
     }
-    return held;
+    return passed;
   }
 
   private boolean round(int round)
       throws InterruptedException, DrillException, IOException, SQLException {
-    rounds.awaitMessages(CALM_MESSAGES);
+    rounds.awaitMessages(MESSAGES_BEFORE_KILL);
     Failover first = drill.awaitFailover(drill.killPrimary());
-    rounds.awaitMessages(CALM_MESSAGES);
+    rounds.awaitMessages(MESSAGES_BEFORE_KILL);
     Failover second = drill.awaitFailover(drill.killPrimary());
     drill.restart(List.of(first.killed(), second.killed()));
     drill.awaitAllUp();

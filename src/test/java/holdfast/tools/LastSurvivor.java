@@ -27,10 +27,10 @@ public final class LastSurvivor {
   private static final int SERVERS = 3;
 
   /// Time between two messages of a writer.
-  private static final Duration PACE = Duration.ofMillis(20);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(20);
 
   /// Number of undisturbed messages before each kill, and while one server is alone.
-  private static final int CALM_MESSAGES = 200;
+  private static final int MESSAGES_BEFORE_KILL = 200;
 
   private final ClusterDrill drill;
   private final Narrator narrator;
@@ -67,27 +67,27 @@ public final class LastSurvivor {
         "Three servers in %s, %d writers. Each round kills two, one after the other (kill -9): the"
                 .formatted(drill.cluster().directory(), writers)
             + " third continues alone. Both are restarted, and all three databases are compared.");
-    boolean held =
+    boolean passed =
         rounds.run(
             number,
             () -> {
               drill.startAll();
-              drill.startLoad(writers, PACE);
+              drill.startLoad(writers, WRITE_INTERVAL);
             },
             this::round);
-    if (held) {
+    if (passed) {
       conclude(number);
     }
-    return held;
+    return passed;
   }
 
   private boolean round(int round)
       throws InterruptedException, DrillException, IOException, SQLException {
-    rounds.awaitMessages(CALM_MESSAGES);
+    rounds.awaitMessages(MESSAGES_BEFORE_KILL);
     // Wait right before each kill, because a backup may fall behind on a busy machine.
     rounds.awaitTolerated(1);
     Failover one = drill.awaitFailover(drill.killPrimary());
-    rounds.awaitMessages(CALM_MESSAGES);
+    rounds.awaitMessages(MESSAGES_BEFORE_KILL);
     ClusterStatus.Response pair = rounds.awaitTolerated(1);
     // Alternates between the primary and the backup of the remaining two.
     ServerId victim =
@@ -97,8 +97,8 @@ public final class LastSurvivor {
             new ClusterDrill.Death(victim, pair.status().term(), drill.cluster().kill(victim)));
     Member survivor = member(two.successor());
     rounds.awaitSolo(survivor);
-    rounds.awaitMessages(CALM_MESSAGES);
-    bringBack(round, one.killed(), two.killed());
+    rounds.awaitMessages(MESSAGES_BEFORE_KILL);
+    restartBoth(round, one.killed(), two.killed());
     drill.awaitAllUp();
     rounds.awaitTolerated(1);
     rounds.awaitRescued();
@@ -128,19 +128,19 @@ public final class LastSurvivor {
 
   /// Restarts both servers, in a different order each round. The server that was killed first lacks
   /// later writes and must not become primary.
-  private void bringBack(int round, ServerId diedFirst, ServerId diedLast)
+  private void restartBoth(int round, ServerId killedFirst, ServerId killedLast)
       throws IOException, InterruptedException, DrillException, SQLException {
     switch (round % 3) {
       case 0 -> {
-        drill.restart(List.of(diedLast));
-        rounds.awaitMessages(CALM_MESSAGES);
-        drill.restart(List.of(diedFirst));
+        drill.restart(List.of(killedLast));
+        rounds.awaitMessages(MESSAGES_BEFORE_KILL);
+        drill.restart(List.of(killedFirst));
       }
-      case 1 -> drill.restart(List.of(diedFirst, diedLast));
+      case 1 -> drill.restart(List.of(killedFirst, killedLast));
       default -> {
-        drill.restart(List.of(diedFirst));
-        rounds.awaitMessages(CALM_MESSAGES);
-        drill.restart(List.of(diedLast));
+        drill.restart(List.of(killedFirst));
+        rounds.awaitMessages(MESSAGES_BEFORE_KILL);
+        drill.restart(List.of(killedLast));
       }
     }
   }

@@ -33,7 +33,7 @@ final class MixedVersions {
 
   private final ServerProcesses servers;
   private final Path oldJar;
-  private final Set<Integer> replaced = new TreeSet<>();
+  private final Set<Integer> upgraded = new TreeSet<>();
   private final Map<Integer, Integer> webPorts = new HashMap<>();
   private final Map<Integer, Integer> ircPorts = new HashMap<>();
   private int messages;
@@ -48,7 +48,7 @@ final class MixedVersions {
       throws IOException, InterruptedException {
     MixedVersions started = new MixedVersions(servers, oldJar);
     for (int number : servers.all()) {
-      servers.configure(number, ServerProcesses.CALM);
+      servers.configure(number, ServerProcesses.LONG_ELECTION_TIMEOUT);
       started.start(number);
     }
     servers.awaitPrimary();
@@ -65,13 +65,13 @@ final class MixedVersions {
 
   /// Starts a server with the version that it ran last.
   void start(int number) throws IOException {
-    servers.use(replaced.contains(number) ? TestJvm.JAR : oldJar);
+    servers.useJar(upgraded.contains(number) ? TestJvm.JAR : oldJar);
     servers.start(number);
   }
 
   /// Stops a server gracefully if it is running, and starts it with the current version and with
   /// web and IRC ports.
-  void replace(int number) throws IOException, InterruptedException {
+  void upgrade(int number) throws IOException, InterruptedException {
     if (servers.isAlive(number)) {
       stop(number);
     }
@@ -82,18 +82,18 @@ final class MixedVersions {
     // Servers on one machine use consecutive ports, starting at the configured one.
     servers.configure(
         number,
-        ServerProcesses.CALM,
+        ServerProcesses.LONG_ELECTION_TIMEOUT,
         "web.address=127.0.0.1:" + webPort,
         "irc.port=" + (ircPort - number + 1));
-    replaced.add(number);
+    upgraded.add(number);
     start(number);
   }
 
   /// Stops a server gracefully and starts the older version on its data. Returns true if it serves
   /// clients. Otherwise it has exited or the other servers reject it, and its log says why.
-  boolean takeBack(int number) throws IOException, InterruptedException {
+  boolean downgrade(int number) throws IOException, InterruptedException {
     stop(number);
-    replaced.remove(number);
+    upgraded.remove(number);
     start(number);
     ServerProcesses.await(
         "server " + number + " serves with the older version, is rejected, or exits",
@@ -121,7 +121,7 @@ final class MixedVersions {
 
   /// Sends recently added requests to each server. Those that the older version knows must succeed
   /// everywhere. Afterwards every server must still be able to apply the log.
-  void useWhatIsNew() throws IOException, InterruptedException {
+  void exerciseNewRequests() throws IOException, InterruptedException {
     for (int number : servers.all()) {
       ask(number, true, "ELECTIONS", "{}");
       ask(number, true, "SET_TOPIC", "{'room':'" + ROOM + "','topic':'mixed'}");
@@ -129,8 +129,8 @@ final class MixedVersions {
       ask(number, true, "MENTIONS", "{}");
       ask(number, true, "MUTE_THREAD", THREAD);
       ask(number, true, "MARK_SEEN", SEEN);
-      if (replaced.contains(number)) {
-        talkByIrc(number);
+      if (upgraded.contains(number)) {
+        sendByIrc(number);
       }
     }
     for (int number : servers.all()) {
@@ -143,7 +143,7 @@ final class MixedVersions {
 
   /// Checks that each server accepts the new writes and shows the thread that the older version
   /// stored. All servers must have been upgraded.
-  void useWhatNeedsAllServers() throws IOException, InterruptedException {
+  void checkFullyUpgraded() throws IOException, InterruptedException {
     for (int number : servers.all()) {
       ask(number, true, "MUTE_THREAD", THREAD);
       ask(number, true, "MARK_SEEN", SEEN);
@@ -155,7 +155,7 @@ final class MixedVersions {
   }
 
   /// Retries a step until it succeeds, since servers may be busy or changing roles.
-  static void repeat(String what, ServerProcesses.Condition step) throws InterruptedException {
+  static void retry(String what, ServerProcesses.Condition step) throws InterruptedException {
     List<AssertionError> last = new ArrayList<>();
     try {
       ServerProcesses.await(
@@ -181,7 +181,7 @@ final class MixedVersions {
   ///   reject it, and so may any server if some member cannot read the resulting command
   private void ask(int number, boolean mustSucceed, String type, String payload)
       throws IOException, InterruptedException {
-    repeat(
+    retry(
         type + " at server " + number,
         () -> {
           try (RawClient client = RawClient.connect(servers.clientPort(number))) {
@@ -203,9 +203,9 @@ final class MixedVersions {
   }
 
   /// Sends a message by IRC, and checks that it arrives on every server.
-  private void talkByIrc(int number) throws IOException, InterruptedException {
+  private void sendByIrc(int number) throws IOException, InterruptedException {
     String text = "by IRC " + ++messages;
-    repeat(
+    retry(
         "IRC at server " + number,
         () -> {
           try (IrcSocket irc =
@@ -216,7 +216,7 @@ final class MixedVersions {
           }
         });
     for (int other : servers.all()) {
-      repeat(
+      retry(
           "the message '" + text + "' on server " + other,
           () -> {
             try (RawClient client = RawClient.connect(servers.clientPort(other))) {

@@ -85,8 +85,8 @@ final class PageTimes {
 
   private static void measure(String what, IntFunction<CompletableFuture<?>> request) {
     List<Long> times = new ArrayList<>();
-    long begun = System.nanoTime();
-    for (int i = 0; System.nanoTime() - begun < MEASURED.toNanos(); i++) {
+    long startNanos = System.nanoTime();
+    for (int i = 0; System.nanoTime() - startNanos < MEASURED.toNanos(); i++) {
       long before = System.nanoTime();
       request.apply(i).join();
       times.add(System.nanoTime() - before);

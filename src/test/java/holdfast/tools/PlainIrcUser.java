@@ -21,7 +21,7 @@ final class PlainIrcUser implements RoomUser {
 
   /// Read timeout. After the first timeout the client sends a PING; after the second it
   /// disconnects.
-  private static final int SILENCE_MS = 5_000;
+  private static final int READ_TIMEOUT_MS = 5_000;
 
   private static final long PAUSE_MS = 200;
 
@@ -30,7 +30,7 @@ final class PlainIrcUser implements RoomUser {
   private final ServerConfig config;
   private final Queue<String> shown = new ConcurrentLinkedQueue<>();
   private final Thread thread;
-  private int at;
+  private int serverIndex;
 
   /// The current connection, or empty until the sign-in has completed.
   private volatile Optional<Socket> socket = Optional.empty();
@@ -41,7 +41,7 @@ final class PlainIrcUser implements RoomUser {
     this.name = name;
     this.room = room;
     this.config = config;
-    this.at = first;
+    this.serverIndex = first;
     this.thread = Thread.ofVirtual().name("irc-" + name).unstarted(this::run);
   }
 
@@ -54,11 +54,11 @@ final class PlainIrcUser implements RoomUser {
 
   private void run() {
     while (!isClosed) {
-      Member member = config.servers().get(at % config.servers().size());
+      Member member = config.servers().get(serverIndex % config.servers().size());
       try (Socket opened = new Socket()) {
         opened.connect(
             new InetSocketAddress(member.host(), config.ircPort(member).orElseThrow()), CONNECT_MS);
-        opened.setSoTimeout(SILENCE_MS);
+        opened.setSoTimeout(READ_TIMEOUT_MS);
         send(
             opened,
             "PASS :" + name + ":" + IrcUsers.PASSWORD,
@@ -69,7 +69,7 @@ final class PlainIrcUser implements RoomUser {
         // The server is down or unresponsive. Try the next one.
       }
       socket = Optional.empty();
-      at++;
+      serverIndex++;
       pause();
     }
   }
@@ -84,23 +84,23 @@ final class PlainIrcUser implements RoomUser {
 
   private void read(Socket opened) throws IOException {
     BufferedReader in = new BufferedReader(new InputStreamReader(opened.getInputStream(), UTF_8));
-    boolean hasAsked = false;
+    boolean pingSent = false;
     while (true) {
       String line;
       try {
         line = in.readLine();
       } catch (SocketTimeoutException e) {
-        if (hasAsked) {
+        if (pingSent) {
           throw e;
         }
-        hasAsked = true;
+        pingSent = true;
         send(opened, "PING silence");
         continue;
       }
       if (line == null) {
         return;
       }
-      hasAsked = false;
+      pingSent = false;
       if (line.startsWith("PING ")) {
         send(opened, "PONG " + line.substring("PING ".length()));
       } else if (line.contains(" 376 ")) {
@@ -148,7 +148,8 @@ final class PlainIrcUser implements RoomUser {
 
   @Override
   public Optional<String> server() {
-    return socket.map(_ -> config.servers().get(at % config.servers().size()).id().toString());
+    return socket.map(
+        _ -> config.servers().get(serverIndex % config.servers().size()).id().toString());
   }
 
   @Override

@@ -82,10 +82,10 @@ public final class RollingUpgrade {
       if (kills) {
         killPrimary();
       }
-      versions.replace(number);
+      versions.upgrade(number);
       servers.awaitPrimary();
       follower.addWeb(servers.clientPort(number), versions.web(number));
-      versions.useWhatIsNew();
+      versions.exerciseNewRequests();
       if (number != order.getLast()) {
         rules.checkOldRules(number);
         rules.checkOldRules(order.getLast());
@@ -95,9 +95,9 @@ public final class RollingUpgrade {
       checkDatabases();
     }
     awaitWebAddresses();
-    versions.useWhatNeedsAllServers();
+    versions.checkFullyUpgraded();
     rules.checkNewRules();
-    takeBack(servers.all().getLast());
+    downgrade(servers.all().getLast());
     writers.stop();
     follower.awaitMessage(writers.lastSeq());
     writers.check(servers, servers.all());
@@ -141,11 +141,11 @@ public final class RollingUpgrade {
     }
   }
 
-  private void takeBack(int number) throws IOException, InterruptedException {
+  private void downgrade(int number) throws IOException, InterruptedException {
     follower.removeWeb(servers.clientPort(number));
-    if (versions.takeBack(number)) {
+    if (versions.downgrade(number)) {
       servers.awaitPrimary();
-      versions.useWhatIsNew();
+      versions.exerciseNewRequests();
       writers.awaitMore(MESSAGES);
       System.out.println("  server " + number + " runs the older version again and serves clients");
     } else {
@@ -155,7 +155,7 @@ public final class RollingUpgrade {
         assertNotEquals(0, servers.awaitExit(number), "exit status of the older version");
       }
     }
-    versions.replace(number);
+    versions.upgrade(number);
     servers.awaitPrimary();
     writers.awaitMore(MESSAGES);
   }

@@ -32,30 +32,30 @@ final class RoomCheck {
   /// Checks one writer's lines, given in the order of writing, and returns how many were lost. Only
   /// lines sent to a failing server may be lost.
   int checkWriter(String name, List<Written> written) {
-    Map<String, Integer> places = new HashMap<>();
+    Map<String, Integer> positions = new HashMap<>();
     for (int i = 0; i < stored.size(); i++) {
-      if (places.put(stored.get(i), i) != null) {
+      if (positions.put(stored.get(i), i) != null) {
         faults.add("duplicate in the database: " + stored.get(i));
       }
     }
     int lost = 0;
     int last = -1;
     for (Written line : written) {
-      int place = places.getOrDefault(line.text(), -1);
-      if (place < 0) {
+      int position = positions.getOrDefault(line.text(), -1);
+      if (position < 0) {
         lost++;
       }
       if (line.mayBeLost()) {
         // Such a line may also be stored out of order.
         continue;
       }
-      if (place < 0) {
+      if (position < 0) {
         faults.add(
             "%s wrote '%s' at a healthy server, but it was lost".formatted(name, line.text()));
-      } else if (place < last) {
+      } else if (position < last) {
         faults.add("%s wrote '%s' after a line that is stored later".formatted(name, line.text()));
       }
-      last = Math.max(last, place);
+      last = Math.max(last, position);
     }
     return lost;
   }
@@ -66,10 +66,10 @@ final class RoomCheck {
   /// @param own this user's lines, which the client shows as soon as they are typed
   List<String> checkLog(String name, List<String> shown, Set<String> own) {
     Set<String> others = new LinkedHashSet<>();
-    List<String> again = new ArrayList<>();
+    List<String> duplicates = new ArrayList<>();
     for (String text : shown) {
       if (!own.contains(text) && !others.add(text)) {
-        again.add(text);
+        duplicates.add(text);
       }
     }
     compare(name, stored.stream().filter(text -> !own.contains(text)).toList(), others);
@@ -77,7 +77,7 @@ final class RoomCheck {
     stored.stream()
         .filter(text -> own.contains(text) && !all.contains(text))
         .forEach(text -> faults.add(name + " was never shown their own '" + text + "'"));
-    return again;
+    return duplicates;
   }
 
   /// Checks that a client shows every message exactly once and in order, including the user's own.
@@ -86,17 +86,17 @@ final class RoomCheck {
   }
 
   private void compare(String name, List<String> expected, Iterable<String> shown) {
-    int place = 0;
+    int position = 0;
     for (String text : shown) {
-      String next = place < expected.size() ? expected.get(place) : "nothing more";
+      String next = position < expected.size() ? expected.get(position) : "nothing more";
       if (!next.equals(text)) {
         faults.add("%s was shown '%s' instead of '%s'".formatted(name, text, next));
         return;
       }
-      place++;
+      position++;
     }
-    if (place < expected.size()) {
-      faults.add("%s was never shown '%s'".formatted(name, expected.get(place)));
+    if (position < expected.size()) {
+      faults.add("%s was never shown '%s'".formatted(name, expected.get(position)));
     }
   }
 }

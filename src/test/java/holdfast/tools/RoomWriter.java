@@ -16,15 +16,15 @@ import java.util.regex.Pattern;
 /// room.
 final class RoomWriter implements AutoCloseable {
   private static final Pattern LINE = Pattern.compile("line \\d+ of [a-z]+");
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /// A line written up to this long before a server failure may be lost too.
   private static final Duration BEFORE_FAILURE = Duration.ofSeconds(1);
 
   private final RoomUser user;
-  private final Duration pace;
+  private final Duration interval;
   private final Thread writing;
-  private final Thread looking;
+  private final Thread polling;
 
   // Guarded by `this`.
   private final Map<String, Long> writtenAt = new HashMap<>();
@@ -47,17 +47,17 @@ final class RoomWriter implements AutoCloseable {
     void run() throws IOException, InterruptedException;
   }
 
-  private RoomWriter(RoomUser user, Duration pace) {
+  private RoomWriter(RoomUser user, Duration interval) {
     this.user = user;
-    this.pace = pace;
+    this.interval = interval;
     this.writing = thread("write-", this::write);
-    this.looking = thread("look-", this::look);
+    this.polling = thread("look-", this::poll);
   }
 
-  static RoomWriter start(RoomUser user, Duration pace) {
-    RoomWriter writer = new RoomWriter(user, pace);
+  static RoomWriter start(RoomUser user, Duration interval) {
+    RoomWriter writer = new RoomWriter(user, interval);
     writer.writing.start();
-    writer.looking.start();
+    writer.polling.start();
     return writer;
   }
 
@@ -83,18 +83,18 @@ final class RoomWriter implements AutoCloseable {
         writtenAt.put(text, System.nanoTime());
       }
       user.write(text);
-      Thread.sleep(pace);
+      Thread.sleep(interval);
     }
   }
 
-  private void look() throws IOException, InterruptedException {
+  private void poll() throws IOException, InterruptedException {
     while (true) {
       List<String> lines = shown();
       long now = System.nanoTime();
       synchronized (this) {
         lines.forEach(line -> shownAt.putIfAbsent(line, now));
       }
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
@@ -123,15 +123,15 @@ final class RoomWriter implements AutoCloseable {
   }
 
   /// Waits until the client shows a line, and returns the `System.nanoTime` at which it first did.
-  long awaitShown(String text, Duration patience) throws InterruptedException, DrillException {
-    Optional<Long> at = Poll.until(patience, () -> shownAt(text));
+  long awaitShown(String text, Duration timeout) throws InterruptedException, DrillException {
+    Optional<Long> at = Poll.until(timeout, () -> shownAt(text));
     if (failure.isPresent()) {
       throw new DrillException(failure.get());
     }
     return at.orElseThrow(() ->
         new DrillException(
             "%s (%s) was not shown '%s' within %d s"
-                .formatted(user.name(), user.program(), text, patience.toSeconds())));
+                .formatted(user.name(), user.program(), text, timeout.toSeconds())));
   }
 
   synchronized void add(Outage outage) {
@@ -167,7 +167,7 @@ final class RoomWriter implements AutoCloseable {
   @Override
   public void close() {
     writing.interrupt();
-    looking.interrupt();
+    polling.interrupt();
     user.close();
   }
 }

@@ -22,7 +22,7 @@ import java.util.Optional;
 /// Runs the rounds of a check, and stops at the first failure. After a failure, logs and databases
 /// are kept for analysis.
 final class Rounds {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final ClusterDrill drill;
   private final Narrator narrator;
@@ -88,7 +88,7 @@ final class Rounds {
   /// Waits until the cluster tolerates at least `failures` failures. Returns the primary's status.
   ClusterStatus.Response awaitTolerated(int failures) throws InterruptedException, DrillException {
     return Poll.until(
-            PATIENCE,
+            TIMEOUT,
             () -> drill.status().primary().filter(p -> p.status().failuresTolerated() >= failures))
         .orElseThrow(
             () -> new DrillException("the cluster does not tolerate " + failures + " failures"));
@@ -143,10 +143,10 @@ final class Rounds {
 
   private static void await(String what, Condition condition)
       throws InterruptedException, DrillException, SQLException {
-    if (Poll.until(PATIENCE, () -> condition.holds() ? Optional.of(what) : Optional.empty())
+    if (Poll.until(TIMEOUT, () -> condition.holds() ? Optional.of(what) : Optional.empty())
         .isEmpty()) {
       throw new DrillException(
-          "timed out waiting for %s after %d s".formatted(what, PATIENCE.toSeconds()));
+          "timed out waiting for %s after %d s".formatted(what, TIMEOUT.toSeconds()));
     }
   }
 }

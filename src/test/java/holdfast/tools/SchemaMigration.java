@@ -93,7 +93,7 @@ final class SchemaMigration {
     }
     System.out.print(Commands.ok(servers, "check").indent(4));
     System.out.print(Commands.ok(servers, "check", file("old.backup").toString()).indent(4));
-    assertRefusedByLastRelease(LATE, "schema version");
+    assertRejectedByLastRelease(LATE, "schema version");
   }
 
   private void writeWithLastRelease() throws Exception {
@@ -101,7 +101,7 @@ final class SchemaMigration {
     for (int number : servers.all()) {
       servers.configure(
           number,
-          ServerProcesses.CALM,
+          ServerProcesses.LONG_ELECTION_TIMEOUT,
           "log.keep=1MiB",
           "oidc.issuer=" + provider.issuer(),
           "oidc.client=" + FakeProvider.CLIENT,
@@ -165,7 +165,7 @@ final class SchemaMigration {
   /// Lets the late member, still on the last release, receive part of a snapshot with the old
   /// schema.
   private void beginSnapshot() throws Exception {
-    servers.narrow(LATE, LINK_BYTES_PER_SECOND);
+    servers.throttle(LATE, LINK_BYTES_PER_SECOND);
     start(LATE, oldJar);
     Path arriving = DataDirectory.withSuffix(servers.directory(LATE).resolve(ARRIVING), "-wal");
     ServerProcesses.await("a part of the snapshot", () -> Files.size(arriving) > 1 << 20);
@@ -187,7 +187,7 @@ final class SchemaMigration {
     start(LATE, TestJvm.JAR);
     kills.getFirst().get(2, TimeUnit.MINUTES);
     reportKill(primary);
-    assertRefusedByLastRelease(primary, "version");
+    assertRejectedByLastRelease(primary, "version");
     start(primary, TestJvm.JAR);
     kills.getLast().get(2, TimeUnit.MINUTES);
     reportKill(backup);
@@ -215,15 +215,15 @@ final class SchemaMigration {
   }
 
   private void reportKill(int number) {
-    boolean isUndone = number(number, "PRAGMA user_version") == OLD_SCHEMA;
-    assertEquals(isUndone ? 2 : 3, number(number, "SELECT command_version FROM state"));
+    boolean isRolledBack = number(number, "PRAGMA user_version") == OLD_SCHEMA;
+    assertEquals(isRolledBack ? 2 : 3, number(number, "SELECT command_version FROM state"));
     System.out.printf(
         "  server %s was killed %s it committed the migration%n",
-        number, isUndone ? "before" : "after");
+        number, isRolledBack ? "before" : "after");
   }
 
   /// Asserts that the last release exits on this server's data, without applying more of the log.
-  private void assertRefusedByLastRelease(int number, String reason) throws Exception {
+  private void assertRejectedByLastRelease(int number, String reason) throws Exception {
     if (servers.isAlive(number)) {
       stop(number);
     }
@@ -231,14 +231,14 @@ final class SchemaMigration {
     int logged = servers.logText(number).length();
     start(number, oldJar);
     assertNotEquals(0, servers.awaitExit(number), "exit status of the last release");
-    String said = servers.logText(number).substring(logged);
+    String log = servers.logText(number).substring(logged);
     assertEquals(version, number(number, "SELECT command_version FROM state"));
     System.out.println(
         "  the last release rejects the data: "
-            + said.lines()
+            + log.lines()
                 .filter(line -> line.contains(reason))
                 .reduce((_, last) -> last)
-                .orElseThrow(() -> new AssertionError(said)));
+                .orElseThrow(() -> new AssertionError(log)));
   }
 
   private void checkMigrated(int number) throws Exception {
@@ -273,7 +273,7 @@ final class SchemaMigration {
   /// Signs in by single sign-on, which must lead to the account `name`. Returns the token.
   private String signIn(int number, String name) throws InterruptedException {
     String[] token = new String[1];
-    MixedVersions.repeat(
+    MixedVersions.retry(
         "single sign-on of " + name + " at server " + number,
         () -> {
           String flow =
@@ -322,7 +322,7 @@ final class SchemaMigration {
   }
 
   private void start(int number, Path jar) throws IOException {
-    servers.use(jar);
+    servers.useJar(jar);
     servers.start(number);
   }
 
@@ -342,6 +342,6 @@ final class SchemaMigration {
   }
 
   private Path file(String name) {
-    return servers.folder().resolve(name);
+    return servers.workDirectory().resolve(name);
   }
 }

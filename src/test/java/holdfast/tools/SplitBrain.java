@@ -35,14 +35,14 @@ public final class SplitBrain {
   private static final Duration START_MAX = Duration.ofSeconds(60);
 
   private final ClusterDrill drill;
-  private final ProxyNetwork cables;
+  private final ProxyNetwork network;
   private final Narrator narrator;
   private final Rounds rounds;
   private final int messages;
 
-  private SplitBrain(ClusterDrill drill, ProxyNetwork cables, Narrator narrator, int messages) {
+  private SplitBrain(ClusterDrill drill, ProxyNetwork network, Narrator narrator, int messages) {
     this.drill = drill;
-    this.cables = cables;
+    this.network = network;
     this.narrator = narrator;
     this.rounds = new Rounds(drill, narrator);
     this.messages = messages;
@@ -61,9 +61,9 @@ public final class SplitBrain {
     List<String> all = new ArrayList<>(List.of(LastSurvivor.TAKEOVER));
     all.addAll(sets);
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
-        ProxyNetwork cables = ProxyNetwork.create(drill.cluster());
+        ProxyNetwork network = ProxyNetwork.create(drill.cluster());
         var _ = drill.cluster().closeOnSignal(narrator)) {
-      return new SplitBrain(drill, cables, narrator, messages).run(rounds);
+      return new SplitBrain(drill, network, narrator, messages).run(rounds);
     }
   }
 
@@ -72,22 +72,22 @@ public final class SplitBrain {
         "Three servers in %s. Each round kills one, disconnects the other two from each other, lets users"
                 .formatted(drill.cluster().directory())
             + " write on both sides, and reconnects all.");
-    boolean held =
+    boolean passed =
         rounds.run(
             number,
             () -> {
               for (Member member : drill.cluster().members()) {
-                cables.start(member.id());
+                network.start(member.id());
               }
               drill.awaitAllUp();
             },
             this::round);
-    if (held) {
+    if (passed) {
       narrator.good(
           "%d rounds: every message of both sides exists exactly once on all three servers"
               .formatted(number));
     }
-    return held;
+    return passed;
   }
 
   private boolean round(int round)
@@ -95,30 +95,30 @@ public final class SplitBrain {
     LocalCluster cluster = drill.cluster();
     ServerId third = cluster.members().get(round % SERVERS).id();
     rounds.awaitTolerated(1);
-    try (SplitUsers people = SplitUsers.signUp(round, cluster.members(), drill.acknowledged())) {
+    try (SplitUsers users = SplitUsers.signUp(round, cluster.members(), drill.acknowledged())) {
       cluster.kill(third);
       awaitPairWithout(third);
       List<Member> pair =
           cluster.members().stream().filter(member -> !member.id().equals(third)).toList();
       Member left = pair.getFirst();
       Member right = pair.getLast();
-      cables.disconnect(left.id(), right.id());
+      network.disconnect(left.id(), right.id());
       rounds.awaitSolo(left);
       rounds.awaitSolo(right);
-      people.write(left, right, messages);
+      users.write(left, right, messages);
       // Alternates between restarting the third server before and after the reconnection.
       boolean thirdFirst = round % 2 == 0;
       if (thirdFirst) {
-        cables.start(third);
+        network.start(third);
       }
-      cables.heal();
+      network.heal();
       if (!thirdFirst) {
-        cables.start(third);
+        network.start(third);
       }
       drill.awaitAllUp();
       rounds.awaitTolerated(1);
       rounds.awaitRescued();
-      people.writeTogether();
+      users.writeTogether();
       return conclude(round, left, right);
     } catch (ChatException e) {
       throw new DrillException("unexpected rejection: " + e.getMessage());

@@ -43,39 +43,43 @@ public final class Torture {
 
   private static boolean run(long seconds, long seed, Set<TortureStep.Kind> among)
       throws Exception {
-    long begun = System.nanoTime();
-    long end = begun + TimeUnit.SECONDS.toNanos(seconds);
+    long startNanos = System.nanoTime();
+    long deadline = startNanos + TimeUnit.SECONDS.toNanos(seconds);
     System.out.println("torture for " + seconds + " s, --seed " + seed);
     SplittableRandom random = new SplittableRandom(seed);
     // Every third seed enables `survivor.takeover`.
     try (TortureCluster cluster = TortureCluster.start(random, seed % 3 == 0)) {
       int round = 0;
       try {
-        while (System.nanoTime() - end < 0) {
+        while (System.nanoTime() - deadline < 0) {
           round++;
-          cluster.beginWriting();
+          cluster.startWriting();
           TortureStep step = TortureStep.draw(cluster, List.copyOf(among));
-          say(begun, round, step.toString());
-          step.happen(cluster);
-          TortureCluster.End how = cluster.drawEnd();
-          say(begun, round, "restarting all servers: " + how);
-          cluster.endAndStartAll(how);
+          say(startNanos, round, step.toString());
+          step.run(cluster);
+          TortureCluster.StopMode mode = cluster.drawStopMode();
+          say(startNanos, round, "restarting all servers: " + mode);
+          cluster.restartAll(mode);
           cluster.checkRound(round % CHECK_EVERY_ROUNDS == 0);
         }
         cluster.checkAll();
         cluster.passed();
-        say(begun, round, "all checks passed");
+        say(startNanos, round, "all checks passed");
         return true;
       } catch (AssertionError | IllegalStateException e) {
-        say(begun, round, "FAILED, --seed " + seed + ": " + e);
+        say(startNanos, round, "FAILED, --seed " + seed + ": " + e);
         e.printStackTrace(System.out);
         return false;
       }
     }
   }
 
-  private static void say(long begun, int round, String what) {
+  private static void say(long startNanos, int round, String what) {
     System.out.printf(
-        Locale.ROOT, "%7.1f s  round %d: %s%n", (System.nanoTime() - begun) / 1e9, round, what);
+        Locale.ROOT,
+        "%7.1f s  round %d: %s%n",
+        (System.nanoTime() - startNanos) / 1e9,
+        round,
+        what);
   }
 }

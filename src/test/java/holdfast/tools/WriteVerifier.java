@@ -23,10 +23,10 @@ import java.util.TreeMap;
 /// databases. Scripts use it while they inject faults.
 public final class WriteVerifier {
   /// Time between two messages of a writer.
-  private static final Duration PACE = Duration.ofMillis(20);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(20);
 
   /// Timeout for the databases to converge at the end.
-  private static final Duration SETTLED_MAX = Duration.ofSeconds(60);
+  private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(60);
 
   private static final int WRITERS = 6;
 
@@ -44,10 +44,11 @@ public final class WriteVerifier {
   private static boolean run(ServerConfig config, int writers, InputStream end, Narrator narrator)
       throws IOException, InterruptedException, SQLException {
     LossCheck acknowledged = new LossCheck();
-    long begun = System.nanoTime();
-    try (SteadyLoad load = SteadyLoad.start(writers, PACE, acknowledged, config.servers())) {
+    long startNanos = System.nanoTime();
+    try (SteadyLoad load =
+        SteadyLoad.start(writers, WRITE_INTERVAL, acknowledged, config.servers())) {
       load.resume();
-      load.awaitProgressSince(begun);
+      load.awaitProgressSince(startNanos);
       narrator.say("%d writers are running".formatted(writers));
       end.transferTo(OutputStream.nullOutputStream());
       load.awaitProgressSince(System.nanoTime());
@@ -57,7 +58,7 @@ public final class WriteVerifier {
               Locale.ROOT,
               "%s messages acknowledged; longest time without an acknowledgement: %d ms",
               Narrator.grouped(acknowledged.count()),
-              load.longestWaitsSince(begun).stream()
+              load.longestWaitsSince(startNanos).stream()
                   .mapToLong(Duration::toMillis)
                   .max()
                   .orElse(0)));
@@ -74,7 +75,8 @@ public final class WriteVerifier {
     for (Member member : config.servers()) {
       files.put(member.id(), config.directory(member.id()).resolve("holdfast.db"));
     }
-    LossCheck.Report report = LossCheck.compareSettled(files, acknowledged.entries(), SETTLED_MAX);
+    LossCheck.Report report =
+        LossCheck.compareSettled(files, acknowledged.entries(), CONVERGENCE_TIMEOUT);
     report
         .digests()
         .forEach((id, digest) ->

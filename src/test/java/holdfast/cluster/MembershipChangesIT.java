@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 /// Tests every kind of membership change under load: five servers grow to seven and shrink to five
 /// again.
 @Tag("nightly")
-final class RenewalIT {
+final class MembershipChangesIT {
   private static final String ROOM = "#ledger";
   private static final int FILL_MIB = Integer.getInteger("holdfast.fill.mib", 8);
 
@@ -25,28 +25,28 @@ final class RenewalIT {
   private static final int TEXT_BYTES = 4_000;
 
   /// A joining server's timeout is extended by the time that it needs at this copy rate.
-  private static final int MIB_A_SECOND = 2;
+  private static final int COPY_MIB_PER_SECOND = 2;
 
   /// Messages in flight while the database is filled. More would cause elections on a busy machine.
   private static final int WINDOW = 64;
 
   @Test
   void fiveServersBecomeSevenAndFiveAgainUnderLoad() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createForMore(5, 9, "log.keep=64MiB")) {
+    try (ServerProcesses servers = ServerProcesses.createWithSpares(5, 9, "log.keep=64MiB")) {
       servers.startAll();
       fill(servers.clientPort(servers.awaitPrimary()), FILL_MIB);
       List<Integer> members = new ArrayList<>(List.of(1, 2, 3, 4, 5));
       try (Writers writers = Writers.start(4, ROOM, servers.clientPorts())) {
         writers.awaitMore(20);
         join(servers, members, 6);
-        told("sixth server joined", writers);
+        printGap("sixth server joined", writers);
 
         int primary = servers.awaitPrimary(members);
         Commands.ok(servers, "remove", Integer.toString(primary));
         assertEquals(4, servers.awaitExit(primary));
         members.removeIf(n -> n == primary);
         writers.awaitMore(20);
-        told("primary removed", writers);
+        printGap("primary removed", writers);
 
         int dead = members.stream().filter(n -> n != 6).findFirst().orElseThrow();
         servers.kill(dead);
@@ -54,21 +54,21 @@ final class RenewalIT {
         String address = "127.0.0.1:%d:%d".formatted(servers.clientPort(7), servers.peerPort(7));
         Commands.ok(servers, "replace", Integer.toString(dead), "--by", "7", address);
         join(servers, members, 7);
-        told("failed server replaced", writers);
+        printGap("failed server replaced", writers);
 
         join(servers, members, 8);
         join(servers, members, 9);
-        told("seven servers", writers);
+        printGap("seven servers", writers);
 
-        for (int gone : List.of(9, 6)) {
-          Commands.ok(servers, "remove", Integer.toString(gone));
-          assertEquals(4, servers.awaitExit(gone));
-          members.removeIf(n -> n == gone);
+        for (int removed : List.of(9, 6)) {
+          Commands.ok(servers, "remove", Integer.toString(removed));
+          assertEquals(4, servers.awaitExit(removed));
+          members.removeIf(n -> n == removed);
         }
         servers.awaitVoters(members, members);
         assertEquals(5, members.size());
         writers.awaitMore(20);
-        told("five servers again", writers);
+        printGap("five servers again", writers);
         writers.stop();
         writers.check(servers, members);
         servers.passed();
@@ -80,7 +80,7 @@ final class RenewalIT {
   /// longer than the send window.
   @Test
   void joiningServerAcceptsAPrimaryThatIsNotInTheFirstMemberships() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createForMore(3, 5)) {
+    try (ServerProcesses servers = ServerProcesses.createWithSpares(3, 5)) {
       servers.startAll();
       servers.awaitPrimary();
       List<Integer> members = new ArrayList<>(List.of(1, 2, 3));
@@ -102,10 +102,10 @@ final class RenewalIT {
     servers.join(number, members.getFirst());
     members.add(number);
     servers.awaitVoters(
-        members, members, ServerProcesses.PATIENCE_SECONDS + FILL_MIB / MIB_A_SECOND);
+        members, members, ServerProcesses.TIMEOUT_SECONDS + FILL_MIB / COPY_MIB_PER_SECOND);
   }
 
-  private static void told(String what, Writers writers) {
+  private static void printGap(String what, Writers writers) {
     System.out.println(what + ": longest gap so far " + writers.longestGapMs() + " ms");
   }
 
@@ -116,25 +116,25 @@ final class RenewalIT {
       client.ok("REGISTER", "{'username':'filler','password':'%s'}".formatted(Writer.PASSWORD));
       client.ok("LOGIN", "{'username':'filler','password':'%s'}".formatted(Writer.PASSWORD));
       client.ok("CREATE_ROOM", "{'room':'#filled'}");
-      Deque<String> asked = new ArrayDeque<>();
+      Deque<String> inFlight = new ArrayDeque<>();
       long messages = ((long) mebibytes << 20) / TEXT_BYTES;
       for (long i = 0; i < messages; i++) {
-        asked.add(client.send("SEND", "{'to':'#filled','text':'%s'}".formatted(text)));
-        if (asked.size() >= WINDOW) {
-          taken(client.reply(asked.removeFirst()));
+        inFlight.add(client.send("SEND", "{'to':'#filled','text':'%s'}".formatted(text)));
+        if (inFlight.size() >= WINDOW) {
+          assertOkOrRetryable(client.reply(inFlight.removeFirst()));
           client.discardEvents();
         }
       }
-      while (!asked.isEmpty()) {
-        taken(client.reply(asked.removeFirst()));
+      while (!inFlight.isEmpty()) {
+        assertOkOrRetryable(client.reply(inFlight.removeFirst()));
       }
     }
   }
 
   /// Asserts OK or a retryable error. On a slow machine a few messages may fail, which still leaves
   /// the log long enough.
-  private static void taken(JsonNode reply) {
-    boolean mayRepeat = reply.path("payload").path("retry").asBoolean();
-    assertTrue(mayRepeat || reply.path("type").asString().equals("OK"), reply::toString);
+  private static void assertOkOrRetryable(JsonNode reply) {
+    boolean isRetryable = reply.path("payload").path("retry").asBoolean();
+    assertTrue(isRetryable || reply.path("type").asString().equals("OK"), reply::toString);
   }
 }

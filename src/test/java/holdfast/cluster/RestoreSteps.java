@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// The steps of `Torture` that create a new cluster with `restore`, from a backup or from a data
 /// directory. The command may be interrupted. The three servers then start in random order, one or
 /// two of them without data.
-final class NewClusterSteps {
+final class RestoreSteps {
   private static final String BACKUP = "torture.backup";
 
   /// Maximum delay between the starts of two servers.
@@ -22,28 +22,28 @@ final class NewClusterSteps {
   private final TortureCluster cluster;
   private final ServerProcesses servers;
   private final Interruption interruption;
-  private final boolean inOrder;
+  private final boolean graceful;
 
   /// Determines the order in which servers start.
   private final Random order;
 
-  NewClusterSteps(TortureCluster cluster, Interruption interruption, boolean inOrder, int seed) {
+  RestoreSteps(TortureCluster cluster, Interruption interruption, boolean graceful, int seed) {
     this.cluster = cluster;
     this.servers = cluster.servers;
     this.interruption = interruption;
-    this.inOrder = inOrder;
+    this.graceful = graceful;
     this.order = new Random(seed);
   }
 
   /// Backs up the running cluster. An interrupted backup must leave either no file or a complete
   /// one.
   void backUp() throws IOException, InterruptedException {
-    Path file = servers.folder().resolve(BACKUP);
+    Path file = servers.workDirectory().resolve(BACKUP);
     Files.deleteIfExists(file);
     if (interruption.happens()) {
       interruption.interrupt(cluster, 0, "backup", BACKUP);
       if (Files.exists(file)) {
-        tryBackup();
+        checkBackup();
         Files.delete(file);
       }
       cluster.awaitMembers();
@@ -52,62 +52,64 @@ final class NewClusterSteps {
   }
 
   /// Verifies the backup file with the `check` command.
-  void tryBackup() throws IOException, InterruptedException {
+  void checkBackup() throws IOException, InterruptedException {
     Commands.ok(servers, "check", BACKUP);
   }
 
   /// Restores a backup.
   ///
   /// @param withStraggler whether to start one server of the old cluster as well
-  void restore(boolean straggles) throws IOException, InterruptedException {
-    cluster.endWriting();
-    cluster.awaitLevel();
+  void restore(boolean withStraggler) throws IOException, InterruptedException {
+    cluster.stopWriting();
+    cluster.awaitCaughtUp();
     backUp();
-    cluster.awaitLevel();
-    replace(straggles, "restore", BACKUP, "--yes");
+    cluster.awaitCaughtUp();
+    replace(withStraggler, "restore", BACKUP, "--yes");
   }
 
   /// Restores the cluster from the data directory of one server.
   void recover(int survivor) throws IOException, InterruptedException {
-    cluster.endWriting();
-    cluster.awaitLevel();
+    cluster.stopWriting();
+    cluster.awaitCaughtUp();
     replace(false, "restore", servers.directory(survivor).toString(), "--yes");
   }
 
-  private void replace(boolean straggles, String... command)
+  private void replace(boolean withStraggler, String... command)
       throws IOException, InterruptedException {
-    cluster.end(cluster.members(), inOrder);
+    cluster.stop(cluster.members(), graceful);
     servers.configureAll();
     if (interruption.happens()) {
-      int before = putAside("server-").size();
+      int before = renamedDirectories("server-").size();
       interruption.interrupt(cluster, 0, command);
       boolean isNew =
-          Files.exists(servers.folder().resolve("data").resolve("restore-ready"))
-              || putAside("server-").size() > before;
+          Files.exists(servers.workDirectory().resolve("data").resolve("restore-ready"))
+              || renamedDirectories("server-").size() > before;
       // A restore from a directory cannot be retried once it has replaced that directory.
-      boolean repeatable = !isNew || command[1].equals(BACKUP);
-      if (!inOrder || !repeatable) {
-        startWhatIsThere(isNew);
+      boolean canRetry = !isNew || command[1].equals(BACKUP);
+      if (!graceful || !canRetry) {
+        startAfterInterruptedRestore(isNew);
         return;
       }
     }
     Commands.ok(servers, command);
-    beginFromSome(straggles);
+    startWithSomeServersEmpty(withStraggler);
   }
 
   /// Starts all servers after an interrupted restore. Either all have the old data, or all have the
   /// new data.
-  private void startWhatIsThere(boolean isNew) throws IOException, InterruptedException {
+  private void startAfterInterruptedRestore(boolean isNew)
+      throws IOException, InterruptedException {
     if (isNew) {
-      cluster.begunAnew();
+      cluster.resetMembers();
     }
     startInAnyOrder(cluster.members());
-    cluster.awaitLevel();
-    cluster.beginWriting();
+    cluster.awaitCaughtUp();
+    cluster.startWriting();
   }
 
-  private void beginFromSome(boolean straggles) throws IOException, InterruptedException {
-    cluster.begunAnew();
+  private void startWithSomeServersEmpty(boolean withStraggler)
+      throws IOException, InterruptedException {
+    cluster.resetMembers();
     List<Integer> all = new ArrayList<>(cluster.members());
     Collections.shuffle(all, order);
     int straggler = all.getLast();
@@ -115,22 +117,22 @@ final class NewClusterSteps {
     for (int number : all.subList(full, all.size())) {
       delete(servers.directory(number));
     }
-    List<Path> old = putAside("server-" + straggler + ".");
-    boolean comesBack = straggles && !old.isEmpty();
-    if (comesBack) {
+    List<Path> old = renamedDirectories("server-" + straggler + ".");
+    boolean stragglerStarts = withStraggler && !old.isEmpty();
+    if (stragglerStarts) {
       Files.move(old.getLast(), servers.directory(straggler));
       all.removeLast();
       servers.start(straggler);
     }
     startInAnyOrder(all);
-    if (comesBack) {
+    if (stragglerStarts) {
       servers.awaitPrimary(all);
       servers.kill(straggler);
       delete(servers.directory(straggler));
       servers.start(straggler);
     }
-    cluster.awaitLevel();
-    cluster.beginWriting();
+    cluster.awaitCaughtUp();
+    cluster.startWriting();
   }
 
   private void startInAnyOrder(List<Integer> numbers) throws IOException, InterruptedException {
@@ -143,8 +145,8 @@ final class NewClusterSteps {
   }
 
   /// Returns the old data directories that `restore` has renamed.
-  private List<Path> putAside(String prefix) throws IOException {
-    try (Stream<Path> files = Files.list(servers.folder().resolve("data"))) {
+  private List<Path> renamedDirectories(String prefix) throws IOException {
+    try (Stream<Path> files = Files.list(servers.workDirectory().resolve("data"))) {
       return files
           .filter(file -> file.getFileName().toString().startsWith(prefix))
           .filter(file -> file.getFileName().toString().contains(".old-"))

@@ -20,21 +20,22 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests clusters in which a server's disk is slow, blocked or full.
 @Tag("slow")
-final class IllDiskIT {
+final class DiskFaultsIT {
   private static final String ALICE = "{'username':'alice','password':'correct horse'}";
   private static final String NOTE = "{'to':'@alice','text':'note to self'}";
   private static final String HISTORY = "{'conversation':'@alice','limit':1}";
 
-  private interface Story {
-    void tell(ServerProcesses servers, FaultShim shim) throws Exception;
+  private interface Scenario {
+    void run(ServerProcesses servers, FaultShim shim) throws Exception;
   }
 
-  private static void withThree(Story story) throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
+  private static void withThreeServers(Scenario scenario) throws Exception {
+    try (ServerProcesses servers =
+        ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       FaultShim shim = servers.withFaults();
       servers.startAll();
       servers.awaitPrimary();
-      story.tell(servers, shim);
+      scenario.run(servers, shim);
       servers.passed();
     }
   }
@@ -55,7 +56,7 @@ final class IllDiskIT {
   @Tag("nightly")
   @Test
   void primaryWithASlowDiskTransfersItsRoleAndDoesNotRegainIt() throws Exception {
-    withThree((servers, shim) -> {
+    withThreeServers((servers, shim) -> {
       int slow = servers.awaitPrimary();
       try (RawClient client = signedIn(servers, slow)) {
         shim.set(slow, "sync 200");
@@ -81,11 +82,11 @@ final class IllDiskIT {
 
   @Test
   void serverWithABlockedDiskRespondsInTimeAndRedirectsItsClients() throws Exception {
-    withThree((servers, shim) -> {
-      int hanging = servers.awaitPrimary();
-      try (RawClient writer = signedIn(servers, hanging);
-          RawClient reader = signedIn(servers, hanging)) {
-        shim.set(hanging, "hang 1");
+    withThreeServers((servers, shim) -> {
+      int blocked = servers.awaitPrimary();
+      try (RawClient writer = signedIn(servers, blocked);
+          RawClient reader = signedIn(servers, blocked)) {
+        shim.set(blocked, "hang 1");
         writer.send("SEND", NOTE, "'request_id':'a'");
         // The first ERROR tells the client to use another server. The last one reports that the
         // outcome is unknown.
@@ -96,37 +97,37 @@ final class IllDiskIT {
           last = frame.get().toString();
         }
         assertTrue(last.contains("TIMEOUT"), last);
-        JsonNode hello = servers.hello(hanging).orElseThrow();
+        JsonNode hello = servers.hello(blocked).orElseThrow();
         assertNotEquals("PRIMARY", hello.path("role").asString());
         assertTrue(hello.path("primary").isNull(), hello::toString);
         reader.discardEvents();
         assertEquals("SHUTTING_DOWN", outcome(reader.ask("HISTORY", HISTORY)));
-        int next = servers.awaitPrimary(servers.allBut(hanging));
+        int next = servers.awaitPrimary(servers.allBut(blocked));
         try (RawClient elsewhere = signedIn(servers, next)) {
           assertEquals("OK", outcome(elsewhere.ask("SEND", NOTE, "'request_id':'a'")));
         }
       }
-      shim.set(hanging, "");
+      shim.set(blocked, "");
       ServerProcesses.await(
           "the server serves again",
-          () -> servers.hello(hanging).map(h -> !h.path("primary").isNull()).orElse(false));
-      assertTrue(servers.isAlive(hanging));
+          () -> servers.hello(blocked).map(h -> !h.path("primary").isNull()).orElse(false));
+      assertTrue(servers.isAlive(blocked));
     });
   }
 
   /// Virtual threads share one carrier thread per core, which file I/O would block.
   @Test
   void uploadsToABlockedDiskDelayNeitherPingNorStatus() throws Exception {
-    withThree((servers, shim) -> {
-      int hanging = servers.allBut(servers.awaitPrimary()).getFirst();
+    withThreeServers((servers, shim) -> {
+      int blocked = servers.allBut(servers.awaitPrimary()).getFirst();
       List<RawClient> uploaders = new ArrayList<>();
-      try (RawClient sender = signedIn(servers, hanging)) {
+      try (RawClient sender = signedIn(servers, blocked)) {
         // An account may have 16 connections per server.
         for (int i = 0; i < Math.min(12, Runtime.getRuntime().availableProcessors()); i++) {
-          uploaders.add(signedIn(servers, hanging));
+          uploaders.add(signedIn(servers, blocked));
         }
         String uploaded = FileClient.upload(sender, new byte[3]);
-        shim.set(hanging, "hang 1");
+        shim.set(blocked, "hang 1");
         for (int i = 0; i < uploaders.size(); i++) {
           uploaders
               .get(i)
@@ -136,12 +137,12 @@ final class IllDiskIT {
         sender.send("SEND", FileClient.message("@alice", uploaded, "a.txt"));
         sender.ok("PING", "{}");
         sender.ok("STATUS", "{}");
-        signedIn(servers, servers.awaitPrimary(servers.allBut(hanging))).close();
+        signedIn(servers, servers.awaitPrimary(servers.allBut(blocked))).close();
         ServerProcesses.await(
             "the server sends its clients elsewhere",
-            () -> servers.hello(hanging).map(h -> h.path("primary").isNull()).orElse(false));
+            () -> servers.hello(blocked).map(h -> h.path("primary").isNull()).orElse(false));
       } finally {
-        shim.set(hanging, "");
+        shim.set(blocked, "");
         for (RawClient uploader : uploaders) {
           uploader.close();
         }
@@ -152,16 +153,16 @@ final class IllDiskIT {
   @Tag("nightly")
   @Test
   void backupWithAFullDiskRejectsReadsThatWouldGoBackInTime() throws Exception {
-    withThree((servers, shim) -> {
+    withThreeServers((servers, shim) -> {
       int full = servers.allBut(servers.awaitPrimary()).getFirst();
       try (RawClient client = signedIn(servers, full)) {
         long seq = client.ok("SEND", NOTE).path("seq").asLong();
         shim.set(full, "full 1");
-        String refused = "OK";
-        while (refused.equals("OK")) {
+        String result = "OK";
+        while (result.equals("OK")) {
           JsonNode reply = client.ask("SEND", NOTE);
-          refused = outcome(reply);
-          if (refused.equals("OK")) {
+          result = outcome(reply);
+          if (result.equals("OK")) {
             seq = reply.path("payload").path("seq").asLong();
           }
           JsonNode page = client.ask("HISTORY", HISTORY);
@@ -187,7 +188,8 @@ final class IllDiskIT {
   @Test
   void webPortIsClosedWhileTheDiskIsFull() throws Exception {
     try (ServerProcesses servers =
-        ServerProcesses.create(3, ServerProcesses.CALM, "web.address=127.0.0.1:0")) {
+        ServerProcesses.create(
+            3, ServerProcesses.LONG_ELECTION_TIMEOUT, "web.address=127.0.0.1:0")) {
       FaultShim shim = servers.withFaults();
       servers.startAll();
       int full = servers.allBut(servers.awaitPrimary()).getFirst();
@@ -234,7 +236,7 @@ final class IllDiskIT {
 
   @Test
   void exhaustedQuotaOnAllServersIsReportedAsDiskFull() throws Exception {
-    withThree((servers, shim) -> {
+    withThreeServers((servers, shim) -> {
       signedIn(servers, 1).close();
       for (int number : servers.all()) {
         shim.set(number, "quota 1");
@@ -253,7 +255,7 @@ final class IllDiskIT {
   @Tag("nightly")
   @Test
   void primaryReportsDiskFullIfAllBackupsHaveFullDisks() throws Exception {
-    withThree((servers, shim) -> {
+    withThreeServers((servers, shim) -> {
       int primary = servers.awaitPrimary();
       try (RawClient client = signedIn(servers, primary)) {
         for (int number : servers.allBut(primary)) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs the web client's unit tests, the TypeScript type check and Prettier. Only Node must be
 /// installed: Maven fetches the other tools.
 @Order(1)
-final class PageScriptsTest {
+final class WebClientScriptsTest {
   private static final Path TESTS = Path.of("src/test/web");
   private static final Pattern VERSION = Pattern.compile("v(\\d+)\\.(\\d+)\\..*");
 
@@ -71,7 +71,7 @@ final class PageScriptsTest {
   /// Extracts the files whose names match the regular expression `names` from a library's jar.
   private static void unpack(String artifact, String names, Path target) throws IOException {
     String inside = "/META-INF/maven/%s/pom.properties".formatted(artifact);
-    URL library = PageScriptsTest.class.getResource(inside);
+    URL library = WebClientScriptsTest.class.getResource(inside);
     try (JarFile jar = ((JarURLConnection) library.openConnection()).getJarFile()) {
       for (JarEntry entry : Collections.list(jar.entries())) {
         String name = entry.getName().replaceFirst(".*/", "");
@@ -104,12 +104,12 @@ final class PageScriptsTest {
 
   private record Result(int status, String output) {}
 
-  private static Result run(Path folder, String... command)
+  private static Result run(Path directory, String... command)
       throws IOException, InterruptedException {
     Process process =
         Processes.start(
             new ProcessBuilder(List.of(command))
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true));
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

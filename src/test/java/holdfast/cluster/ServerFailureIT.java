@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Kills, pauses, stops and restarts real servers while clients write.
 @Tag("slow")
-final class DeathsIT {
+final class ServerFailureIT {
   private static final String ROOM = "#ledger";
 
   /// How long the old primary stays paused after its successor is elected: four election timeouts.
@@ -87,15 +87,15 @@ final class DeathsIT {
         long acknowledged = writers.lastSeq();
         // These requests wait in the paused server's socket, so it reads them first when it
         // resumes.
-        List<String> asked = new ArrayList<>();
+        List<String> requestIds = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-          asked.add(
+          requestIds.add(
               reader.send(
                   "HISTORY", "{'conversation':'" + ROOM + "','limit':1}", "'read':'linearizable'"));
         }
         servers.signal(paused, "CONT");
         int answered = 0;
-        for (String id : asked) {
+        for (String id : requestIds) {
           JsonNode reply = reader.reply(id);
           if (reply.path("type").asString().equals("OK")) {
             answered++;
@@ -146,7 +146,7 @@ final class DeathsIT {
         int wiped = primary % 3 + 1;
         servers.kill(wiped);
         writers.awaitMore(10);
-        remove(servers.directory(wiped));
+        deleteRecursively(servers.directory(wiped));
         servers.start(wiped);
         assertEquals(4, servers.awaitExit(wiped));
         String log = servers.logText(wiped);
@@ -155,18 +155,18 @@ final class DeathsIT {
         writers.awaitMore(10);
         // The wiped server must not vote either: with the primary dead, the remaining server finds
         // no majority.
-        int left = servers.allBut(primary, wiped).getFirst();
+        int remaining = servers.allBut(primary, wiped).getFirst();
         writers.stop();
         servers.kill(primary);
         servers.start(wiped);
-        int status = servers.awaitExitOrStay(wiped);
-        assertTrue(status == 4 || status == ServerProcesses.STAYS, "exit status " + status);
+        int status = servers.awaitExitBriefly(wiped);
+        assertTrue(status == 4 || status == ServerProcesses.STILL_RUNNING, "exit status " + status);
         assertFalse(
-            servers.hello(left).orElseThrow().path("role").asString().equals("PRIMARY"),
+            servers.hello(remaining).orElseThrow().path("role").asString().equals("PRIMARY"),
             "elected by a server that had lost its disk");
         servers.start(primary);
-        servers.awaitPrimary(List.of(primary, left));
-        writers.check(servers, List.of(primary, left));
+        servers.awaitPrimary(List.of(primary, remaining));
+        writers.check(servers, List.of(primary, remaining));
         servers.passed();
       }
     }
@@ -194,8 +194,8 @@ final class DeathsIT {
     }
   }
 
-  static void remove(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
+  static void deleteRecursively(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path path : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(path);
       }

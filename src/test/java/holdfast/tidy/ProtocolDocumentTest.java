@@ -35,12 +35,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Generates the tables in docs/PROTOCOL.md from the protocol's records.
-final class ProtocolPageTest {
-  private static final String PAGE = "docs/PROTOCOL.md";
+final class ProtocolDocumentTest {
+  private static final String DOCUMENT = "docs/PROTOCOL.md";
   private static final JsonMapper JSON = new JsonMapper();
 
   /// The response types of all requests that do not respond with `Written`. Add new requests here.
-  private static final Map<String, Set<Class<? extends OkPayload>>> OTHER_REPLIES =
+  private static final Map<String, Set<Class<? extends OkPayload>>> RESPONSE_TYPES =
       Map.ofEntries(
           Map.entry("HELLO", Set.of(OkPayload.Hello.class)),
           Map.entry("PING", Set.of(OkPayload.Pong.class)),
@@ -118,39 +118,40 @@ final class ProtocolPageTest {
           Map.entry("SEARCH", Set.of(OkPayload.SearchResults.class)));
 
   /// The response to any write with `ack: primary`.
-  private static final Class<? extends OkPayload> TO_ANY_WRITE = OkPayload.Accepted.class;
+  private static final Class<? extends OkPayload> ACCEPTED_RESPONSE = OkPayload.Accepted.class;
 
   /// Fields of every response to a write. The document lists them only once.
-  private static final Set<String> OF_ANY_WRITE = Set.of("index", "acked");
+  private static final Set<String> COMMON_WRITE_FIELDS = Set.of("index", "acked");
 
   /// Errors that any request may get. The document lists them only once.
-  private static final Set<String> OF_ANY_REQUEST = Set.of("BAD_REQUEST", "NOT_LOGGED_IN");
+  private static final Set<String> COMMON_ERRORS = Set.of("BAD_REQUEST", "NOT_LOGGED_IN");
 
-  private static Set<Class<? extends OkPayload>> replies(String request) {
-    return OTHER_REPLIES.getOrDefault(request, Set.of(OkPayload.Written.class));
+  private static Set<Class<? extends OkPayload>> responseTypes(String request) {
+    return RESPONSE_TYPES.getOrDefault(request, Set.of(OkPayload.Written.class));
   }
 
   @Test
   void everyResponseTypeBelongsToARequest() {
-    Set<Class<?>> replied = new HashSet<>(Set.of(TO_ANY_WRITE));
-    RequestTypes.names().forEach(name -> replied.addAll(replies(name)));
-    assertEquals(Set.of(OkPayload.class.getPermittedSubclasses()), replied);
+    Set<Class<?>> used = new HashSet<>(Set.of(ACCEPTED_RESPONSE));
+    RequestTypes.names().forEach(name -> used.addAll(responseTypes(name)));
+    assertEquals(Set.of(OkPayload.class.getPermittedSubclasses()), used);
   }
 
   @Test
   void requestTablesAreUpToDate() {
     assertAll(
         () ->
-            updateRequests("requests without a login", name -> !isOperators(name) && isOpen(name)),
-        () -> updateRequests("requests", name -> !isOpen(name)),
-        () -> updateRequests("operators' requests", ProtocolPageTest::isOperators));
+            updateRequests(
+                "requests without a login", name -> !isOperatorRequest(name) && needsNoLogin(name)),
+        () -> updateRequests("requests", name -> !needsNoLogin(name)),
+        () -> updateRequests("operators' requests", ProtocolDocumentTest::isOperatorRequest));
   }
 
-  private static boolean isOpen(String name) {
+  private static boolean needsNoLogin(String name) {
     return !RequestTypes.needsLogin(name);
   }
 
-  private static boolean isOperators(String name) {
+  private static boolean isOperatorRequest(String name) {
     return ClientRequest.Operator.class.isAssignableFrom(RequestTypes.find(name).orElseThrow());
   }
 
@@ -159,10 +160,10 @@ final class ProtocolPageTest {
     List<List<String>> rows = new ArrayList<>();
     for (String name : RequestTypes.names()) {
       if (which.test(name)) {
-        rows.add(List.of(name, list(fields.get(name)), list(replyFields(name)), errors(name)));
+        rows.add(List.of(name, list(fields.get(name)), list(responseFields(name)), errors(name)));
       }
     }
-    GeneratedTable.update(PAGE, table, rows);
+    GeneratedTable.update(DOCUMENT, table, rows);
   }
 
   /// Returns the payload fields of each request, with `?` after optional ones.
@@ -183,8 +184,8 @@ final class ProtocolPageTest {
       Set<String> found = new LinkedHashSet<>();
       for (JsonNode sample : samples) {
         for (String field : sample.propertyNames()) {
-          boolean isAlwaysThere = samples.stream().allMatch(other -> other.has(field));
-          found.add("`" + field + "`" + (isAlwaysThere && !optional.contains(field) ? "" : "?"));
+          boolean isAlwaysPresent = samples.stream().allMatch(other -> other.has(field));
+          found.add("`" + field + "`" + (isAlwaysPresent && !optional.contains(field) ? "" : "?"));
         }
       }
       fields.put(name, found);
@@ -192,12 +193,12 @@ final class ProtocolPageTest {
     return fields;
   }
 
-  private static Set<String> replyFields(String request) {
+  private static Set<String> responseFields(String request) {
     Set<String> fields = new LinkedHashSet<>();
-    for (Class<?> reply : replies(request)) {
+    for (Class<?> reply : responseTypes(request)) {
       boolean isWrite =
           RecordShape.of(reply).components().stream().anyMatch(c -> c.name().equals("acked"));
-      fields.addAll(fields(reply, isWrite ? OF_ANY_WRITE : Set.of(), false));
+      fields.addAll(fields(reply, isWrite ? COMMON_WRITE_FIELDS : Set.of(), false));
     }
     return fields;
   }
@@ -209,8 +210,8 @@ final class ProtocolPageTest {
         ErrorTable.rows().stream()
             .filter(row -> row.type().equals(request))
             .map(ErrorTable.Row::code)
-            .filter(code -> !OF_ANY_REQUEST.contains(code))
-            .filter(code -> !(isOperators(request) && code.equals("FORBIDDEN")))
+            .filter(code -> !COMMON_ERRORS.contains(code))
+            .filter(code -> !(isOperatorRequest(request) && code.equals("FORBIDDEN")))
             .collect(Collectors.toSet());
     return Stream.of(ErrorCode.values())
         .map(ErrorCode::name)
@@ -224,7 +225,7 @@ final class ProtocolPageTest {
     for (Class<? extends ServerEvent> event : RecordShape.records(ServerEvent.class)) {
       rows.add(List.of(RecordShape.of(event).typeName(), list(fields(event, Set.of(), false))));
     }
-    GeneratedTable.update(PAGE, "events", rows);
+    GeneratedTable.update(DOCUMENT, "events", rows);
   }
 
   @Test
@@ -234,7 +235,7 @@ final class ProtocolPageTest {
     RecordShape.records(ServerEvent.class).forEach(event -> addObjects(event, objects));
     List<List<String>> rows = new ArrayList<>();
     objects.forEach((name, type) -> rows.add(List.of(name, list(fields(type, Set.of(), false)))));
-    GeneratedTable.update(PAGE, "objects", rows);
+    GeneratedTable.update(DOCUMENT, "objects", rows);
   }
 
   private static void addObjects(Class<?> type, Map<String, Class<?>> found) {
@@ -283,16 +284,16 @@ final class ProtocolPageTest {
     for (ErrorCode error : ErrorCode.values()) {
       rows.add(List.of(error.name(), error.retry() ? "yes" : "no"));
     }
-    GeneratedTable.update(PAGE, "error codes", rows);
+    GeneratedTable.update(DOCUMENT, "error codes", rows);
   }
 
   @Test
   void everyRequestHasAnErrorCase() {
-    Set<String> refused =
+    Set<String> covered =
         ErrorTable.rows().stream()
             .filter(row -> row.code().equals("BAD_REQUEST"))
             .map(ErrorTable.Row::type)
             .collect(Collectors.toCollection(TreeSet::new));
-    assertEquals(new TreeSet<>(RequestTypes.names()), refused);
+    assertEquals(new TreeSet<>(RequestTypes.names()), covered);
   }
 }

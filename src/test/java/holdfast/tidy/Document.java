@@ -14,19 +14,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A Markdown document of the project.
-record Page(Path file, List<String> lines) {
+record Document(Path file, List<String> lines) {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
-  static Page of(Path file) {
+  static Document of(Path file) {
     try {
-      return new Page(file, Files.readAllLines(file));
+      return new Document(file, Files.readAllLines(file));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /// Returns the documents in the project root and in docs.
-  static List<Page> all() {
+  static List<Document> all() {
     List<Path> files =
         new ArrayList<>(
             List.of(Path.of("README.md"), Path.of("CONTRIBUTING.md"), Path.of("SECURITY.md")));
@@ -35,7 +35,7 @@ record Page(Path file, List<String> lines) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return files.stream().map(Page::of).toList();
+    return files.stream().map(Document::of).toList();
   }
 
   /// Returns the lines outside of fenced code blocks.
@@ -63,7 +63,7 @@ record Page(Path file, List<String> lines) {
   }
 
   /// Returns the code spans outside of fenced code blocks.
-  Set<String> codes() {
+  Set<String> codeSpans() {
     TreeSet<String> found = new TreeSet<>();
     for (String line : prose()) {
       Matcher code = CODE.matcher(line);

@@ -22,15 +22,15 @@ import java.util.stream.Collectors;
 /// message exactly once.
 ///
 /// Arguments: the cases to run, by default all. Exits with status 1 if a case fails or times out.
-public final class BadLines {
+public final class BadLinks {
   private static final int SERVERS = 3;
   private static final String ROOM = "#lines";
   private static final long MEGABIT = 1_000_000 / 8;
-  private static final long ENOUGH = 100 * MEGABIT;
+  private static final long FAST_LINK = 100 * MEGABIT;
 
   /// How long a writer waits before switching servers: longer than an election between distant
   /// servers.
-  private static final int PATIENCE_MS = 8_000;
+  private static final int WRITER_TIMEOUT_MS = 8_000;
 
   /// Enough writers to saturate a 10 Mbit/s link.
   private static final int LONG_WRITERS = 24;
@@ -44,8 +44,8 @@ public final class BadLines {
 
   private static final int LOAD_SECONDS = 30;
   private static final int FAR_SECONDS = 60;
-  private static final int DEATHS = 3;
-  private static final long ELECTIONS_EACH_DEATH = 2;
+  private static final int CRASHES = 3;
+  private static final long ELECTIONS_PER_CRASH = 2;
   private static final int SETTLE_SECONDS = 8;
   private static final int FLAPS = 6;
   private static final int FLAP_SECONDS = 3;
@@ -59,17 +59,17 @@ public final class BadLines {
   /// A test case.
   private interface Case {
     /// Runs the case and returns the number of elections that it is allowed to cause.
-    long run(BadLines lines) throws Exception;
+    long run(BadLinks links) throws Exception;
   }
 
   private static final Map<String, Case> CASES = new LinkedHashMap<>();
 
   static {
-    CASES.put("narrow", BadLines::narrow);
-    CASES.put("far", BadLines::far);
-    CASES.put("backup-flaps", lines -> lines.flap(false));
-    CASES.put("primary-flaps", lines -> lines.flap(true));
-    CASES.put("cities", BadLines::cities);
+    CASES.put("narrow", BadLinks::narrow);
+    CASES.put("far", BadLinks::far);
+    CASES.put("backup-flaps", links -> links.flap(false));
+    CASES.put("primary-flaps", links -> links.flap(true));
+    CASES.put("cities", BadLinks::cities);
   }
 
   private final ServerProcesses servers;
@@ -78,11 +78,11 @@ public final class BadLines {
   private final Map<Writer, Integer> writers = new LinkedHashMap<>();
 
   private final Stalls stalls = new Stalls();
-  private String what = "";
+  private String description = "";
   private int primary;
   private long term;
 
-  private BadLines(ServerProcesses servers) {
+  private BadLinks(ServerProcesses servers) {
     this.servers = servers;
   }
 
@@ -107,7 +107,7 @@ public final class BadLines {
             .daemon()
             .start(() -> {
               try (ServerProcesses servers = ServerProcesses.createWithProxies(SERVERS)) {
-                new BadLines(servers).run(CASES.get(name));
+                new BadLinks(servers).run(CASES.get(name));
                 servers.passed();
                 passed[0] = true;
               } catch (Exception | AssertionError e) {
@@ -133,7 +133,7 @@ public final class BadLines {
       System.out.printf(
           Locale.ROOT,
           "| %s | %d | %d | %s | %d ms |%n",
-          what,
+          description,
           elections,
           messages(),
           longestWaits(),
@@ -141,7 +141,7 @@ public final class BadLines {
       if (elections > allowed) {
         // Extra elections are inconclusive if the machine stalled.
         assertTrue(
-            stalledMs >= STALL_MS_MAX || stoodStill(),
+            stalledMs >= STALL_MS_MAX || serverReportedStall(),
             elections + " elections, at most " + allowed + " expected");
         System.out.println(
             "at most %d elections were expected, but the machine stalled: retry on an idle machine"
@@ -154,7 +154,7 @@ public final class BadLines {
   }
 
   /// Returns whether any server has logged that its process stalled for a second or more.
-  private boolean stoodStill() throws IOException {
+  private boolean serverReportedStall() throws IOException {
     for (int server : servers.all()) {
       if (servers.logText(server).contains("this server stalled")) {
         return true;
@@ -187,9 +187,9 @@ public final class BadLines {
     private void measure() {
       try {
         while (true) {
-          long begun = System.nanoTime();
+          long startNanos = System.nanoTime();
           TimeUnit.MILLISECONDS.sleep(STALL_EVERY_MS);
-          longestNanos = Math.max(longestNanos, System.nanoTime() - begun);
+          longestNanos = Math.max(longestNanos, System.nanoTime() - startNanos);
         }
       } catch (InterruptedException e) {
         // The case has finished.
@@ -200,7 +200,7 @@ public final class BadLines {
       return TimeUnit.NANOSECONDS.toMillis(longestNanos) - STALL_EVERY_MS;
     }
 
-    void forget() {
+    void reset() {
       longestNanos = 0;
     }
 
@@ -219,7 +219,7 @@ public final class BadLines {
   /// Configures the links between the servers, and starts all servers.
   private void start(String name, long bytesPerSecond, double lossPercent, Distance distance)
       throws IOException, InterruptedException {
-    what = name;
+    description = name;
     for (int one : servers.all()) {
       for (int other : servers.allBut(one)) {
         long oneWayMs = distance.roundTripMs(one, other) / 2;
@@ -237,14 +237,14 @@ public final class BadLines {
   /// Starts `count` writers at a server.
   ///
   /// @param failOver whether they switch to another server if this one does not respond
-  private void write(int server, int people, boolean others, String padding)
+  private void startWriters(int server, int count, boolean failOver, String padding)
       throws InterruptedException {
-    List<Integer> ports = others ? servers.clientPorts() : List.of(servers.clientPort(server));
-    int first = others ? server - 1 : 0;
+    List<Integer> ports = failOver ? servers.clientPorts() : List.of(servers.clientPort(server));
+    int first = failOver ? server - 1 : 0;
     List<Writer> started = new ArrayList<>();
-    for (int i = 0; i < people; i++) {
+    for (int i = 0; i < count; i++) {
       String name = "writer" + writers.size();
-      Writer writer = Writer.start(name, ROOM, ports, first, PATIENCE_MS, padding);
+      Writer writer = Writer.start(name, ROOM, ports, first, WRITER_TIMEOUT_MS, padding);
       writers.put(writer, server);
       started.add(writer);
     }
@@ -258,7 +258,7 @@ public final class BadLines {
     TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
     primary = servers.awaitPrimary();
     term = servers.term(primary);
-    stalls.forget();
+    stalls.reset();
   }
 
   // ---- the cases
@@ -266,7 +266,7 @@ public final class BadLines {
   private long narrow() throws IOException, InterruptedException {
     start("10 Mbit/s, 80 ms; 24 users write 8,000 characters each", 10 * MEGABIT, 0, (_, _) -> 80);
     for (int server : servers.all()) {
-      write(server, LONG_WRITERS / SERVERS, false, "x".repeat(LONG_CHARACTERS));
+      startWriters(server, LONG_WRITERS / SERVERS, false, "x".repeat(LONG_CHARACTERS));
     }
     settle();
     TimeUnit.SECONDS.sleep(LOAD_SECONDS);
@@ -274,9 +274,9 @@ public final class BadLines {
   }
 
   private long far() throws IOException, InterruptedException {
-    start("300 ms, 1 % loss", ENOUGH, 1, (_, _) -> 300);
+    start("300 ms, 1 % loss", FAST_LINK, 1, (_, _) -> 300);
     for (int server : servers.all()) {
-      write(server, 1, false, "");
+      startWriters(server, 1, false, "");
     }
     settle();
     TimeUnit.SECONDS.sleep(FAR_SECONDS);
@@ -287,34 +287,38 @@ public final class BadLines {
   /// since TCP's back-off would outlast the time that the link is up.
   private long flap(boolean ofPrimary) throws IOException, InterruptedException {
     String whose = ofPrimary ? "the primary" : "a backup";
-    start("80 ms; link of %s 3 s down, 3 s up".formatted(whose), ENOUGH, 0, (_, _) -> 80);
+    start("80 ms; link of %s 3 s down, 3 s up".formatted(whose), FAST_LINK, 0, (_, _) -> 80);
     for (int server : servers.all()) {
-      write(server, 1, false, "");
+      startWriters(server, 1, false, "");
     }
     settle();
     int flapping = ofPrimary ? primary : servers.allBut(primary).getFirst();
-    List<FaultProxy> lines = new ArrayList<>();
+    List<FaultProxy> links = new ArrayList<>();
     for (int other : servers.allBut(flapping)) {
-      lines.add(servers.proxy(flapping, other));
-      lines.add(servers.proxy(other, flapping));
+      links.add(servers.proxy(flapping, other));
+      links.add(servers.proxy(other, flapping));
     }
     for (int i = 0; i < FLAPS; i++) {
-      lines.forEach(line -> line.silence(true, true));
+      links.forEach(link -> link.silence(true, true));
       TimeUnit.SECONDS.sleep(FLAP_SECONDS);
-      lines.forEach(FaultProxy::stall);
-      lines.forEach(line -> line.silence(false, false));
+      links.forEach(FaultProxy::stall);
+      links.forEach(link -> link.silence(false, false));
       TimeUnit.SECONDS.sleep(FLAP_SECONDS);
     }
-    return ofPrimary ? ELECTIONS_EACH_DEATH : 0;
+    return ofPrimary ? ELECTIONS_PER_CRASH : 0;
   }
 
   private long cities() throws IOException, InterruptedException {
-    start("Frankfurt, Virginia, Tokyo; the primary is killed 3 times", ENOUGH, 0, BadLines::cityMs);
+    start(
+        "Frankfurt, Virginia, Tokyo; the primary is killed 3 times",
+        FAST_LINK,
+        0,
+        BadLinks::cityMs);
     for (int server : servers.all()) {
-      write(server, 1, true, "");
+      startWriters(server, 1, true, "");
     }
     settle();
-    for (int death = 0; death < DEATHS; death++) {
+    for (int crash = 0; crash < CRASHES; crash++) {
       int dead = servers.awaitPrimary();
       servers.kill(dead);
       servers.awaitPrimary(servers.allBut(dead));
@@ -322,7 +326,7 @@ public final class BadLines {
       servers.awaitPrimary();
       TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
     }
-    return DEATHS * ELECTIONS_EACH_DEATH;
+    return CRASHES * ELECTIONS_PER_CRASH;
   }
 
   private static long cityMs(int one, int other) {

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 
 /// Tests real servers at three sites, with 10 Mbit/s links and a round-trip time of 80 ms.
 @Tag("nightly")
-final class NarrowLineIT {
+final class SlowLinksIT {
   private static final long BYTES_PER_SECOND = 10_000_000 / 8;
   private static final long ONE_WAY_MS = 40;
-  private static final int TEXTS = 600;
-  private static final int UNDER_WAY = 256;
+  private static final int MESSAGES = 600;
+  private static final int IN_FLIGHT = 256;
   private static final int CHARACTERS = 8_000;
 
-  private static void narrow(ServerProcesses servers) {
+  private static void throttleLinks(ServerProcesses servers) {
     for (int one : servers.all()) {
       FaultProxy.Link up = new FaultProxy.Link(BYTES_PER_SECOND, ONE_WAY_MS, 0);
       FaultProxy.Link down = new FaultProxy.Link(BYTES_PER_SECOND, ONE_WAY_MS, 0);
@@ -29,8 +29,9 @@ final class NarrowLineIT {
   @Test
   void longMessagesOnSlowLinksCauseNoElection() throws Exception {
     try (ServerProcesses servers =
-        ServerProcesses.createWithProxies(3, ServerProcesses.CALM, "request.timeout=30s")) {
-      narrow(servers);
+        ServerProcesses.createWithProxies(
+            3, ServerProcesses.LONG_ELECTION_TIMEOUT, "request.timeout=30s")) {
+      throttleLinks(servers);
       servers.startAll();
       int primary = servers.awaitPrimary();
       long term = servers.term(primary);
@@ -39,22 +40,22 @@ final class NarrowLineIT {
         client.ok("LOGIN", "{'username':'anna','password':'%s'}".formatted(Writer.PASSWORD));
         client.ok("CREATE_ROOM", "{'room':'#long'}");
         String text = "x".repeat(CHARACTERS);
-        Queue<String> underWay = new ArrayDeque<>();
-        for (int i = 0; i < TEXTS; i++) {
-          if (underWay.size() == UNDER_WAY) {
-            RawClient.okPayload(client.reply(underWay.remove()));
+        Queue<String> inFlight = new ArrayDeque<>();
+        for (int i = 0; i < MESSAGES; i++) {
+          if (inFlight.size() == IN_FLIGHT) {
+            RawClient.okPayload(client.reply(inFlight.remove()));
           }
-          underWay.add(
+          inFlight.add(
               client.send(
                   "SEND",
                   "{'to':'#long','text':'%s'}".formatted(text),
                   "'request_id':'t" + i + "'"));
         }
         long seq = 0;
-        while (!underWay.isEmpty()) {
-          seq = RawClient.okPayload(client.reply(underWay.remove())).path("seq").asLong();
+        while (!inFlight.isEmpty()) {
+          seq = RawClient.okPayload(client.reply(inFlight.remove())).path("seq").asLong();
         }
-        assertEquals(TEXTS, seq);
+        assertEquals(MESSAGES, seq);
       }
       assertEquals(term, servers.term(servers.awaitPrimary()));
       servers.passed();
