@@ -34,7 +34,7 @@ for (const name of readdirSync(root, { recursive: true }).filter(name => name.en
   if (mode === 'write') {
     writeFileSync(join(root, name), formatted);
   } else {
-    console.log(`not formatted: ${name}; run mvn test -Dtest=PageScriptsTest -Dformat.mode=write`);
+    console.log(`not formatted: ${name}; run mvn test -Dtest=WebClientScriptsTest -Dformat.mode=write`);
     process.exitCode = 1;
   }
 }

@@ -2,7 +2,7 @@
 // templates.
 
 export function resolve(specifier, context, next) {
-  // PageScriptsTest unpacks the Markdown parser.
+  // WebClientScriptsTest unpacks the Markdown parser.
   if (specifier === '/lib/marked.js') return next(`file://${process.env.PAGE_PARSER}`, context);
   return next(specifier === '/lib/preact.js' ? new URL('./library.js', import.meta.url).href : specifier, context);
 }
