@@ -65,7 +65,7 @@ final class OpenFilesIT {
         ann.ok("REGISTER", "{'username':'ann','password':'a password'}", "'ack':'all'");
       }
       assertTrue(servers.logText(1).contains("accepting at most " + CLIENTS_MAX + " client"));
-      assertFalse(servers.logText(1).contains("none can be accepted"));
+      assertFalse(servers.logText(1).contains("cannot accept connections"));
       servers.passed();
     } finally {
       for (AutoCloseable each : open) {
