@@ -113,7 +113,7 @@ final class EveryRequestAcrossFailoverTest {
     survivors = new int[] {primary % 3 + 1, (primary + 1) % 3 + 1};
     before = RequestFixture.make(servers);
     during = RequestFixture.make(servers);
-    outsider = servers.newUser("stranger");
+    outsider = servers.newUser("outsider");
     cursorBefore = cursor(before.owner());
     cursorDuring = cursor(during.owner());
     repliesBefore = AsyncRequest.lastReplies(servers, primary, before.writes());
@@ -293,7 +293,7 @@ final class EveryRequestAcrossFailoverTest {
     for (RequestSpec spec : specs) {
       boolean isRead =
           Set.of("LOGIN", "HISTORY", "MEMBERS", "SEARCH", "SYNC", "TYPING").contains(spec.type());
-      rejected.put(isRead ? spec : spec.withRequestId("refused " + rejected.size()), code);
+      rejected.put(isRead ? spec : spec.withRequestId("rejected " + rejected.size()), code);
     }
   }
 

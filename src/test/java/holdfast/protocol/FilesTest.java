@@ -538,13 +538,13 @@ final class FilesTest {
       }
       // An upload that has only been announced takes no space from other users.
       for (int i = 0; i < 7; i++) {
-        try (RawClient uninvited = one.as(one.newUser("stranger"), 1)) {
+        try (RawClient uninvited = one.as(one.newUser("uninvited"), 1)) {
           uninvited.ok("UPLOAD", begin(95_000));
         }
       }
       // A fifth of the space is reserved for invited users.
       for (int i = 0; i < 7; i++) {
-        TestUser uninvited = one.newUser("stranger");
+        TestUser uninvited = one.newUser("uninvited");
         try (RawClient client = one.as(uninvited, 1)) {
           upload(client, image(100_000));
         }

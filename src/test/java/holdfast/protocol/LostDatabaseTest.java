@@ -84,7 +84,7 @@ final class LostDatabaseTest {
     servers.restart(number);
   }
 
-  private boolean hasPutAside(int number) throws IOException {
+  private boolean hasQuarantinedDatabase(int number) throws IOException {
     try (Stream<Path> files = Files.list(directory(number))) {
       return files.anyMatch(file -> file.getFileName().toString().startsWith("damaged-"));
     }
@@ -101,12 +101,12 @@ final class LostDatabaseTest {
     try (RawClient client = servers.client(1)) {
       client.error("SHUTTING_DOWN", "LOGIN", TestServers.credentials(alice.name()));
     }
-    assertTrue(hasPutAside(1));
+    assertTrue(hasQuarantinedDatabase(1));
     servers.restart(3);
     assertEquals(Server.RESTART, servers.server(1).awaitExit());
     servers.server(1).close();
     servers.restart(1);
-    assertTrue(hasPutAside(1), "no majority has confirmed the snapshot yet");
+    assertTrue(hasQuarantinedDatabase(1), "no majority has confirmed the snapshot yet");
     assertHasAllMessages(1);
     assertHasAllMessages(3);
   }
@@ -145,7 +145,7 @@ final class LostDatabaseTest {
     overwrite(directory(2).resolve("holdfast.db"), 47, 9);
     for (int number : List.of(1, 2)) {
       servers.restart(number);
-      assertTrue(hasPutAside(number));
+      assertTrue(hasQuarantinedDatabase(number));
     }
   }
 
@@ -164,7 +164,7 @@ final class LostDatabaseTest {
     }
     for (int number = 1; number <= 3; number++) {
       assertEquals(Server.REMOVED, servers.server(number).awaitExit());
-      assertTrue(hasPutAside(number));
+      assertTrue(hasQuarantinedDatabase(number));
     }
   }
 }

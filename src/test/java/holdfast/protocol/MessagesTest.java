@@ -206,7 +206,7 @@ final class MessagesTest {
 
   @Test
   void aConversationWithoutMessagesHasAnEmptyPage() throws IOException {
-    TestUser outsider = servers.newUser("stranger");
+    TestUser outsider = servers.newUser("outsider");
     try (RawClient client = servers.as(outsider, ServerRole.PRIMARY)) {
       JsonNode page = client.ok("HISTORY", "{'conversation':'@" + bob.name() + "'}");
       assertEquals(0, page.path("messages").size());

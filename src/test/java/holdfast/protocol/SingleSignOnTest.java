@@ -165,7 +165,7 @@ final class SingleSignOnTest {
   /// Advances all clocks, and waits until every server has the new time. It waits for the primary
   /// first, because the primary's heartbeats would reset the backups to the old time.
   private static void advance(Duration time) throws IOException {
-    TestUser observer = servers.newUser("witness");
+    TestUser observer = servers.newUser("observer");
     long wanted = clock.millis() + time.toMillis();
     ahead.addAndGet(time.toMillis());
     for (int number : List.of(servers.primary(), 1, 2, 3)) {
@@ -331,7 +331,7 @@ final class SingleSignOnTest {
       browser.ok("DELETE_ACCOUNT", "{}");
     }
     // Until server 2 has applied the deletion, it finds the old account.
-    servers.as(servers.newUser("witness"), 2).close();
+    servers.as(servers.newUser("observer"), 2).close();
     assertEquals("reborn", finish(visit(claims) + ",'username':'reborn'").name());
   }
 

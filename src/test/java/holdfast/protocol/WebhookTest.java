@@ -204,7 +204,7 @@ final class WebhookTest {
   void identicalTextIsDeduplicatedOnceAndOnlyIfItsServerIsDown() throws Exception {
     int crashed = servers.backup();
     int survivor = crashed % 3 + 1;
-    TestUser observer = servers.newUser("witness");
+    TestUser observer = servers.newUser("observer");
     try (RawClient client = servers.as(owner, survivor);
         RawClient _ = servers.as(observer, crashed)) {
       // Presence shows whether the two servers are linked.
