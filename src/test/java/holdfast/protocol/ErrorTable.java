@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /// Lists every request with each error that docs/PROTOCOL.md allows for it. A row gives the request
 /// type, the sender, the payload and the expected code. `EveryErrorTest` sends the rows to the
-/// primary and to a backup, and `tidy/ErrorTableTest` compares them with the document.
+/// primary and to a backup, and `ProtocolDocumentTest` compares them with the document.
 ///
 /// The rows assume these accounts and rooms:
 /// - `alice` owns #open, the private room #secret, and #alone, which has no other member. `mona`
