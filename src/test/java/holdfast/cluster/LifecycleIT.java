@@ -24,7 +24,7 @@ final class LifecycleIT {
         ServerProcesses.create(2, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       // Start the server directly, as systemd would.
       servers.start(1);
-      ServerProcesses.await("server 1 answers", () -> servers.hello(1).isPresent());
+      ServerProcesses.await("server 1 responds", () -> servers.hello(1).isPresent());
       String up = Commands.ok(servers, "up");
       assertTrue(up.contains("server 1 is already running: process "), up);
       assertTrue(up.contains("the cluster is ready"), up);

@@ -74,7 +74,7 @@ final class PartitionIT {
           isolatedClient.ok(
               "LOGIN", "{'username':'writer0','password':'%s'}".formatted(Writer.PASSWORD));
           assertServesNothing(isolatedClient);
-          // Local reads are still answered.
+          // Local reads are still served.
           isolatedClient.ok("HISTORY", "{'conversation':'" + ROOM + "','limit':1}");
         }
         servers.heal();

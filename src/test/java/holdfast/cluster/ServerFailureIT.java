@@ -94,11 +94,11 @@ final class ServerFailureIT {
                   "HISTORY", "{'conversation':'" + ROOM + "','limit':1}", "'read':'linearizable'"));
         }
         servers.signal(paused, "CONT");
-        int answered = 0;
+        int served = 0;
         for (String id : requestIds) {
           JsonNode reply = reader.reply(id);
           if (reply.path("type").asString().equals("OK")) {
-            answered++;
+            served++;
             long seq = reply.path("payload").path("messages").get(0).path("seq").asLong();
             assertTrue(
                 seq >= acknowledged,
@@ -123,8 +123,8 @@ final class ServerFailureIT {
                 + " ms, "
                 + terms
                 + " terms, "
-                + answered
-                + " of 20 reads answered");
+                + served
+                + " of 20 reads served");
         servers.passed();
       }
     }

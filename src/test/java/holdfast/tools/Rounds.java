@@ -98,7 +98,7 @@ final class Rounds {
   void awaitSolo(Member member) throws InterruptedException, DrillException, SQLException {
     await(
         "server " + member.id() + " to continue alone",
-        () -> drill.status().of(member).filter(answer -> answer.status().solo()).isPresent());
+        () -> drill.status().of(member).filter(response -> response.status().solo()).isPresent());
   }
 
   /// Waits until all rescued writes from other timelines have been replayed.
