@@ -1,175 +1,303 @@
 package holdfast.session;
 
+import static holdfast.util.Facts.assertMentions;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.ArgumentMatchers.anyInt;
-import static org.mockito.ArgumentMatchers.anyLong;
-import static org.mockito.ArgumentMatchers.argThat;
-import static org.mockito.ArgumentMatchers.eq;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.never;
-import static org.mockito.Mockito.times;
-import static org.mockito.Mockito.verify;
-import static org.mockito.Mockito.when;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.api.EventCursor;
 import holdfast.api.service.ClientChannel;
-import holdfast.chat.ChatEvent;
+import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.session.limits.RateLimits;
-import holdfast.storage.Reads;
-import holdfast.storage.RejectedReadException;
+import holdfast.storage.StoreFixture;
+import holdfast.storage.StoreSettings;
+import holdfast.storage.TimelineServer;
 import holdfast.storage.chat.MissedEvents;
-import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.transport.budget.ConnectionBudget;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// A connection that catches up either becomes live or is closed with an error. It never stays
-/// logged in without getting events.
+/// Tests resumption from a real database. A connection that catches up either becomes live or is
+/// closed with an error. It never stays signed in without receiving events.
 final class CatchUpTest {
-  /// Timeout for the catch-up thread.
-
   private static final int MORE_THAN_SLOTS = 20;
+  private static final int READER_THREADS = 2;
+  private static final Pattern TEXT = Pattern.compile("\"text\":\"([^\"]*)\"");
+  private static final List<String> MISSED = List.of("from ann", "from carol");
 
-  private static final EventCursor.Position FROM = new EventCursor.Position(4, 0);
-  private static final Login BOB = new Login(2, "bob", 0);
+  @TempDir private Path directory;
 
-  private final Reads reads = mock(Reads.class);
-  private final NameCache nameCache = mock(NameCache.class);
-  private final ClientChannel channel = mock(ClientChannel.class);
-  private final CatchUp.Listener done = mock(CatchUp.Listener.class);
-  private final ClientConnection connection = connectionOn(channel);
-  private final CatchUp catchUp = new CatchUp(reads, nameCache, done);
+  private final FakeChannel channel = new FakeChannel();
+  private final CompletableFuture<EventCursor.Position> caughtUp = new CompletableFuture<>();
+  private final CompletableFuture<Void> readersReleased = new CompletableFuture<>();
+  private StoreFixture fixture;
+  private CatchUp catchUp;
+  private Login bob;
+  private EventCursor.Position cursor;
 
-  private static ClientConnection connectionOn(ClientChannel channel) {
-    when(channel.memory()).thenReturn(new ConnectionBudget(1 << 20, 1 << 20).open(""));
-    return new ClientConnection(
-        1,
-        channel,
-        JsonEvents.INSTANCE,
-        new RateLimits().allowance("here"),
-        new FlushQueue(),
-        new ResultCounts());
-  }
+  /// The network: records what the client receives.
+  private static final class FakeChannel implements ClientChannel {
+    private final Memory memory = new ConnectionBudget(1 << 20, 1 << 20).open("");
+    private final List<String> texts = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<String> lastFrame = new CompletableFuture<>();
+    private final CompletableFuture<Void> closeSeen = new CompletableFuture<>();
+    private final Semaphore closedChecks = new Semaphore(0);
 
-  @BeforeEach
-  void missOneEvent() throws Exception {
-    ChatEvent read = new ChatEvent.ReadMoved(5, 0, ConversationId.direct(1, 2), 1, 7);
-    when(reads.missed(anyLong(), anyLong(), anyInt(), anyLong(), anyInt()))
-        .thenReturn(new MissedEvents.Page(List.of(read), 9, MissedEvents.WHOLE_COMMAND, false));
-    when(nameCache.accountName(1)).thenReturn("ann");
-    when(reads.clusterId()).thenReturn("3fa9c0120123456789abcdef01234567");
-    when(channel.awaitBelow(anyLong(), any())).thenReturn(true);
-    when(channel.offer(any())).thenReturn(true);
-  }
+    /// Decides whether to accept an offered frame, given the number of the offer from 1.
+    private IntPredicate accepts = _ -> true;
 
-  private void start() {
-    catchUp.start(connection, BOB, connection.epoch(), FROM);
-  }
+    private int offers;
 
-  private void awaitCaughtUp() {
-    await()
-        .untilAsserted(() ->
-            verify(done)
-                .caughtUp(connection, 0, new EventCursor.Position(9, MissedEvents.WHOLE_COMMAND)));
-  }
-
-  private void awaitClosedWith(String code) {
-    await()
-        .untilAsserted(() ->
-            verify(channel)
-                .closeAfterFlush(
-                    argThat(frame -> new String(frame, StandardCharsets.UTF_8).contains(code)),
-                    any()));
-    verify(done, never()).caughtUp(any(), anyInt(), any());
-  }
-
-  @Test
-  void connectionIsLiveAfterItsMissedEventsAreSent() {
-    start();
-    awaitCaughtUp();
-    verify(channel, times(1)).offer(any());
-  }
-
-  @Test
-  void busyReadPoolIsRetried() {
-    RejectedReadException busy = mock(RejectedReadException.class);
-    when(reads.missed(anyLong(), anyLong(), anyInt(), anyLong(), anyInt()))
-        .thenThrow(busy)
-        .thenReturn(new MissedEvents.Page(List.of(), 9, MissedEvents.WHOLE_COMMAND, false));
-    start();
-    awaitCaughtUp();
-  }
-
-  @Test
-  void closedConnectionsReleaseTheirSlots() throws InterruptedException {
-    long gone = 3;
-    when(reads.missed(eq(gone), anyLong(), anyInt(), anyLong(), anyInt()))
-        .thenThrow(mock(RejectedReadException.class));
-    for (int i = 0; i < MORE_THAN_SLOTS; i++) {
-      ClientChannel channelOfOne = mock(ClientChannel.class);
-      when(channelOfOne.isClosed()).thenReturn(false).thenReturn(true);
-      when(channelOfOne.awaitBelow(anyLong(), any())).thenReturn(true);
-      catchUp.start(connectionOn(channelOfOne), new Login(gone, "carol", 0), 0, FROM);
+    /// Waits until a read has been rejected. The catch-up checks whether the connection is closed
+    /// once before its first page, and then after each rejected read.
+    void awaitRejectedRead() throws InterruptedException {
+      closedChecks.acquire(2);
     }
-    start();
-    awaitCaughtUp();
+
+    @Override
+    public boolean send(byte[] frame) {
+      if (!accepts.test(++offers)) {
+        return false;
+      }
+      TEXT.matcher(new String(frame, UTF_8)).results().forEach(text -> texts.add(text.group(1)));
+      return true;
+    }
+
+    @Override
+    public boolean isClosed() {
+      boolean isClosed = lastFrame.isDone();
+      closedChecks.release();
+      if (isClosed) {
+        closeSeen.complete(null);
+      }
+      return isClosed;
+    }
+
+    @Override
+    public void closeAfterFlush(byte[] last, Duration timeout) {
+      lastFrame.complete(new String(last, UTF_8));
+    }
+
+    @Override
+    public void discardAndClose(byte[] last, Duration timeout) {
+      closeAfterFlush(last, timeout);
+    }
+
+    @Override
+    public void close() {
+      lastFrame.complete("");
+    }
+
+    @Override
+    public boolean awaitBelow(long bytes, Duration timeout) {
+      return true;
+    }
+
+    @Override
+    public Memory memory() {
+      return memory;
+    }
+
+    @Override
+    public String remote() {
+      return "here:1";
+    }
+
+    @Override
+    public String origin() {
+      return "here";
+    }
+
+    @Override
+    public boolean isEncrypted() {
+      return false;
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void setIdleTimeout(Duration timeout) {}
+  }
+
+  /// Bob has seen one message, and has missed two from different senders.
+  @BeforeEach
+  void missTwoMessages() {
+    int readsWaitingMax = 1;
+    fixture = new StoreFixture(directory, new StoreSettings(64, readsWaitingMax, 64 << 10));
+    fixture.write(TestCommands.bootstrap(1, "3fa9c0120123456789abcdef01234567", new byte[32]));
+    fixture.store.announceApplied(); // gives readers the cluster id
+    long ann = register("ann");
+    long carol = register("carol");
+    bob = new Login(register("bob"), "bob", 0);
+    sendToBob(ann, "seen");
+    cursor = endOfLog();
+    sendToBob(ann, "from ann");
+    sendToBob(carol, "from carol");
+    catchUp =
+        new CatchUp(
+            fixture.reads(),
+            new NameCache(fixture.reads()),
+            (_, _, position) -> caughtUp.complete(position));
+  }
+
+  @AfterEach
+  void close() {
+    channel.close();
+    readersReleased.complete(null);
+    fixture.close();
+  }
+
+  private long register(String name) {
+    return fixture.write(TimelineServer.register(name, name)).outcome().id();
+  }
+
+  private void sendToBob(long from, String text) {
+    fixture.write(
+        TestCommands.send(
+            1,
+            TimelineServer.request(from, text),
+            ConversationId.direct(from, bob.account()),
+            text,
+            Optional.empty()));
+  }
+
+  private EventCursor.Position endOfLog() {
+    return new EventCursor.Position(fixture.reads().appliedId(), MissedEvents.WHOLE_COMMAND);
+  }
+
+  private void resume(FakeChannel on) {
+    ClientConnection connection =
+        new ClientConnection(
+            1,
+            on,
+            JsonEvents.INSTANCE,
+            new RateLimits().allowance("here"),
+            new FlushQueue(),
+            new ResultCounts());
+    catchUp.start(connection, bob, connection.epoch(), cursor);
+  }
+
+  /// Occupies the reader threads and their queue until `readersReleased` completes.
+  private void saturateReadPool() {
+    Semaphore running = new Semaphore(0);
+    Runnable read =
+        () ->
+            fixture
+                .reads()
+                .admin(_ -> {
+                  running.release();
+                  return Optional.ofNullable(readersReleased.join());
+                });
+    for (int i = 0; i < READER_THREADS; i++) {
+      Thread.ofPlatform().daemon().start(read);
+      running.acquireUninterruptibly();
+    }
+    Thread queued = Thread.ofPlatform().daemon().start(read);
+    // This thread waits only once its read is queued.
+    await().until(() -> queued.getState() == Thread.State.WAITING);
+  }
+
+  /// Waits for the position that was reached, or for the frame that closed the connection.
+  private Object outcome() throws Exception {
+    return CompletableFuture.anyOf(caughtUp, channel.lastFrame).get();
+  }
+
+  private void assertLiveWithEachMessageOnce() throws Exception {
+    assertEquals(endOfLog(), outcome());
+    assertEquals(MISSED, channel.texts);
+    assertFalse(channel.lastFrame.isDone());
+  }
+
+  private void assertClosedWith(String code) throws Exception {
+    assertMentions(outcome().toString(), code);
+    assertFalse(caughtUp.isDone());
   }
 
   @Test
-  void nameLookupIsRetriedWhileTheReadPoolIsBusy() {
-    RejectedReadException busy = mock(RejectedReadException.class);
-    when(nameCache.accountName(1)).thenThrow(busy).thenThrow(busy).thenReturn("ann");
-    start();
-    awaitCaughtUp();
-    verify(channel, times(1)).offer(any());
+  void connectionIsLiveAfterItsMissedEventsAreSent() throws Exception {
+    resume(channel);
+    assertLiveWithEachMessageOnce();
   }
 
   @Test
-  void refusedEventIsSentOnceTheQueueIsEmpty() {
-    when(channel.offer(any())).thenReturn(false).thenReturn(true);
-    start();
-    awaitCaughtUp();
-    verify(channel, times(2)).offer(any());
+  void readIsRetriedWhileThePoolIsBusy() throws Exception {
+    saturateReadPool();
+    resume(channel);
+    channel.awaitRejectedRead();
+    readersReleased.complete(null);
+    assertLiveWithEachMessageOnce();
+  }
+
+  /// The pool becomes busy after the page is read, and before the second sender's name is.
+  @Test
+  void nameLookupIsRetriedWhileThePoolIsBusy() throws Exception {
+    channel.accepts =
+        offer -> {
+          if (offer == 1) {
+            saturateReadPool();
+          }
+          return true;
+        };
+    resume(channel);
+    channel.awaitRejectedRead();
+    readersReleased.complete(null);
+    assertLiveWithEachMessageOnce();
   }
 
   @Test
-  void eventsAfterARefusedOneAreReadAgainAndNoneIsSentTwice() {
-    List<ChatEvent> events =
-        List.of(
-            new ChatEvent.ReadMoved(5, 0, ConversationId.direct(1, 2), 1, 7),
-            new ChatEvent.ReadMoved(6, 0, ConversationId.direct(1, 2), 1, 8));
-    when(reads.missed(2, 4, 0, 0, 256))
-        .thenReturn(new MissedEvents.Page(events, 9, MissedEvents.WHOLE_COMMAND, false));
-    when(reads.missed(2, 5, 0, 0, 256))
-        .thenReturn(
-            new MissedEvents.Page(events.subList(1, 2), 9, MissedEvents.WHOLE_COMMAND, false));
-    when(channel.offer(any())).thenReturn(true).thenReturn(false).thenReturn(true);
-    start();
-    awaitCaughtUp();
-    verify(channel, times(1)).offer(frameWith("\"seq\":7"));
-    verify(channel, times(2)).offer(frameWith("\"seq\":8"));
-  }
-
-  private static byte[] frameWith(String part) {
-    return argThat(frame -> new String(frame, StandardCharsets.UTF_8).contains(part));
+  void closedConnectionsReleaseTheirSlots() throws Exception {
+    saturateReadPool();
+    for (int i = 0; i < MORE_THAN_SLOTS; i++) {
+      FakeChannel other = new FakeChannel();
+      resume(other);
+      other.awaitRejectedRead();
+      other.close();
+      other.closeSeen.get();
+    }
+    readersReleased.complete(null);
+    resume(channel);
+    assertLiveWithEachMessageOnce();
   }
 
   @Test
-  void clientThatTakesNoEventIsDisconnected() {
-    when(channel.offer(any())).thenReturn(false);
-    start();
-    awaitClosedWith("SLOW_CONSUMER");
+  void rejectedEventIsSentOnceTheQueueIsEmpty() throws Exception {
+    channel.accepts = offer -> offer != 1;
+    resume(channel);
+    assertLiveWithEachMessageOnce();
   }
 
   @Test
-  void failedReadClosesTheConnection() {
-    when(reads.missed(anyLong(), anyLong(), anyInt(), anyLong(), anyInt()))
-        .thenThrow(mock(DiskFailedException.class));
-    start();
-    awaitClosedWith("INTERNAL");
+  void eventsBeforeARejectedOneAreNotSentTwice() throws Exception {
+    channel.accepts = offer -> offer != 2;
+    resume(channel);
+    assertLiveWithEachMessageOnce();
+  }
+
+  @Test
+  void clientThatAcceptsNoEventIsDisconnected() throws Exception {
+    channel.accepts = _ -> false;
+    resume(channel);
+    assertClosedWith("SLOW_CONSUMER");
+  }
+
+  @Test
+  void failedReadClosesTheConnection() throws Exception {
+    fixture.store.main.query("ALTER TABLE message RENAME TO unreadable").update();
+    resume(channel);
+    assertClosedWith("INTERNAL");
   }
 }
