@@ -25,8 +25,6 @@ import java.util.OptionalInt;
 /// Asks a cluster to accept this server as a new member, or as a returning member with a new
 /// address.
 public final class JoinClient {
-  private static final int REJECTED = 4;
-  private static final int FAILED = 1;
 
   /// Maximum number of attempts if the seed does not respond.
   private static final int ATTEMPTS_MAX = 3;
@@ -96,7 +94,7 @@ public final class JoinClient {
       case HandshakeFrame.Joined(_, List<Member> all) -> all;
       case HandshakeFrame.JoinRejected(_, String reason) ->
           throw new StartException(
-              REJECTED, "server %s may not join: %s".formatted(own.id(), reason));
+              StartException.REJECTED, "server %s may not join: %s".formatted(own.id(), reason));
       case HandshakeFrame.Hello _,
           HandshakeFrame.Welcome _,
           HandshakeFrame.Proof _,
@@ -128,7 +126,7 @@ public final class JoinClient {
         return sendJoin(config, secret, store, attempt + 1);
       }
       throw new StartException(
-          FAILED, "server %s cannot join: %s".formatted(own.id(), e.getMessage()));
+          StartException.FAILED, "server %s cannot join: %s".formatted(own.id(), e.getMessage()));
     }
   }
 

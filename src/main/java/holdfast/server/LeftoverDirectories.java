@@ -64,7 +64,7 @@ public final class LeftoverDirectories {
               .filter(directory -> !named.contains(directory) && isUsed(directory))
               .toList();
     } catch (IOException e) {
-      throw new StartException(1, FileOwner.describe(e));
+      throw new StartException(StartException.FAILED, FileOwner.describe(e));
     }
     // If there are servers on other machines, an empty server may be a replacement, and it cannot
     // bootstrap a cluster alone.
@@ -72,7 +72,7 @@ public final class LeftoverDirectories {
         && named.stream().noneMatch(LeftoverDirectories::isUsed)
         && config.servers().stream().allMatch(config::isLocal)) {
       throw new StartException(
-          4,
+          StartException.REJECTED,
           "server %s would run an empty cluster next to the data in %s, whose server is not listed in %s. If that file was overwritten, copy the cluster's config file from another machine. To start empty, move that data away"
               .formatted(
                   self,

@@ -207,7 +207,7 @@ public final class Server implements AutoCloseable {
           dependencies);
     } catch (ConfigException e) {
       store.close();
-      throw new StartException(2, e.getMessage());
+      throw new StartException(StartException.CONFIG, e.getMessage());
     }
   }
 
@@ -240,7 +240,7 @@ public final class Server implements AutoCloseable {
     Optional<ServerId> declared = config.local().map(LocalServer::id);
     if (declared.isPresent() && !declared.get().equals(self)) {
       throw new StartException(
-          2,
+          StartException.CONFIG,
           "server %s does not run on this machine, which has local.server=%s"
               .formatted(self, declared.get()));
     }
@@ -253,7 +253,7 @@ public final class Server implements AutoCloseable {
     } catch (IOException e) {
       // A permission error is permanent, but another error such as a full disk may go away.
       throw new StartException(
-          e instanceof AccessDeniedException ? 4 : 1,
+          e instanceof AccessDeniedException ? StartException.REJECTED : StartException.FAILED,
           "cannot load the cluster secret: " + FileOwner.describe(e));
     }
   }
@@ -271,14 +271,16 @@ public final class Server implements AutoCloseable {
       oldData = NewDirectories.describeNearbyData(config.directory(own.id()));
     } catch (IOException e) {
       store.close();
-      throw new StartException(1, "the data directory cannot be used: " + FileOwner.describe(e));
+      throw new StartException(
+          StartException.FAILED, "the data directory cannot be used: " + FileOwner.describe(e));
     }
     Server server;
     try {
       server = new Server(config, own, configured, store, secret, oldData, dependencies);
     } catch (DiskFailedException e) {
       store.close();
-      throw new StartException(DatabaseFile.markIfCorrupt(e) ? RESTART : 1, e.getMessage());
+      throw new StartException(
+          DatabaseFile.markIfCorrupt(e) ? RESTART : StartException.FAILED, e.getMessage());
     }
     try {
       server.open();
@@ -290,7 +292,7 @@ public final class Server implements AutoCloseable {
           LocalHost.matches(own.host()) || config.local().flatMap(LocalServer::host).isPresent()
               ? ""
               : ". " + config.natAdvice(own.id().toString());
-      throw new StartException(3, e.getMessage() + advice);
+      throw new StartException(StartException.IN_USE, e.getMessage() + advice);
     }
   }
 

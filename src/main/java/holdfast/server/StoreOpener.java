@@ -56,7 +56,8 @@ final class StoreOpener {
     try {
       completeRestore(config.directory(self));
     } catch (IOException e) {
-      throw new StartException(1, "an interrupted restore cannot be completed: " + e.getMessage());
+      throw new StartException(
+          StartException.FAILED, "an interrupted restore cannot be completed: " + e.getMessage());
     }
     checkNotRemoved(config.directory(self));
     Optional<StartingPeerPort> peerPort = StartingPeerPort.open(config, self, secret, clock);
@@ -77,7 +78,7 @@ final class StoreOpener {
     } catch (StoreException e) {
       throw new StartException(exitCode(e.kind()), e.getMessage());
     } catch (IOException e) {
-      throw new StartException(1, FileOwner.describe(e));
+      throw new StartException(StartException.FAILED, FileOwner.describe(e));
     } finally {
       peerPort.ifPresent(StartingPeerPort::close);
     }
@@ -109,18 +110,19 @@ final class StoreOpener {
     try {
       Optional<String> removal = RemovalMarker.read(directory);
       if (removal.isPresent()) {
-        throw new StartException(4, "data directory %s: %s".formatted(directory, removal.get()));
+        throw new StartException(
+            StartException.REJECTED, "data directory %s: %s".formatted(directory, removal.get()));
       }
     } catch (IOException e) {
-      throw new StartException(1, FileOwner.describe(e));
+      throw new StartException(StartException.FAILED, FileOwner.describe(e));
     }
   }
 
   private static int exitCode(StoreException.Kind kind) {
     return switch (kind) {
-      case IN_USE -> 3;
-      case REJECTED -> 4;
-      case DISK -> 1;
+      case IN_USE -> StartException.IN_USE;
+      case REJECTED -> StartException.REJECTED;
+      case DISK -> StartException.FAILED;
     };
   }
 }

@@ -128,7 +128,8 @@ final class LowBandwidthTest {
       world.scheduler().runUntil(world.scheduler().now() + 100 * Scheduler.MS);
     }
     assertTrue(warnings.size() > 5, warnings::toString);
-    String pattern = "server 3 .* log: \\d+ % .* \\d+ entries .* full, at (9|1\\d)\\.\\d Mbit/s";
+    String pattern =
+        "server 3 .* log: \\d+ % .* \\d+ entries .* saturated at (9|1\\d)\\.\\d Mbit/s";
     warnings.forEach(warning -> assertTrue(warning.matches(pattern), warning));
   }
 

@@ -263,8 +263,7 @@ public final class ClusterStatusTable {
             ? 0
             : TimeUnit.NANOSECONDS.toMillis(nowNanos - (last == null ? startNanos : last.nanos()));
     if (last == null) {
-      return row(
-          member, Role.BACKUP.name(), 0, up, 0, 0, 0, silentMs, 0, "", Optional.empty(), why);
+      return rowWithoutReport(member, up, silentMs, why);
     }
     return row(
         member,
@@ -290,19 +289,7 @@ public final class ClusterStatusTable {
   private ServerStatus reportedRow(Member member, Replica replica) {
     ServerStatus last = reported.get(member.id().toString());
     if (last == null) {
-      return row(
-          member,
-          Role.BACKUP.name(),
-          0,
-          false,
-          0,
-          0,
-          0,
-          0,
-          0,
-          "",
-          Optional.empty(),
-          noLink(member.id()));
+      return rowWithoutReport(member, false, 0, noLink(member.id()));
     }
     boolean primaryKnown = replica.primary().isPresent();
     boolean isPrimary = replica.primary().equals(Optional.of(member.id()));
@@ -333,6 +320,12 @@ public final class ClusterStatusTable {
 
   private long ms(int ticks) {
     return TimeUnit.NANOSECONDS.toMillis(ticks * tickNanos);
+  }
+
+  /// Returns the row of a member whose state has never been reported.
+  private static ServerStatus rowWithoutReport(
+      Member member, boolean up, long lagMs, Optional<String> why) {
+    return row(member, Role.BACKUP.name(), 0, up, 0, 0, 0, lagMs, 0, "", Optional.empty(), why);
   }
 
   private static ServerStatus row(

@@ -166,7 +166,7 @@ public sealed interface Condition {
   record BackupFailed(ServerId server, Duration retryAfter, String reason) implements Condition {
     @Override
     public String text() {
-      return "server %s could not make the daily backup and tries again every %s: %s"
+      return "server %s could not make the daily backup and retries every %s: %s"
           .formatted(server, Durations.format(retryAfter.toNanos()), reason);
     }
   }
@@ -184,7 +184,7 @@ public sealed interface Condition {
   record BackupLacksFiles(ServerId server, Path backup, int files) implements Unattributed {
     @Override
     public String text() {
-      return "the backup %s lacks %d files, which server %s does not have: it adds them when it gets them, and the backup is made again until one is complete"
+      return "the backup %s lacks %d files, which server %s does not have yet: they are added when they arrive, and the backup is retried until one is complete"
           .formatted(backup, files, server);
     }
   }
@@ -196,23 +196,23 @@ public sealed interface Condition {
     }
   }
 
-  /// Old backups, or the files that only they name, could not be deleted.
+  /// Old backups, or the files that only they refer to, could not be deleted.
   record BackupsNotPruned(ServerId server, String reason) implements Condition {
     @Override
     public String text() {
-      return "server %s could not delete old backups or their files, and tries again after its next backup: %s"
+      return "server %s could not delete old backups or their files, and will retry after its next backup: %s"
           .formatted(server, reason);
     }
   }
 
   /// The daily backup is overdue.
   ///
-  /// @param age of the newest backup on any server; empty if there is none
-  /// @param hour when the daily backup is due, UTC
+  /// @param age the age of the newest backup on any server, or empty if there is none
+  /// @param hour the hour (UTC) at which the daily backup is due
   record BackupOverdue(ServerId server, Optional<Duration> age, int hour) implements Unattributed {
     @Override
     public String text() {
-      return "%s: one is due daily at %02d:00 UTC; the servers' logs say why there is none"
+      return "%s: one is due daily at %02d:00 UTC; check the servers' logs for the reason"
           .formatted(
               age.map(old -> "the last complete backup is %d h old".formatted(old.toHours()))
                   .orElse("there is no complete backup"),

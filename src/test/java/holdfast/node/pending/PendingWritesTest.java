@@ -430,7 +430,7 @@ class PendingWritesTest {
         messages.stream().filter(text -> text.startsWith("write rejected")).toList(),
         "write rejected",
         "primary",
-        "full");
+        "saturated");
   }
 
   @Test
