@@ -164,7 +164,8 @@ public final class ReplicaDriver {
   private MembershipManager newMembershipManager() {
     DedupFreezePolicy freeze =
         new DedupFreezePolicy(
-            // Without a database neither is known, and keeping requests is the safe side.
+            // Without a database these facts are unknown. Assuming true is safe, because it only
+            // retains deduplication entries for longer.
             () -> !store.hasState() || store.chat().dedupFreeze().outside(),
             () -> !store.hasState() || mayRescue(),
             () ->
@@ -192,7 +193,7 @@ public final class ReplicaDriver {
     return settings.survivorTakeover().isPresent();
   }
 
-  /// Whether any member may have writes of a lost timeline left to log again.
+  /// Returns true if any member may still have to replay writes of a lost timeline.
   private boolean mayRescue() {
     return store.rescuedWrites().waiting() > 0 || statusTable.mayRescue(replica);
   }

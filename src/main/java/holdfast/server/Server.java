@@ -60,7 +60,7 @@ public final class Server implements AutoCloseable {
 
   public static final int REMOVED = -2;
 
-  /// From `Implementation-Version` of the jar.
+  /// The `Implementation-Version` from the jar's manifest.
   private static final String VERSION =
       Optional.ofNullable(Server.class.getPackage().getImplementationVersion()).orElse("dev");
 

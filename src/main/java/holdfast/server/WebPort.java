@@ -215,7 +215,8 @@ final class WebPort implements AutoCloseable {
     }
   }
 
-  /// Closes the port if it has failed or is avoided, and opens it if it should be open.
+  /// Closes the port if it has failed or clients are being sent elsewhere, and otherwise reopens
+  /// it.
   private synchronized void update() {
     if (isClosed) {
       return;

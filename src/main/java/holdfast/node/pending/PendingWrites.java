@@ -144,7 +144,7 @@ public final class PendingWrites {
       failEarly(session, write.retryableId(), write.reply, rejection.get());
       return;
     }
-    // Send it only if all earlier writes of the session were sent: writes are held in order.
+    // To preserve the order, send the write only if all earlier writes of the session were sent.
     PendingWrite before = session.pending.peekLast();
     boolean next = before == null || before.inFlight || before.applied.isPresent();
     session.pending.addLast(write);
@@ -312,9 +312,9 @@ public final class PendingWrites {
     return false;
   }
 
-  /// Sends the session's unapplied writes, oldest first. A remote primary skips those it has, by
-  /// their numbers. If this server is primary, writes that are in its log must not be proposed
-  /// twice.
+  /// Sends the session's unapplied writes, oldest first. A remote primary detects duplicates by
+  /// their sequence numbers. If this server is primary, writes that it has already proposed are
+  /// skipped here.
   private void resend(WriteSession session) {
     if (!channel.isOpen()) {
       return;

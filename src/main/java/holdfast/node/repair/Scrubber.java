@@ -157,7 +157,7 @@ public final class Scrubber {
       SliceRequest sliceRequest = waiting.get();
       waiting = Optional.empty();
       applier.stopAt(Long.MAX_VALUE);
-      // In another term the index may belong to another timeline.
+      // Drop a request from an earlier term, because its index may belong to another timeline.
       if (sliceRequest.ask().term() == replica.term()) {
         respond(sliceRequest);
       }
@@ -316,7 +316,7 @@ public final class Scrubber {
     broadcastResult();
   }
 
-  /// Sends the result to all members, so that the next primary knows it at once.
+  /// Sends the result to all members, so that the next primary already has it.
   private void broadcastResult() {
     ScrubResult result = digests.scrubResult(primaryTerm, resultNumber);
     boolean isKnown = result.index() > 0 || !result.groups().isEmpty();

@@ -288,8 +288,8 @@ public final class SnapshotManager {
         replica.isOnLowerTimeline(peer)
             ? EntryId.indexOf(store.chat().timelines().firstIds().getLast()) - 1
             : replaces ? 0 : replica.compactedPosition().index();
-    // A member that has installed the snapshot declines a repeated offer only if it finds this
-    // entry.
+    // A member that has already installed the snapshot recognizes a duplicate offer by this log
+    // position, and declines it.
     long logTerm = replica.termAt(logIndex).orElse(replica.compactedPosition().term());
     PeerFrame.SnapshotOffer offer =
         new PeerFrame.SnapshotOffer(replica.term(), logTerm, logIndex, replaces);

@@ -46,7 +46,7 @@ public final class HealthMonitor {
 
   /// Returns the warnings about this server and its cluster.
   ///
-  /// @param syncMs the duration of a sync of this server's disk
+  /// @param syncMs this server's fsync latency
   public List<Condition> warnings(
       Replica replica, ServerStats stats, long syncMs, boolean diskFull, long nowNanos) {
     List<Condition> warnings = new ArrayList<>();
