@@ -23,7 +23,10 @@ public final class LogLines implements AutoCloseable {
       };
 
   public LogLines(Class<?> type) {
-    logger = (Logger) LoggerFactory.getLogger(type);
+    // While another thread initializes SLF4J, under this lock, it would return a substitute logger.
+    synchronized (LoggerFactory.class) {
+      logger = (Logger) LoggerFactory.getLogger(type);
+    }
     appender.start();
     // An earlier command test in this process may have disabled logging.
     logger.setLevel(Level.INFO);
