@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Replies to each "ping" with exactly one "pong", even if a server or the bot crashes.
-Run it beside the servers: python3 first-bot.py NAME PASSWORD HOST:PORT [HOST:PORT ...]"""
+Run it on one of the servers: python3 first-bot.py NAME PASSWORD HOST:PORT [HOST:PORT ...]"""
 import collections, itertools, json, os, socket, sys, time
 
 name, password, *servers = sys.argv[1:]
@@ -39,9 +39,8 @@ def serve(server):
         if event.get("text") == "ping" and event.get("sender") not in (None, name):
             conversation, seq = event["conversation"], event["seq"]
             pong = {"to": conversation, "text": "pong", "reply_to": seq}
-            # A repeat does nothing. With the time, for a room made anew begins with seq 1 again.
-            connection.request("SEND", pong, request_id=f"pong {conversation} {seq} {event['time']}")
             # The request_id makes retries safe. It includes the time, because a recreated room restarts at seq 1.
+            connection.request("SEND", pong, request_id=f"pong {conversation} {seq} {event['time']}")
         if "cursor" in event:
             with open(cursor_file + ".new", "w") as file:
                 file.write(event["cursor"])

@@ -35,8 +35,7 @@ final class StoreOpener {
   private static final int LOG_FILES_MIN = 8;
 
   /// Maximum time between SQL commits. All writes in a transaction share the cost of its commit,
-  /// and a read that needs them commits it early. Decision 12 in docs/DECISIONS.md has
-  /// measurements.
+  /// and a read that needs them commits it early.
   private static final Duration COMMIT_INTERVAL = Duration.ofMillis(20);
 
   private static final Logger log = LoggerFactory.getLogger(StoreOpener.class);
