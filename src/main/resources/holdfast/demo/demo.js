@@ -10,7 +10,10 @@ import { Replay } from '/replay.js';
 
 const POLL_INTERVAL_MS = 200;
 
-/** Successive polls overlap by this much, because a write is listed slightly after its timestamp. */
+/**
+ * Each poll requests writes starting this long before the newest one already received, because a write may be listed
+ * slightly later than its timestamp.
+ */
 const OVERLAP_MS = 200;
 
 /** The response time statistics cover this period. */

@@ -6,7 +6,7 @@ import { list, formatDuration } from './cluster/words.js';
 const BEFORE_MS = 250;
 const AFTER_MS = 500;
 
-/** An action counts as the cause of a gap that begins within this time. */
+/** A user's action counts as the cause of a failover if the primary is lost within this time after it. */
 const CAUSE_MS = 3_000;
 
 const ACTIONS = { kill: 'is killed', pause: 'is paused', cut: 'is cut off', start: 'is started' };

@@ -1,4 +1,4 @@
-// Suggests the next experiment, based on the actions so far. Pure.
+// Pure functions that suggest the next experiment, based on the user's actions so far.
 
 const DONE = { kill: 'DEAD', pause: 'PAUSED', cut: 'CUT_OFF', start: 'RUNNING' };
 

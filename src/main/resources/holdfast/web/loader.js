@@ -1,6 +1,6 @@
-// Recovers from failed requests for scripts and styles. The server inlines this script, so it cannot fail to load
-// itself. Recovery needs a reload, because browsers remember a failed module. The files that did arrive then come from
-// the HTTP cache.
+// Recovers from failed requests for scripts and styles by reloading the page. A reload is necessary because a browser
+// never fetches a failed module again within the same page. Files that had already arrived come from the HTTP cache
+// after the reload. The server inlines this script in the HTML, so it needs no request of its own.
 
 const pageLoader = (() => {
   const RELOADS_MAX = 4;
@@ -22,7 +22,8 @@ const pageLoader = (() => {
   const backOff = attempt =>
     new Promise(resolve => setTimeout(resolve, Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** attempt)));
 
-  // The count is kept in the window's name, which survives a reload even where storage is blocked.
+  // Returns the number of recent automatic reloads. The count is kept in `window.name`, which survives a reload even if
+  // storage is blocked.
   function recentReloads() {
     const [, count, time] = /^reloads (\d+) (\d+)$/.exec(window.name) ?? [];
     return Date.now() - Number(time) < RELOADS_EXPIRY_MS ? Number(count) : 0;
@@ -38,7 +39,8 @@ const pageLoader = (() => {
     }
   }
 
-  // Fills the HTTP cache. During a rolling upgrade, only some of the servers behind a shared address have this version.
+  // Downloads the page's scripts and styles into the HTTP cache, retrying those that fail. Retries help during a
+  // rolling upgrade, when only some of the servers behind a shared address have the files that this page needs.
   async function prefetch() {
     const signal = AbortSignal.timeout(STALL_MS);
     const elements = [document, ...[...document.querySelectorAll('template')].map(each => each.content)].flatMap(
@@ -69,7 +71,7 @@ const pageLoader = (() => {
       if (!isStalled) stopTimer();
       if (isFinal) return;
       isRecovering = true;
-      // Without a server, a reload would end on the browser's error page.
+      // Wait until a server responds. Reloading earlier would replace this page with the browser's error page.
       for (let attempt = reloads; ; attempt++) {
         await backOff(attempt);
         const isReachable = !isStopped && (await isAvailable(location.pathname));
@@ -120,7 +122,7 @@ const pageLoader = (() => {
   let hasFailed = false;
   const firstScreen = watch(showInPage);
 
-  // A module's script element also gets the errors of its imports.
+  // Handles errors during startup. If an import fails to load, the error fires on the importing script element.
   function onError(event) {
     if (isStarted) return;
     if (event.target.matches?.('script[src^="/assets/"], link[rel=stylesheet][href^="/assets/"]')) {

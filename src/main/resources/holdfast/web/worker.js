@@ -1,12 +1,14 @@
-// Caches one version of the web client, so that it opens while its server is down. The server writes the version into
-// this script, so browsers install a new worker after an upgrade. Also shows push notifications.
+// The service worker. It caches one version of the web client, so that the client opens even while its server is down,
+// and it shows push notifications. The server writes the web client's version into this script. An upgrade therefore
+// changes the script, which makes browsers install a new worker.
 
 const VERSION = '%VERSION%';
 const VERSION_HEADER = 'Holdfast-Web-Version';
 
 const CACHE_PREFIX = 'assets-';
 const CACHE = CACHE_PREFIX + VERSION;
-// Workers of version 1.1 and older use this prefix. They may run again during a rolling upgrade.
+// The cache prefix used by the workers of release 1.1 and older. A browser may install one of those workers again
+// during a rolling upgrade.
 const LEGACY_CACHE_PREFIX = 'holdfast-';
 
 const PAGES = ['/', '/cluster'];
@@ -16,11 +18,13 @@ const FILES = /^\/(assets\/.+|icon\.\w+|manifest\.webmanifest|emoji\.json)$/;
 const PAGE_TIMEOUT_MS = 4_000;
 const FILE_TIMEOUT_MS = 20_000;
 
-// Behind a shared address, each attempt may reach a server of another version.
+// Maximum attempts per download. During a rolling upgrade, an attempt may reach a server that has a different version
+// of the web client, because several servers can share one address.
 const ATTEMPTS_MAX = 8;
 const BACKOFF_STEP_MS = 100;
 
-// Chromium limits an installing worker to this many concurrent requests. Additional ones could time out in its queue.
+// Maximum number of concurrent downloads. Chromium allows an installing worker no more than this, and further requests
+// could time out while they wait in its queue.
 const LOADS_MAX = 3;
 
 self.addEventListener('install', event => event.waitUntil(install()));
@@ -33,8 +37,8 @@ self.addEventListener('fetch', event => {
   else if (FILES.test(pathname)) event.respondWith(serveFile(event, pathname));
 });
 
-// Fills the cache, mostly from the browser's HTTP cache. A failed attempt keeps the files that it has stored for the
-// next attempt.
+// Stores all files of the web client in the worker's cache. Most come from the browser's HTTP cache. If the
+// installation fails, the files stored so far are kept for the next attempt.
 async function install() {
   const list = await download('/files.json', async response => (await response.json()).version === VERSION);
   const waiting = (await list.json()).files.values();
@@ -59,8 +63,8 @@ async function activate() {
   if (legacy.length > 0) await reloadVisiblePages();
 }
 
-// Reloads the visible tabs. A legacy worker serves the old version on reload, and that version cannot offer the update.
-// Drafts survive.
+// Reloads the visible tabs after this worker has replaced one from release 1.1 or older. Those tabs still run the old
+// web client, which cannot offer the update itself. Drafts survive the reload.
 async function reloadVisiblePages() {
   for (const page of await self.clients.matchAll({ type: 'window' })) {
     // Not awaited: the navigation waits until this worker is active.
@@ -68,7 +72,8 @@ async function reloadVisiblePages() {
   }
 }
 
-// Network first, so that one reload gets a new version.
+// Serves an HTML page from the network, and falls back to the cache. Trying the network first means that a single
+// reload picks up an upgraded web client.
 async function servePage(event, path) {
   const fallback = await cached(path);
   if (!fallback) return fetch(event.request);
@@ -76,7 +81,8 @@ async function servePage(event, path) {
   const response = await Promise.race([fetch(event.request).catch(() => null), timeout]);
   if (!response || response.status >= 500) return fallback;
   const version = response.headers.get(VERSION_HEADER);
-  // The page of a server that still runs 1.1 needs files that the upgraded servers lack.
+  // A response without the version header comes from a server on release 1.1. Use the cached page, because that
+  // server's page refers to files that upgraded servers no longer have.
   if (response.ok && !version) return fallback;
   // Refresh the cached page. Its Content-Security-Policy lists the servers, which can change without a new version.
   if (response.ok && version === VERSION) event.waitUntil(store(path, response.clone()));
@@ -92,12 +98,13 @@ async function serveFile(event, path) {
   return response;
 }
 
-// The page works without the cache, for example if the disk is full.
+// Returns the cached response, if any. A cache error counts as a miss, so that the web client still works if the disk
+// is full, for example.
 const cached = path => caches.match(path, { cacheName: CACHE, ignoreVary: true }).catch(() => undefined);
 const store = async (path, response) => (await caches.open(CACHE)).put(path, response);
 
-// Downloads a file with retries. Reads the whole body, because an unread body holds its connection and is aborted by
-// the timeout.
+// Downloads a file, with retries. The whole body is read here, because an unread body would keep its connection busy
+// and would be aborted when the timeout expires.
 async function download(path, isOwnVersion) {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -112,7 +119,8 @@ async function download(path, isOwnVersion) {
   }
 }
 
-// Name of the cache that holds the last notified message of each conversation. It is shared with ui/notifications.js.
+// Name of the cache that records, for each conversation, the last message for which a notification was shown.
+// ui/notifications.js uses the same cache.
 const NOTIFIED = 'notified';
 
 let notifying = Promise.resolve();
@@ -131,8 +139,8 @@ self.addEventListener('push', event => {
   event.waitUntil(notifying);
 });
 
-// Shows a push notification. A duplicate, for example after a failover, is shown silently rather than dropped, because
-// browsers cancel subscriptions whose pushes show nothing.
+// Shows a push notification. A duplicate push, for example after a failover, is shown too, but silently. It cannot be
+// dropped, because browsers cancel a subscription whose pushes show no notification.
 async function notify({ conversation, seq, sender, name, time, text, title: roomTitle }) {
   const isNew = await recordIfNew(conversation, seq, time).catch(() => true);
   const [shown] = isNew ? [] : await self.registration.getNotifications({ tag: conversation });
@@ -148,8 +156,8 @@ async function notify({ conversation, seq, sender, name, time, text, title: room
   navigator.setAppBadge?.((await self.registration.getNotifications()).length).catch(() => {});
 }
 
-// Records a message, and returns false if it was already notified. Compares the time first, because `seq` restarts when
-// a room name is reused.
+// Records a message as the last one notified in its conversation. Returns false if it or a later message was already
+// recorded. Times are compared before `seq`, because `seq` restarts when a room name is reused.
 async function recordIfNew(conversation, seq, time) {
   const cache = await caches.open(NOTIFIED);
   const key = `/${NOTIFIED}/${encodeURIComponent(conversation)}`;

@@ -96,7 +96,8 @@ export function record(model, now) {
   for (const row of view?.status.servers ?? []) {
     const lane = (model.lanes[row.server_id] ??= []);
     if (lane.length === 0 && row.up && row.up_since) {
-      // Assume that the server has been a backup since it started. Its time as primary is added from the terms.
+      // The page has no earlier observations, so assume that the server has been a backup since it started. `laneParts`
+      // later overlays the periods in which it was primary.
       lane.push({ from: Math.min(now, upSince(model, row)), to: now, role: 'BACKUP' });
     }
     addRole(lane, roleOf(model, row.server_id, now), now);
@@ -145,7 +146,10 @@ export function writeRates(commits, gaps, from, to, count) {
   });
 }
 
-/** Adds a point at either end of each gap that lies between two points. */
+/**
+ * Returns `commits` with two extra points for each period without a primary that lies between two samples. The points
+ * have the same index, so that the write rate during that period is zero.
+ */
 function withGaps(commits, gaps) {
   return commits.flatMap((point, i) => {
     const next = commits[i + 1];
@@ -177,9 +181,11 @@ function indexReader(commits) {
 }
 
 /**
- * Returns the tail of each log as `count` boxes: { last, step, logs: [{ id, last, boxes }] }. A box covers `step`
- * entries and is 'final', 'stored' or ''. Responses can be one polling interval old, so `step` is chosen such that
- * servers that keep up look alike and only lagging ones stand out.
+ * Returns the tail of each server's log as `count` boxes: { last, step, logs: [{ id, last, boxes }] }. A box covers
+ * `step` entries, and is 'final' (committed), 'stored' (not yet committed) or '' (missing).
+ *
+ * The servers are polled at slightly different times, so even healthy logs differ. `step` is made large enough to hide
+ * those differences.
  */
 export function lastEntries(model, now, count) {
   const view = bestView(model, now);

@@ -3,7 +3,10 @@
 const TERM_BITS = 2 ** 29;
 const FOUNDER_BITS = 2 ** 12;
 
-/** Formats a term. In a later timeline, the number is prefixed with the timeline, as in 1.3:7. */
+/**
+ * Formats a term. The high bits of a term identify its timeline (see Timeline.java). Terms of any timeline but the
+ * first are prefixed with it: 1.3:7 is term 7 of timeline 1, which server 3 created.
+ */
 export function termText(term) {
   const timeline = Math.floor(term / TERM_BITS);
   const [number, founder, count] = [Math.floor(timeline / FOUNDER_BITS), timeline % FOUNDER_BITS, term % TERM_BITS];
@@ -63,7 +66,10 @@ function oneTerm(term, reporters, nextReporters, silent) {
 
 const firstLoss = all => all.filter(({ end }) => end !== null).sort((left, right) => left.end - right.end)[0];
 
-/** Treats the last term as ended only if most servers say so, because a single server may just be partitioned. */
+/**
+ * Returns the earliest report that the last term has ended, but only if most servers report its end. A single server
+ * that has lost the primary may just be partitioned.
+ */
 function lossByMost(all) {
   return all.filter(({ end }) => end !== null).length * 2 > all.length ? firstLoss(all) : undefined;
 }

@@ -7,13 +7,16 @@ import { ROLE_WORDS, formatDuration, timelineText } from './words.js';
 
 const LANE = 26;
 const LANE_GAP = 6;
-const TOP = 24; // for the labels of the gaps
+const TOP = 24; // space above the lanes, for the labels of periods without a primary
 const CHART = 84;
 const CHART_GAP = 18;
 const AXIS = 22;
 const LETTERS = { PRIMARY: 'P', BACKUP: 'B', CANDIDATE: '?', [SILENT]: '×' };
 
-/** Minimum width of a gap. A gap of 84 ms would otherwise be invisible on a ten-minute axis. */
+/**
+ * Minimum drawn width of a period without a primary. A period of 84 ms would otherwise be invisible on a ten-minute
+ * axis.
+ */
 const GAP_PIXELS_MIN = 3;
 
 /** Width of one interval of the chart. */

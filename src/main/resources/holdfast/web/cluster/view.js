@@ -74,8 +74,8 @@ function Mood({ mood }) {
 }
 
 /**
- * The server table. Its ARIA roles are explicit, because some browsers drop them when cluster.css shows rows as cards
- * on phones.
+ * The server table. On phones, cluster.css displays its rows as cards, which makes some browsers drop the table's
+ * implicit ARIA roles. The roles are therefore set explicitly.
  */
 function Servers({ model, now, view, terms, actions }) {
   return html`

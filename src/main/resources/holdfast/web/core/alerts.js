@@ -4,12 +4,13 @@
 import { fromServer, isFor } from './messages.js';
 import { isIgnored, isMuted, unreadOf, wantsAll } from './unread.js';
 
-// How long a message waits to be classified as unread. That may require loading the mentions or a new conversation.
+// How long an incoming message stays pending while it is not yet known to be unread. Finding that out may require
+// loading the mentions list or a new conversation first.
 const PENDING_MS = 30_000;
 const PENDING_MAX = 200; // Messages.
 
-// Reports incoming messages that should trigger a notification: those that enter their conversation's `alerts` (see
-// unread.js).
+// Tells its listeners about incoming messages that should trigger a notification. A message is reported once it appears
+// in the `alerts` list that unread.js computes for its conversation.
 export class Alerts {
   #env;
   #store;

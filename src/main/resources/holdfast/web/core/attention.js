@@ -4,7 +4,8 @@ const IDLE_MS = 90_000;
 const INPUT_EVENTS = ['keydown', 'input', 'pointerdown', 'pointermove', 'click', 'wheel', 'touchmove'];
 
 export class Attention {
-  // Wall-clock time, because the monotonic clock stops while a laptop sleeps. Opening the page counts as input.
+  // The time of the last input; opening the page counts as input. This is wall-clock time, because the monotonic clock
+  // stops while a laptop sleeps.
   #inputAt = Date.now();
   #listeners = new Set();
 

@@ -70,7 +70,8 @@ class Client {
   #typedAt = -Infinity;
   #noticeId = 0;
 
-  // True while single sign-on ends the old login. The connection does not have the new login yet.
+  // True while a single sign-on replaces the current login. Login rejections are ignored during that time, because the
+  // connection still uses the old token.
   #isReplacingLogin = false;
 
   /** @param {Environment} env */
@@ -174,7 +175,7 @@ class Client {
     return this.#signIn({ username, password });
   }
 
-  // Reauthenticates with the password, which administrative changes require. The login session stays the same.
+  // Confirms the password again, because administrative changes require a recent sign-in. No new session is created.
   async reauthenticate(password) {
     const { token } = await this.#requests.add({
       type: 'LOGIN',
@@ -216,8 +217,8 @@ class Client {
       const isOtherAccount = username !== this.#session.username;
       if (isOtherAccount) this.#endAccount();
       this.#session.begin({ username, token, cursor: null });
-      // Bypasses Session.end: otherwise every tab would revoke the old session at once and conclude that the new one
-      // had ended.
+      // Revoke the old token directly, on this connection. Session.end would queue it for all tabs to revoke at once,
+      // and they would mistake the resulting rejections for the end of the new session.
       if (mustLogOut) await this.#connector.connection?.call('LOGOUT', { end: true }, {}, SIGN_OUT_TIMEOUT_MS);
       if (isOtherAccount) this.#beginAccount();
     } finally {
@@ -285,9 +286,9 @@ class Client {
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
   }
 
-  // Handles a rejected login. Returns true if there was a session. Waits before signing out, because another tab may
-  // have changed the password and be about to store a new token. Only the first rejection counts: later ones on the
-  // same connection still refer to the old token.
+  // Handles a rejected login by signing out after a short delay. Returns true if the user was signed in. The delay
+  // gives another tab, which may just have changed the password, time to store the new token. Further rejections during
+  // the delay are ignored, because they concern the same old token.
   #onLoginRejected(error) {
     if (this.#isReplacingLogin) return false;
     const { token } = this.#session;
@@ -312,7 +313,8 @@ class Client {
     else if (name === null || name === 'session') this.#onSessionStored();
   }
 
-  // Reconnects even if only the token has changed, because the other tab may be about to revoke the old token.
+  // Handles another tab's change to the stored session. Reconnects even if only the token has changed, because the
+  // other tab may be about to revoke the old one.
   #onSessionStored() {
     const { token } = this.#session;
     if (this.#session.read()) {
@@ -411,7 +413,7 @@ class Client {
     this.#sync.onEvent(type, event);
     this.#mentions.onEvent(type, event);
     this.#alerts.onEvent(type, event);
-    // A notification shows the sender's real name only if it is loaded.
+    // Load the sender's profile now, so that the notification can show the real name.
     if (type === 'MESSAGE' && event.notifies?.includes(this.state.me)) this.#profiles.want(event.sender);
     if (event.cursor) this.#session.cursor = event.cursor;
     if (type === 'ROOM' && event.change !== 'topic' && event.room === this.state.open?.name) {
@@ -425,8 +427,9 @@ class Client {
     return this.#sync.loadMoreConversations();
   }
 
-  // Opens a conversation. If a room cannot be shown, the HISTORY response gives the reason. `forThread` keeps the
-  // unread mark, because a thread panel may hide the timeline.
+  // Opens a conversation. Errors from loading the room's details are ignored, because the HISTORY request reports the
+  // same problem. With `forThread`, a "Mark as unread" mark is not cleared, because the thread panel may cover the
+  // timeline.
   async open(name, seq = null, { forThread = false } = {}) {
     const isShown = this.#timeline.open(name, seq);
     this.#room.load().catch(() => {});
@@ -434,7 +437,8 @@ class Client {
     await isShown;
   }
 
-  // Resolves to the root of the message's thread if the message appears only there, else to null.
+  // Resolves to the seq of the thread's root if message `seq` is a reply that appears only in its thread. Resolves to
+  // null if the message appears in the timeline.
   async threadOf(name, seq) {
     if (!name.startsWith('#')) return null;
     const { messages } = await this.request('HISTORY', { conversation: name, before: seq + 1, limit: 1 });
@@ -442,7 +446,8 @@ class Client {
     return message && !isInTimeline(name, message) ? message.root : null;
   }
 
-  // Sets a private unread mark. The read position does not move, so other users still see the messages as read.
+  // Marks the open conversation as unread from `seq` on. The mark is a private preference. The read position does not
+  // move, so other users still see these messages as read.
   markUnread(seq) {
     this.#timeline.showUnreadFrom(seq);
     return this.setPreference(`unread.${this.state.open.name}`, String(seq));
@@ -576,8 +581,8 @@ class Client {
     else if (!staysInThread) await this.#timeline.showNewest();
   }
 
-  // Sets an unread mark before a reply in a thread. Every SEND moves the sender's read position to the end, but the
-  // user has not read the timeline.
+  // Keeps the timeline's unread messages unread when the user replies in a thread. Every SEND moves the sender's read
+  // position to the end of the conversation, so this method sets a "Mark as unread" mark at the first unread message.
   #keepUnread(name) {
     const { preferences } = this.state;
     const unread = unreadOf(this.state, name);
@@ -643,8 +648,8 @@ class Client {
     this.#store.change({ invitedTo: this.state.invitedTo.filter(name => name !== room) });
   }
 
-  // Applies the preference locally at once, and again after the server confirms it: a concurrent read may have
-  // overwritten it.
+  // Sets a preference. The value is applied locally at once. It is applied again after the server confirms it, because
+  // the response to a concurrent read may have restored the old value.
   async setPreference(name, value) {
     const show = () => this.#store.set(withPreference(this.state, name, value));
     show();
@@ -659,7 +664,8 @@ class Client {
     this.#profiles.refresh([this.state.me]);
   }
 
-  // Servers hide the profile and the mentions of a blocked account.
+  // Blocks or unblocks an account. Then reloads its profile and the mentions list, because servers omit a blocked
+  // account from both.
   async block(username, on) {
     await this.request(on ? 'BLOCK' : 'UNBLOCK', { username }, { write: true });
     this.#profiles.refresh([username]);

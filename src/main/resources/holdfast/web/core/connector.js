@@ -14,10 +14,12 @@ const DRAIN_TIMEOUT_MS = 1_500;
 // only report changes, and only to signed-in clients.
 const PRIMARY_POLL_INTERVAL_MS = 2_000;
 
-// The server treats the user as gone after this much silence. Hidden tabs can send at most one PING per minute.
+// The idle timeout requested in HELLO: the server closes a connection that is silent for this long. It is generous
+// because a hidden tab can send at most one PING per minute.
 const SILENCE_MAX_MS = 200_000;
 
-// After a longer disconnection, reloading all state is faster than replaying the missed events.
+// After being disconnected for longer than this, the client reloads all state, which is faster than replaying the
+// missed events.
 const RESUME_MAX_MS = 5 * 60_000;
 
 // Reasons to search for another server. An existing connection stays open until the new one is signed in.
@@ -26,8 +28,8 @@ const SILENT = 'silent'; // The server is unresponsive. The search ends if it re
 const SHUTTING_DOWN = 'shutting down'; // The server is shutting down, but still serves this client.
 const MOVE = 'move'; // The server cannot handle requests.
 
-// Failed WebSocket handshakes in a row before asking for the reason. A single one can mean that the server crashed
-// after the probe.
+// After this many consecutive failed WebSocket handshakes, the client asks the server why it rejects them. One failure
+// is not enough, because the server may simply have crashed after it was probed.
 const REJECTIONS_MIN = 2;
 
 // Maintains a connection to one server of the cluster, and signs in on it if there is a session.
@@ -44,8 +46,14 @@ export class Connector {
   // When the previous connection last received a frame.
   #lastFrameAt = 0;
 
-  // The listener has onRejected(why), onSearching, onDraining (stop sending on this connection), onRecovered (the
-  // search was cancelled), onLost, onConnected(connection, login), onLoginRejected(error) and onEvent(type, payload).
+  // The listener receives these calls:
+  // - onSearching(): a search for a server has started.
+  // - onRecovered(): the search was cancelled, because the current server responds again.
+  // - onDraining(): no more requests should be sent on the current connection.
+  // - onConnected(connection, login) and onLost(): a connection is ready, or has closed.
+  // - onRejected(why): a server rejects WebSocket connections.
+  // - onLoginRejected(error): a server has rejected the session's token.
+  // - onEvent(type, payload): the server has sent an event.
   constructor(env, servers, session, listener) {
     this.#env = env;
     this.#servers = servers;

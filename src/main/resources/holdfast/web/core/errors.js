@@ -1,6 +1,9 @@
-// User-facing error messages. errors.json has one sentence per error code, and the console and the IRC gateway use it
-// too (ErrorMessages.java). In a sentence, {message|…} is replaced by the server's message, or by the text after the
-// bar if that message contains protocol terms. {wait|…} is replaced by the time to wait.
+// User-facing error messages. errors.json has one sentence per error code. The console and the IRC gateway use the same
+// file (see ErrorMessages.java).
+//
+// A sentence may contain a placeholder. {message|fallback} stands for the server's message, and {wait|fallback} for the
+// time until a retry is allowed. The fallback is used if the value is missing, or if the server's message contains
+// protocol terms.
 
 import MESSAGES from './errors.json' with { type: 'json' };
 

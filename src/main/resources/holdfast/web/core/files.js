@@ -5,7 +5,7 @@ const CHUNK_BYTES_MIN = 4096;
 const CHUNK_DELAY_MAX_MS = 200;
 
 const LINKS_MAX = 50;
-const LINK_CACHE_MS = 86_400_000; // A link is valid for at least a week.
+const LINK_CACHE_MS = 86_400_000; // One day. Download links stay valid for at least a week.
 
 /**
  * A message attachment as the servers describe it. `file` and `preview` are ids. Only unsent files have `previewSize`.
@@ -78,14 +78,15 @@ export class Files {
     }
   }
 
-  // Uploads the files of the message `key`, one message at a time. Resolves once a majority of the servers has them.
-  // `check` is called before each request and cancels the upload by throwing.
+  // Uploads the files of the message `key`, and resolves once a majority of the servers has them. Uploads for different
+  // messages run one after another. `check` is called before each request, and cancels the upload by throwing.
   upload(key, files, check) {
     const parts = partsOf(files).map(part => ({ ...part, held: 0, copies: 0, needed: 1 }));
     this.#show(key, parts);
     const done = this.#uploading
       .then(async () => {
-        // The servers copy one file while the next is uploaded.
+        // Upload all files before waiting for their replication, so that the servers replicate one file while the next
+        // is being uploaded.
         for (const part of parts) await this.#send(key, parts, part, check, () => part.held === part.size);
         for (const part of parts) await this.#send(key, parts, part, check, () => part.copies >= part.needed);
       })

@@ -1,8 +1,8 @@
 // Prepares images for sending: rotates them upright, scales them, and strips location metadata. Servers never decode
 // images.
 
-// `side` limits the longer side of an image. For a strip, such as a scrolling screenshot, `strip` limits the shorter
-// side.
+// Size limits in pixels. `side` limits an image's longer side. For a very narrow image (a "strip", such as a scrolling
+// screenshot), `strip` limits the shorter side instead.
 const PHOTO = { side: 2048, strip: 1440 };
 const SCREENSHOT = { side: 4096, strip: 2048 };
 const PREVIEW = { side: 640, strip: 320 };
@@ -11,7 +11,7 @@ const CANVAS = { side: 16_383, pixels: 16_000_000 }; // The limits of WebP and o
 const PIXELS_MAX = 64_000_000; // Servers do not serve larger files as images.
 const SCREENSHOT_BYTES_MAX = 1 << 20; // Up to this size a PNG stays a PNG, which keeps text sharp.
 const PREVIEW_FROM_BYTES = 150_000;
-const PREVIEW_FROM_PIXELS = 2_500_000; // Servers allow ten times this total for the images of one message.
+const PREVIEW_FROM_PIXELS = 2_500_000; // A tenth of the servers' limit for all images of one message.
 const HEAD_BYTES = 4096;
 const QUALITY = 0.85;
 const NAME_LENGTH_MAX = 128;
@@ -75,7 +75,8 @@ const safeName = name =>
     .join('')
     .trim() || 'file';
 
-// Encodes as WebP, or as JPEG if the browser cannot: such a browser silently returns a PNG ten times as large.
+// Encodes an image as WebP, or as JPEG if the browser lacks a WebP encoder. The result's type has to be checked,
+// because a browser without that encoder silently returns a PNG, which is ten times as large.
 async function compress(bitmap, limits) {
   const webp = await encode(bitmap, limits, 'image/webp');
   return webp.blob.type === 'image/webp' ? webp : encode(bitmap, limits, 'image/jpeg');
@@ -99,7 +100,8 @@ async function encode(bitmap, limits, type) {
 const contextOf = (width, height) =>
   Object.assign(document.createElement('canvas'), { width, height }).getContext('2d');
 
-// Browsers that resist fingerprinting return noise instead of what was drawn. Some change only the lowest bit, which is harmless.
+// Returns whether a canvas returns the pixels that were drawn on it. Browsers that resist fingerprinting return noise
+// instead. Small deviations are accepted, because some browsers change only the lowest bit, which is harmless.
 function isCanvasFaithful() {
   const known = [12, 200, 77, 255, 240, 31, 150, 255];
   const context = contextOf(2, 1);
@@ -112,8 +114,8 @@ const ORIENTATION = 0x112;
 const NEEDED = new Set([0xe0, 0xe2, 0xee]); // Application segments that affect the colours: JFIF, ICC profile, Adobe.
 
 /**
- * Returns the parts of a JPEG without trailing data and without any metadata except the orientation, or null if it is
- * not a JPEG.
+ * Strips a JPEG of trailing data and of all metadata except the orientation. Returns the remaining segments, or null if
+ * the bytes are not a JPEG.
  *
  * @param {Uint8Array<ArrayBuffer>} bytes
  */

@@ -10,8 +10,8 @@ const SCREENS_MAX = 20;
 
 const keyOf = (conversation, seq) => `${conversation}/${seq}`;
 
-// The messages in all rooms that notified this account. The servers own the list; it is reloaded whenever it may have
-// changed.
+// Maintains the list of messages, from all rooms, that notified this account. The servers compute the list, and this
+// class reloads it whenever it may have changed.
 export class Mentions {
   #store;
   #timers;
@@ -22,7 +22,8 @@ export class Mentions {
   #loads = 0;
   // Keys of mentions seen in this tab whose MARK_SEEN is not confirmed yet.
   #seen = new Set();
-  // Messages displayed since the list was last loaded. A new mention is rendered before it appears in the list.
+  // The messages displayed since the list was last loaded. They are checked again after the next load, because a new
+  // mention can be on screen before it appears in the list.
   #screens = [];
 
   /** @param {Store} store @param {Timers} timers */
@@ -44,8 +45,8 @@ export class Mentions {
     this.#timers.once('mentions', REFRESH_DELAY_MS, () => this.#load());
   }
 
-  // Reloads the list if it has unread items. SEEN events are not replayed after a reconnect, and 1.1 servers do not
-  // send them.
+  // Reloads the list if it has unread items, because they may have been seen on another device. The client can miss
+  // that: SEEN events are not replayed after a reconnect, and servers on release 1.1 do not send them.
   refreshIfUnread() {
     if (this.#items.some(item => item.isUnseen)) this.refresh();
   }
@@ -61,12 +62,12 @@ export class Mentions {
     if (type === 'READ' && event.username === me) this.refreshIfUnread();
     if (type === 'SEEN') this.refresh();
     if (type === 'ROOM' && event.username === me) {
-      // The room name may now be reused by another room.
+      // Forget which of this room's messages were displayed, because another room may now reuse its name.
       this.#screens = this.#screens.filter(({ conversation }) => conversation !== event.room);
       this.refresh();
     }
     if (type === 'MESSAGE_EDITED' || type === 'MESSAGE_DELETED') {
-      // A load in flight may contain the message too.
+      // Also reload if a load is in flight, because its response may contain the old state of the message.
       if (this.#loads > 0 || this.#among(event.conversation, event.seqs ?? [event.seq]).length > 0) this.refresh();
     }
   }
@@ -109,7 +110,8 @@ export class Mentions {
 
   async #load() {
     const round = ++this.#round;
-    // A MARK_SEEN may be confirmed while an older list response is still in flight.
+    // Remember the mentions that are being marked as seen. The response to this load may still list them as unseen,
+    // even if it arrives after their MARK_SEEN is confirmed.
     const seenBefore = new Set(this.#seen);
     this.#loads++;
     try {

@@ -5,7 +5,7 @@
 // Servers list at most this many unread messages per timeline. A full list may omit older ones.
 export const UNREAD_LISTED_MAX = 100;
 
-// unread.js derives from these fields whether a mention is unread.
+// An item of the mentions list. unread.js decides from `isUnseen` and `isUntracked` whether it is unread.
 /** @typedef {{ conversation: string, message: Message, isUnseen: boolean, isUntracked: boolean }} Mention */
 
 /** @typedef {typeof INITIAL} State */
@@ -18,10 +18,10 @@ export const INITIAL = {
   isAdministrator: false,
   // The account uses single sign-on, and has no password.
   isSso: false,
-  // The account was created on this page, and may still lack a real name.
+  // True if the account was just created in this tab. It may still lack a real name.
   isNew: false,
-  // `allowsGuests`: users may enter without a password. `noPrimarySince`: when the server lost its primary, or null if
-  // it has one. Writes wait while there is no primary.
+  // The state of the connection. `allowsGuests` is true if users may sign in without a password. `noPrimarySince` is
+  // the time since which the server has known no primary, or null if it knows one.
   connection: {
     status: 'connecting',
     server: null,
@@ -39,7 +39,7 @@ export const INITIAL = {
   moreConversations: false,
   /** @type {string[]} */
   invitedTo: [],
-  // Titles of rooms that are not among the conversations; '' for a room without one.
+  // The titles of rooms that are not in `conversations`, by room name. The value is '' if a room has no title.
   /** @type {Record<string, string>} */
   titles: {},
   // The text of the user's last unconfirmed message in each conversation.
@@ -86,7 +86,7 @@ export function opened(name, visit) {
     isLoading: true,
     firstUnread: null,
     unreadSince: null,
-    // The user chose "Mark as unread" during this visit, so reading does not remove the mark.
+    // True if the user chose "Mark as unread" since opening this conversation. Reading then does not clear the mark.
     keepsMark: false,
     /** @type {{ topic: string, private: boolean, role: string | null, memberCount: number }} */
     room: null,
@@ -97,7 +97,7 @@ export function opened(name, visit) {
     pins: null,
     /** @type {OpenThread} */
     thread: null,
-    // The user has scrolled back to older messages, so new messages must not evict them.
+    // True if the user has scrolled back to older messages. Incoming messages must not evict those from `messages`.
     isReadingBack: false,
     isGoingToEnd: false,
   };
@@ -111,7 +111,7 @@ export function openedThread(root, visit) {
     visit,
     status: 'loading',
     error: null,
-    /** @type {Message[]} The root, unless the user has hidden it, and consecutive replies that a server has confirmed. */
+    /** @type {Message[]} The root (unless the user has hidden it), followed by a gapless run of confirmed replies. */
     messages: [],
     hasOlder: false,
     hasNewer: false,
@@ -132,9 +132,10 @@ export function fromConversation(item, draft) {
     readSeq: item.read_seq,
     /** @type {number[]} The newest messages of the timeline that may be unread, ascending. See unread.js. */
     recentSeqs: item.unread_seqs ?? seqsUpTo(item.last_seq, Math.min(item.unread, UNREAD_LISTED_MAX)),
-    // The server has not searched for unread messages at or below this seq.
+    // The server stopped looking for unread messages at this seq, so `recentSeqs` may omit any at or below it.
     unsearchedSeq: item.unsearched_seq ?? 0,
-    // A 1.1 server returns only a count, so `recentSeqs` includes thread replies and ignored messages.
+    // True if the server is on release 1.1 and returned only an unread count. `recentSeqs` is then a guess, and may
+    // include thread replies and messages from ignored accounts.
     isEstimated: item.unread_seqs === undefined,
     last: last && {
       seq: last.seq,

@@ -1,4 +1,5 @@
-// Other tabs wait this long before taking over an outbox, so that a reloaded tab can take over its own first.
+// Other tabs wait this long before taking over the outbox of a closed page. If that page was only reloaded, the delay
+// lets it reclaim the outbox first.
 const TAKEOVER_DELAY_MS = 2_000;
 
 // Persists unacknowledged writes, so that reloading or closing a tab loses none.
@@ -32,7 +33,8 @@ export class Outbox {
     return this.#records;
   }
 
-  // Loads the account's records that this page, its predecessor in this tab, or closed pages have left behind.
+  // Loads the account's unsent writes. They come from this page's own outbox, from the page that this tab showed before
+  // a reload, and from closed tabs.
   open(account) {
     this.#account = account;
     this.#records = this.#storage.get(this.#nameFor(this.#owner)) ?? [];
@@ -40,8 +42,8 @@ export class Outbox {
     const before = this.#tabStorage.get('ended');
     this.#tabStorage.remove('ended');
     if (before) this.#takeOver(before);
-    // Without locks, live and closed pages look the same, so take over everything. The servers ignore
-    // duplicates.
+    // Without the Web Locks API, there is no way to tell whether another page is still open, so take over all outboxes.
+    // That is safe, because the servers ignore duplicate writes.
     if (this.#env.locks) this.claimOthers();
     else this.#others().forEach(owner => this.#takeOver(owner));
   }
@@ -85,7 +87,8 @@ export class Outbox {
     this.#save();
   }
 
-  // Arranges to take over each other non-empty outbox when its page closes.
+  // Waits in the background for the lock of every other non-empty outbox, and takes that outbox over once its page has
+  // closed.
   claimOthers() {
     const { locks } = this.#env;
     if (!this.#account || !locks) return;

@@ -1,4 +1,5 @@
-// A server stops reading at 1,024 requests in flight. This limit is lower, so that PINGs still get through.
+// Maximum number of requests in flight. A server stops reading from a connection that has 1,024 in flight, so this
+// limit is lower in order to let PINGs through.
 const IN_FLIGHT_MAX = 500;
 
 const BACKOFF_MIN_MS = 50;
@@ -35,7 +36,8 @@ export class Requests {
   #retryTimer;
   #failures = 0;
 
-  // The latest `index` that a server has reported. A write carries the index known before its first attempt.
+  // The latest log `index` that a server has reported. Writes send it as `since`, which lets a server detect a retry
+  // that is too old to deduplicate.
   #index = null;
 
   // The listener has onWritten(index); onLeave(), which should switch to another server; and onNotLoggedIn(error),
@@ -71,8 +73,8 @@ export class Requests {
     return this.#queue.some(request => request.requestId);
   }
 
-  // Cancels a write. It fails with WITHDRAWN once it is certain that no server has applied it. If a server has, it
-  // succeeds.
+  // Tries to cancel a write. The write fails with WITHDRAWN once it is certain that no server has applied it. If a
+  // server has already applied it, the write succeeds as usual.
   withdraw(requestId) {
     const request = this.#queue.find(each => each.requestId === requestId);
     if (!request) return;
@@ -203,8 +205,8 @@ export class Requests {
     this.#areWritesPaused = false;
   }
 
-  // Fails a request that has timed out. An expired write forces a new connection, because the server would reject later
-  // writes on this one.
+  // Fails a request that has timed out. If it is a write that was already sent, the client also reconnects: the write
+  // will not be retried, and without that retry the server would reject all later writes on this connection.
   #onExpired(request) {
     const wasSent = request.attempts > 0;
     this.#remove(request);

@@ -74,7 +74,8 @@ export class Room {
   }
 }
 
-// Returns the greatest valid username that sorts before `name`. A MEMBERS page requested `after` it starts at `name`.
+// Returns the greatest valid username that sorts before `name`. Passing the result as `after` makes a MEMBERS page
+// start at `name`.
 export function nameBefore(name) {
   const start = name.slice(0, -1);
   const characters = start ? NAME_CHARACTERS : FIRST_CHARACTERS;

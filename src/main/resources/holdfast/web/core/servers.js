@@ -1,28 +1,30 @@
 const STAGGER_MS = 250;
 
-// The probe timeout starts at the minimum and doubles with each attempt. A quick retry may reach another server behind
-// a shared address, while slow networks need the longer timeouts.
+// The probe timeout starts at the minimum and doubles with each attempt. It starts short because, if servers share an
+// address, a quick retry may reach a healthy one. It grows so that probes can also succeed on a slow network.
 const PROBE_TIMEOUT_MIN_MS = 2_000;
 const PROBE_TIMEOUT_MAX_MS = 8_000;
 
 // A server without a primary is accepted if no ready server responds within this time.
 const UNREADY_GRACE_MS = 150;
 
-// An election takes about a second, so the first probes are frequent.
+// Back-off between probes of one server. It stays at the minimum for the first QUICK_ATTEMPTS probes, because an
+// election takes only about a second.
 const BACKOFF_MIN_MS = 200;
 const BACKOFF_MAX_MS = 2_000;
 const BACKOFF_HIDDEN_MS = 10_000;
 const QUICK_ATTEMPTS = 15;
 
-// Fewer quick probes while a read-only connection exists. An election may be in progress, but if the quorum is lost,
-// every client keeps probing.
+// Replaces QUICK_ATTEMPTS while the client is still connected to a server that can only serve reads. A few quick probes
+// cover an election. More would only add load if the quorum is lost, because all clients then keep probing.
 const QUICK_ATTEMPTS_CONNECTED = 5;
 
 const AVOID_MIN_MS = 500;
 const AVOID_MAX_MS = 8_000;
 
-// Rewrites the list received from server `serverId` to addresses that this browser can reach. Servers on the same host
-// as that server get the host name of `address`, at which it was reached.
+// Rewrites the web addresses in a server list so that this browser can reach them. The list came from server
+// `serverId`, which the browser reached at `address`. Every server on the same host as `serverId` gets the host name
+// from `address`.
 export function reachable(list, address, serverId) {
   const own = list.find(server => server.server_id === serverId)?.web;
   if (!own) return list;
@@ -58,8 +60,9 @@ export class Servers {
     this.#storage.set('servers', this.list);
   }
 
-  // Returns the servers among `running` (a set of ids) that this browser cannot reach because it has not accepted their
-  // certificates. Skips servers that share the page's address, since that address is already trusted.
+  // Returns the servers that are in `running` (a set of ids) but unreachable, presumably because this browser has not
+  // accepted their certificates. If the page was loaded from an address that several servers share, servers with the
+  // same host name are skipped, because the browser already trusts that address.
   async untrusted(running) {
     const here = new URL(this.#env.origin);
     const isShared = this.list.every(({ web }) => web !== here.origin);

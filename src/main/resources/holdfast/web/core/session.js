@@ -5,8 +5,8 @@ const LOGOUT_TIMEOUT_MS = 2_000;
 export class Session {
   #storage;
 
-  // The new and the old password during a password change. They allow signing in if the response with the new token is
-  // lost.
+  // Holds the new and the old password while a password change is in progress. If the response with the new token is
+  // lost, the client signs in with one of these passwords instead.
   passwords = [];
 
   // The position of the last processed event.
@@ -66,8 +66,8 @@ export class Session {
     this.isGuest = false;
   }
 
-  // Revokes the tokens of ended sessions, on a connection that is not in use yet. A token stays in storage until a
-  // server confirms, because users can sign out while offline.
+  // Revokes the tokens of ended sessions by logging in and out with each, so `connection` must not be in use yet. Each
+  // token stays in storage until a server confirms its revocation, because the user may have signed out while offline.
   async revokeTokens(connection) {
     for (const token of this.#storage.get('ending') ?? []) {
       const login = await connection.call('LOGIN', { token }, {}, LOGOUT_TIMEOUT_MS);

@@ -160,8 +160,8 @@ export class Connection {
 
   // ---- deadlines
 
-  // Extends a timeout on a slow network. It uses the faster of the last two round trips, because a server pause delays
-  // only one.
+  // Returns the timeout `ms`, extended if the network is slow. The estimate uses the faster of the last two round
+  // trips, so that a single pause of the server is not mistaken for a slow network.
   #adjustedTimeout(ms) {
     return Math.min(PING_TIMEOUT_MAX_MS, Math.max(ms, 4 * Math.min(...this.#roundTrips)));
   }
@@ -202,8 +202,9 @@ export class Connection {
     this.#timer = this.#env.setTimeout(() => this.#onTimer(), this.#timerDue - this.#env.monotonic());
   }
 
-  // A late timer means that the page was suspended, not that the server is silent, so the server gets a second PING. It
-  // gets no third one, because all timers are late in hidden tabs.
+  // Runs the liveness check that is due. If the timer fired late, the browser probably suspended the page, so the
+  // server gets a second PING before it is declared silent. It gets no third PING: in a hidden tab every timer is late,
+  // and a dead server would never be detected.
   #onTimer() {
     const now = this.#env.monotonic();
     const check = this.#nextCheck();

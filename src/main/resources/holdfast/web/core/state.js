@@ -23,13 +23,14 @@ const ANNOUNCEMENTS_MAX = 10;
 /** @param {OpenThread} thread */
 export const oldestReply = ({ root, messages }) => messages.find(message => message.seq !== root);
 
-// Returns whether a message is a reply in the thread. Only servers set `root`, so the user's own reply is matched by
-// `replyTo`.
+// Returns whether a message is a reply in the thread. The local copy of the user's own reply has no `root`, because
+// only servers set that field, so it is matched by `replyTo`.
 /** @param {OpenThread} thread @param {Message} message */
 export const belongsTo = (thread, { root, replyTo }) =>
   (root ?? replyTo) === thread.root || (replyTo !== null && thread.messages.some(each => each.seq === replyTo));
 
-// Adds a message to the open thread if it belongs there. A full thread evicts its oldest reply.
+// Adds a message to the open thread if it belongs there. If the thread then has more than MESSAGES_MAX messages, its
+// oldest reply is dropped.
 /** @param {State} state @param {Message} message @returns {State} */
 export function withReply(state, name, message) {
   const thread = state.open?.name === name && state.open.thread;

@@ -27,7 +27,7 @@ export class Store {
     if (this.#isDue) return;
     this.#isDue = true;
     const wait = this.#notifiedAt + FRAME_MS - this.#env.monotonic();
-    // Timers in hidden tabs can fire a minute late.
+    // In a hidden tab, notify without a timer, because timers there can fire a minute late.
     if (wait > 0 && this.#env.isVisible()) this.#env.setTimeout(() => this.#notify(), wait);
     else queueMicrotask(() => this.#notify());
   }

@@ -21,8 +21,8 @@ export class Sync {
   #draftOf;
   #refreshes = 0;
 
-  // For each read in flight, the events received since it was sent. They are reapplied, because the response may
-  // predate them.
+  // One list per read in flight, holding the events received since that read was sent. The events are applied again
+  // after the response, because the response may have been computed before they happened.
   #journals = new Set();
 
   constructor({ env, store, requests, timers, drafts }) {
@@ -74,13 +74,13 @@ export class Sync {
     if (after && moreConversations) await this.#readConversations({ after, limit: CONVERSATIONS_PAGE });
   }
 
-  // Reloads the conversation list. A server may return a short page; the remaining rows stay unchanged until their page
-  // is loaded.
+  // Reloads the conversation list. If the server returns fewer rows than requested, the other rows keep their old
+  // values until a further request has loaded them.
   async #refreshConversations() {
     const refresh = ++this.#refreshes;
     const known = this.#store.state.conversations.length;
     let range = { after: undefined, limit: Math.min(CONVERSATIONS_MAX, Math.max(CONVERSATIONS_PAGE, known)) };
-    // A later refresh supersedes this one, because the preferences may have changed.
+    // Stop if a newer refresh has started, because this one's results may be based on outdated preferences.
     const isOutdated = () => refresh !== this.#refreshes && this.#store.state.conversations.length > 0;
     while (range.limit > 0 && !isOutdated()) {
       const { conversations, more } = await this.#readConversations(range, isOutdated);
@@ -144,14 +144,16 @@ export class Sync {
     if (type === 'ROOM' && event.change === 'invited' && event.username === me) {
       this.#announceInvitation(event);
     }
-    // Creating a group also sets a preference for each member.
+    // Reload the preferences when the user's membership changes, because creating a group room also sets a preference
+    // for each member.
     if (type === 'ROOM' && event.username === me && MEMBER_CHANGES.has(event.change)) {
       this.#timers.once('preferences', REFRESH_DELAY_MS, () => this.loadPreferences());
     }
     const left = type === 'PRESENCE' && !event.online && event.username;
     const met = type === 'MESSAGE' && event.conversation.startsWith('@') && event.conversation.slice(1);
     const { presence } = this.#store.state;
-    // Servers send no PRESENCE event for a guest who reuses the name of an earlier guest.
+    // Also look up the presence of a sender who appears to be offline. Servers send no PRESENCE event for a guest who
+    // reuses the name of an earlier guest.
     const isNew = met && (event.sender === met ? !own(presence, met) : !Object.hasOwn(presence, met));
     if (left || isNew) {
       this.#timers.once(`presence ${left || met}`, PRESENCE_DELAY_MS, () => this.#loadPresenceOf(left || met));

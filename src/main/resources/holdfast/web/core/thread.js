@@ -22,7 +22,8 @@ export class Thread {
     this.#write = write;
   }
 
-  // Loads the newest replies, or those around the reply `seq` if it is not among them.
+  // Opens a thread and loads its newest replies. If `seq` is given and is older than those, loads the replies around
+  // `seq` instead.
   async open(root, seq = null) {
     const { open } = this.#store.state;
     if (!open) return;
@@ -81,7 +82,11 @@ export class Thread {
     return thread?.visit === visit && thread.hasOlder && seq < oldestReply(thread)?.seq;
   }
 
-  /** @param {Partial<OpenThread>} reset discards the loaded replies, for a page that is not adjacent to them */
+  /**
+   * Loads one page of replies.
+   *
+   * @param {Partial<OpenThread>} reset applied first, to discard the loaded replies if the page is not adjacent to them
+   */
   async #page(visit, range, reset = {}) {
     const { name, thread } = this.#store.state.open;
     const apply = (state, { first, messages, more, muted, can_broadcast: canBroadcast }) => {

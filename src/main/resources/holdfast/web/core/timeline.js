@@ -8,7 +8,8 @@ import { isIgnored, markedUnread, unreadOf } from './unread.js';
 const PAGE = 50;
 const AROUND = 30;
 
-// Loads the history of the open conversation, page by page. Responses for an earlier visit are ignored.
+// Loads the history of the open conversation, page by page. Each opening of a conversation gets a new `visit` number,
+// and responses that belong to an earlier one are ignored.
 export class Timeline {
   #store;
   #read;
@@ -100,7 +101,8 @@ export class Timeline {
     if (open?.visit === visit) this.#store.change({ open: { ...open, ...changes } });
   }
 
-  // `marked` is the seq from which the user has marked the conversation as unread.
+  // Loads the first page: around message `seq`, or near the end if `seq` is null. `marked` is the seq at which the user
+  // chose "Mark as unread", if any.
   async #load(seq, marked = null) {
     const { name, visit } = this.#open;
     const { readSeq = 0 } = conversationOf(this.#store.state, name) ?? {};
@@ -144,8 +146,9 @@ export class Timeline {
     }
   }
 
-  // Reads a page of the timeline, and continues until it finds a message. A page can be empty because a server skips
-  // only a limited number of thread replies per request, and a 1.1 server skips none.
+  // Reads a page of the timeline. If the page has no message to show, reads further pages until one does. That happens
+  // in a long run of thread replies: a server skips only a limited number of them per request, and a server on release
+  // 1.1 skips none.
   async #history({ name, visit }, range, apply) {
     const shown = messages => messages.map(fromServer).filter(message => isInTimeline(name, message));
     const { messages, more, next } = await this.#read(

@@ -1,4 +1,5 @@
-// Named timers for deferred actions. Failures are ignored, because anything important is requested again later.
+// Named timers for deferred actions. An action that fails is ignored, because anything important is requested again
+// later.
 export class Timers {
   #env;
   #running = new Map();

@@ -73,7 +73,8 @@ function compute({ conversations, mentions: { items }, preferences }) {
       return [one.name, one.recentSeqs.filter(seq => seq > position)];
     }),
   );
-  // In a large room, servers do not track who has seen an @all, so the read position is used instead.
+  // A mention is unread until it has been seen. The exception is an @all in a large room (`isUntracked`): servers do
+  // not track who has seen it, so it is unread if it comes after the read position.
   const notified = items.filter(
     ({ conversation, message, isUnseen, isUntracked }) =>
       (isUnseen || (isUntracked && timelines.get(conversation)?.includes(message.seq))) &&
@@ -96,9 +97,10 @@ function compute({ conversations, mentions: { items }, preferences }) {
 }
 
 /**
- * Returns the new read position after the user has seen the messages `shown` (ascending seqs) of the open conversation,
- * or null if advancing would skip unread messages. Reaching the end marks the whole timeline as read. The position also
- * moves past messages that are not rendered.
+ * Computes the read position after the user has seen the messages `shown` (ascending seqs) of the open conversation.
+ * Returns null if advancing the position would skip unread messages. Scrolling to the end is an exception, and marks
+ * the whole timeline as read. The position also advances past messages that the timeline does not display, such as
+ * thread replies.
  *
  * @param {State} state
  * @param {number[]} shown

@@ -136,12 +136,14 @@ export class Writes {
     }
   }
 
-  // Queues the message only after its files are replicated, so that later text messages do not wait for the upload.
+  // Uploads a message's files, and calls `request` to queue the message once they are replicated. Queuing it earlier
+  // would make later text messages wait for the upload.
   async #afterUpload({ key, payload }, request) {
     const check = () => {
       if (!this.#outbox.records.some(record => record.key === key))
         throw new RequestError({ code: 'NOT_LOGGED_IN', message: '' });
-      // An earlier attempt may have been applied.
+      // The user has discarded the message, but an earlier attempt may have been applied. Throwing FORGOTTEN makes the
+      // caller search the history for it.
       if (this.#isUnwanted(key)) throw new RequestError({ code: 'FORGOTTEN', message: '' });
     };
     for (;;) {
@@ -175,13 +177,14 @@ export class Writes {
     }
     this.#store.set(withReply(this.#store.state, conversation, message));
     this.show();
-    // A 1.1 server rejects UNREACHED, which does not affect the message.
+    // Errors are ignored, because the message has been sent anyway. Servers on release 1.1 always reject UNREACHED.
     this.#checkReach(conversation, message).catch(() => {});
   }
 
   // Asks the server which recipients the message did not reach.
   async #checkReach(conversation, { seq, text, replyTo }) {
-    // For consecutive direct messages, checking the last one is enough.
+    // In a room, only replies and mentions can miss a recipient. Direct messages all have the same recipient, so only
+    // the last one in the outbox is checked.
     const mayHaveUnreached = conversation.startsWith('#')
       ? replyTo !== null || text?.includes('@')
       : this.unsentOf(conversation).every(one => one.error);
@@ -193,7 +196,8 @@ export class Writes {
     });
   }
 
-  // Records a rejection. After NOT_LOGGED_IN, the record stays in the outbox until the next sign-in.
+  // Handles a rejected write. If the error is NOT_LOGGED_IN, the write stays in the outbox and is resent after the next
+  // sign-in.
   #onRejected(record, error) {
     const { key, type } = record;
     if (error.code === 'NOT_LOGGED_IN') return;
@@ -216,7 +220,7 @@ export class Writes {
       throw error;
     }
     if (this.#isUnwanted(record.key)) return this.#end(record);
-    // PING fetches a current `index`. A retry with the old one would be rejected again.
+    // Send a PING to learn the current log `index`. A retry with the old `since` would get FORGOTTEN again.
     await this.#requests.add({ type: 'PING' });
     const renewed = { requestId: this.#env.randomId(), since: this.#requests.index };
     this.#outbox.change(record.key, renewed);

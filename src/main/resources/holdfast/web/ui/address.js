@@ -45,7 +45,8 @@ function decode(part) {
   }
 }
 
-// The room #search keeps its '#', because its address would otherwise be that of the search view.
+// Encodes a conversation name for the URL. A room's '#' is dropped, except for the room #search, whose address would
+// otherwise collide with that of the search view.
 const encode = name => encodeURIComponent(name.replace(/^#(?!search$)/, '')).replace('%40', '@');
 
 /** Returns the address of a conversation, or of a message or panel in it. */

@@ -10,7 +10,8 @@ const DISMISSED = 'announcements-dismissed'; // Storage key: time of the newest 
 
 export function Announcement() {
   const [dismissed, setDismissed] = useState(() => deviceStorage.get(DISMISSED) ?? 0);
-  // A password reset notice is listed last, even if it is older than other announcements.
+  // Take the last undismissed announcement in list order. Servers list a password reset notice last, so it is shown
+  // even if other announcements are newer.
   const newest = useChat(state => state.announcements.findLast(({ time }) => time > dismissed));
   if (!newest) return null;
   const dismiss = () => {

@@ -11,7 +11,8 @@ import { useParser } from './markdown.js';
 import { SignIn } from './sign-in.js';
 import { checkVersionSoon, UpdateOffer } from './update.js';
 
-// Checks for a new version after each reconnect, since a rolling upgrade closes every connection at least once.
+// Checks for a new version of the web client after each reconnect, because a rolling upgrade closes every connection at
+// least once.
 let known = client.state.connection;
 client.subscribe(() => {
   const { connection } = client.state;
@@ -21,7 +22,10 @@ client.subscribe(() => {
 
 const splash = () => html`<p class="splash"><${Logo} size=${44} /></p>`;
 
-/** Loads the chat. Activating the preload links that the server put in the page fetches all its modules in parallel. */
+/**
+ * Loads chat.js. First it inserts the preload links that the server put in a <template>, so that the browser fetches
+ * all imported modules in parallel.
+ */
 function loadChat(suffix) {
   document.head.append(/** @type {HTMLTemplateElement} */ (document.getElementById('chat-modules')).content);
   return import(`./chat.js${suffix}`);

@@ -19,7 +19,10 @@ import { UpdateOffer } from './update.js';
 
 const LAST_OPEN = 'last-open'; // Storage key: the conversation to open at startup.
 
-/** Opens links to messages in this tab, because they may point to another server where the user is not signed in. */
+/**
+ * Opens a clicked link in this tab if it points to any server of this cluster. Following the link normally could lead
+ * to another server's origin, where the user is not signed in.
+ */
 function followLink(event) {
   const link = event.target.closest?.('a[target="_blank"]');
   const isOurs =

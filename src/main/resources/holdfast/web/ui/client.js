@@ -46,8 +46,8 @@ export const isRoom = name => name.startsWith('#');
 export const senderName = name => name.replace(/~.*/, '');
 
 /**
- * Returns a conversation's display name: 'bob' for a user; for a room, its title (plus its name if ambiguous) or
- * '#town'.
+ * Returns a conversation's display name. For a direct conversation, that is the username. For a room, it is the title,
+ * or the name ('#town') if there is no title. An ambiguous title is followed by the name.
  */
 export const title = name =>
   isRoom(name) ? roomLabel(client.state, name) : name.slice(1).replace(/~.*/, ' (has left)');

@@ -27,7 +27,10 @@ function people() {
 
 let loadedVisit = null;
 
-/** Loads the open room's members and their real names, once per visit, for use as the user keeps typing. */
+/**
+ * Loads the open room's members and their real names for autocompletion. Does so only once each time the room is
+ * opened.
+ */
 async function loadMembers() {
   const { visit } = client.state.open;
   if (visit === loadedVisit) return;

@@ -77,7 +77,8 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
   const isEmpty = !text.trim() && attached.items.length === 0;
   const length = text.length < LENGTH_SHOWN ? 0 : [...text].length;
   useLayoutEffect(() => autoResize(box.current), [text]);
-  // Members and their real names are loaded at the first `@`, and may arrive after the last letter.
+  // Refresh the suggestions when members or real names arrive. They start loading at the first `@`, and the user may
+  // have stopped typing by then.
   const members = useChat(state => state.open?.members);
   const profiles = useChat(state => state.profiles);
   useEffect(() => {
@@ -125,7 +126,7 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
     setChoices(null);
     setBroadcast(false);
     endReply();
-    // In a room, the reply appears only in its thread.
+    // Open the thread, because in a room the reply does not appear in the timeline.
     if (replyTo && !root && isRoom(name)) go(threadAddress(name, replyTo.root ?? replyTo.seq));
   };
   const onKeyDown = event => {
@@ -201,7 +202,8 @@ function useDraft(name) {
   const keepNow = () => {
     clearTimeout(timer.current);
     if (waiting.current !== null) client.setDraft(name, waiting.current);
-    // Keep non-empty text to save it again on exit, because another tab may have deleted the draft by sending its own.
+    // Remember non-empty text, so that it is saved again when the user leaves. All tabs share the stored draft, and
+    // another tab deletes it when it sends a message.
     waiting.current ||= null;
   };
   useEffect(() => {

@@ -1,5 +1,5 @@
-// Views that the first screen does not need. They load right after it is shown rather than on demand, because the
-// page's server may be down by the time they are needed.
+// Lazily loaded views, which the first screen does not need. They are loaded right after the first screen is shown.
+// Loading them on demand could fail, because the server that served the page may be down by then.
 
 import { h, html, useEffect, useState } from '/lib/preact.js';
 

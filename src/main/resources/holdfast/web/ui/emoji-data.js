@@ -3,8 +3,8 @@
 import BUILT_IN from './emoji.json' with { type: 'json' };
 
 const LIGHT_TONE = '\u{1F3FB}';
-// Matches a shortcode between white space or punctuation, so `root:x:0:0` has none. Also matches code, in order to skip
-// it.
+// Matches shortcodes such as :tada: that are delimited by white space or punctuation, so `root:x:0:0` does not match.
+// It also matches code spans and code blocks, so that the caller can leave them unchanged.
 const NAME = /```[\s\S]+?```|`[^`\n]+`|(?<![^\s(])((?::[a-z0-9_+-]+:)+)(?![^\s.,!?)])/g;
 const SEQUENCE =
   /\p{RI}{2}|[#*\d]\uFE0F?\u20E3|\p{ExtPict}(?:[\p{EMod}\uFE0F\u{E0020}-\u{E007F}]|\u200D\p{ExtPict})*/gu;
@@ -93,7 +93,7 @@ export function searchEmoji(query) {
   });
 }
 
-// Text copied from Slack has skin tones as a second name, numbered from 2.
+// Matches a shortcode with an optional skin tone in Slack's notation, such as :wave::skin-tone-2: (the lightest).
 const NAME_WITH_TONE = /:([^:]+):(?::skin-tone-([2-6]):)?/g;
 
 function emojiFor(code, name, tone = '1') {

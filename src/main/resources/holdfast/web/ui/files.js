@@ -235,7 +235,8 @@ const hasFiles = event => event.dataTransfer?.types.includes('Files');
 // Stops the browser from navigating to a dropped file.
 for (const type of ['dragover', 'drop']) addEventListener(type, event => hasFiles(event) && event.preventDefault());
 
-const attachedTo = new Map(); // By account and conversation: attachments are kept while another conversation is open.
+// Attachments that are not sent yet, by account and conversation. They survive switching to another conversation.
+const attachedTo = new Map();
 
 /**
  * Tracks the files that the user has pasted, dropped or chosen. `take()` resolves with the attachments and clears the
@@ -279,8 +280,8 @@ export function useAttached(name, box) {
     return files.length <= room;
   };
   useEffect(() => {
-    // A thread's message box takes the files dropped in its panel, or all files while the panel covers the
-    // conversation.
+    // Returns whether a drop or paste is meant for this message box. The thread's box gets the events inside the thread
+    // panel, and all events while that panel covers the conversation. The main box gets the rest.
     const isMine = ({ target }) => {
       const isForThread =
         target.closest?.('.thread') || (document.querySelector('.thread') && hidesConversation('thread'));

@@ -17,8 +17,9 @@ function set(layer, value) {
   change({ ...open });
 }
 
-// On phones, opening an overlay pushes a history entry, so that "back" closes the overlay. If it is closed in another
-// way, the entry remains and the next "back" skips it.
+// True if the current history entry was pushed for an overlay. On phones, opening an overlay pushes an entry, so that
+// the back button closes the overlay. If the overlay is closed in another way, the entry remains, and the next press of
+// the back button skips it.
 let isAbove = history.state?.layer === 'above';
 
 function pushHistoryEntry() {

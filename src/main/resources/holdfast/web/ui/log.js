@@ -27,7 +27,8 @@ export class Log extends Component {
     this.observer = new ResizeObserver(() => (this.atEnd ? this.scrollToEnd() : this.onScroll()));
     this.observer.observe(this.box);
     this.observer.observe(this.list);
-    // A message that is not rendered here can also move the read position.
+    // Also check when the conversations or mentions change. A message that this list does not render, such as a thread
+    // reply, may allow the read position to advance.
     let { mentions, conversations } = client.state;
     const onChange = () => {
       if (mentions !== client.state.mentions || conversations !== client.state.conversations) this.scheduleCheck();
@@ -51,8 +52,9 @@ export class Log extends Component {
   }
 
   /**
-   * Records the position of the first message that starts on screen, so that it stays in place when content above it
-   * changes. Skips the first loaded message, which loses its header when it is grouped with older messages.
+   * Records the position of the first message whose top edge is on screen, so that scrolling can keep it in place when
+   * content above it changes. The oldest loaded message is never chosen, because its height changes if older messages
+   * arrive and it is grouped with them.
    */
   getSnapshotBeforeUpdate() {
     if (this.atEnd) return null; // Reading offsets would force another layout.
@@ -108,7 +110,10 @@ export class Log extends Component {
     if (this.box) this.scrollToEnd();
   };
 
-  /** Only scrolling up clears `atEnd`. The distance is not enough, because incoming messages move the end away. */
+  /**
+   * Updates `atEnd`, which makes the list follow new messages. Only scrolling up clears it. Being far from the end does
+   * not, because an incoming message also increases that distance.
+   */
   onScroll = () => {
     if (!this.box) return; // Browsers can fire a scroll event after the component has unmounted.
     const { scrollTop, scrollHeight, clientHeight } = this.box;
@@ -153,7 +158,7 @@ export class Log extends Component {
   announce(before) {
     const last = before.findLast(message => message.seq)?.seq ?? 0;
     const { open, root, ignored } = this.props;
-    // A reply that is in both lists is announced once.
+    // A reply that is visible in both the thread and the timeline is announced only by the timeline.
     const isElsewhere = message => root && !hidesConversation('thread') && isInTimeline(open.name, message);
     const isSilent = ({ sender }) => sender === client.state.me || ignored.split(' ').includes(sender);
     const fresh = open.messages.filter(
@@ -164,8 +169,8 @@ export class Log extends Component {
   }
 
   /**
-   * Stops following the end when a long message is expanded, so that the user can continue reading where it was cut
-   * off.
+   * Stops scrolling to new messages when the user expands a long message, so that they can continue reading where it
+   * was cut off.
    */
   onClick = event => {
     if (event.target.classList.contains('unfold')) this.atEnd = false;

@@ -2,15 +2,16 @@
 
 import { useEffect, useState } from '/lib/preact.js';
 
-const NESTING_MAX = 4; // Markers at the start of one line. The parser recurses for each.
+// Maximum number of nested quote or list markers at the start of a line. The parser recurses once per marker.
+const NESTING_MAX = 4;
 
-// `>_<`, `>5` and `>>>` are not quotes. Unlike in CommonMark, a line without a marker or indentation ends the block,
-// because in a chat the line below a quote is the reply.
+// Matches the lines of a quote. `>_<`, `>5` and `>>>` do not start one. Unlike in CommonMark, a quote or list ends at
+// the first line without a marker or indentation, because in a chat the line below a quote is usually the reply.
 const QUOTE = /(?:>(?=[ \p{L}\n]|$).*(?:\n|$))+/u;
 const ITEM = /(?:[-*]|\d{1,3}[.)]) +\S.*(?:\n|$)/u;
 const LIST = new RegExp(`${ITEM.source}(?:${ITEM.source}| {2,}\\S.*(?:\\n|$))*`, 'u');
 const TOO_DEEP = new RegExp(`^(?:[ \\t]*(?:>|[-*+][ \\t]|\\d+[.)][ \\t])){${NESTING_MAX + 1}}`, 'm');
-const DIFF = /^\+/m; // In a diff, `-` marks a removed line.
+const DIFF = /^\+/m; // Detects a pasted diff, whose `-` lines must not become list items.
 
 /** Matches the consecutive lines of a quote or a list. */
 export const BLOCKS = new RegExp(`(?<![^\\n])(?:${QUOTE.source}|${LIST.source})`, 'gu');

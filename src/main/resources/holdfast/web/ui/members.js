@@ -14,8 +14,9 @@ import { folded } from './folding.js';
 import { shortTime, relativeTime } from './time.js';
 
 const FILTER_FROM = 12; // A filter field is shown from this many members on.
-const SIGN_IN_MS = 2000; // A user who joins by an invitation link signs in within this time.
-const REFRESH_MS = 15_000; // Servers do not push the presence of room members.
+// The member list is reloaded after this delay, by which time a user who joined by an invitation link is online.
+const SIGN_IN_MS = 2000;
+const REFRESH_MS = 15_000; // Polling interval. Servers do not push the presence of room members.
 const CODE_LENGTH = 16; // 32 letters to choose from: 80 bits.
 const LETTERS = 'abcdefghijkmnpqrstuvwxyz23456789';
 const RANK = { owner: 0, moderator: 1, member: 2 };

@@ -59,8 +59,8 @@ function MessageRow({
   actions,
 }) {
   const [isUnderMouse, setUnderMouse] = useState(false);
-  const [hasFocus, setFocus] = useState(false); // The message or one of its descendants.
-  const [hasPopup, setPopup] = useState(false); // Its menu or emoji picker is open and has the focus.
+  const [hasFocus, setFocus] = useState(false); // The focus is on the message or inside it.
+  const [hasPopup, setPopup] = useState(false); // The message's menu or emoji picker is open.
   const hasParser = useParser();
   const [isUnfolded, setUnfolded] = useState(false);
   const { seq, sender, text, time, edited, status } = message;
@@ -82,7 +82,8 @@ function MessageRow({
     event.preventDefault();
     setUnfolded(true);
   };
-  // After a touch, browsers also emulate mouse events, which may land on a neighbouring message.
+  // Only a real mouse counts as hovering. After a touch, browsers emulate mouse events, which may land on a
+  // neighbouring message.
   const hover = isOver => event =>
     event.pointerType === 'mouse' && hasMouse() && !(isOver && isPopupOpen()) && setUnderMouse(isOver);
   return html`
@@ -116,8 +117,8 @@ function MessageRow({
 }
 
 /**
- * Returns whether a link in a collapsed message extends into the faded part. Its host may be hidden, so it must not be
- * opened yet.
+ * Returns whether a link in a collapsed message extends into the part that fades out. A click on that link must not
+ * open it, because the user may be unable to see which host it leads to.
  */
 function isCutOff(link) {
   if (!link) return false;
@@ -141,8 +142,9 @@ const toggle = (message, emoji, me) =>
   attempt(client.react(message.seq, emoji, own(message.reactions, emoji)?.includes(me) ?? false));
 
 /**
- * The formatted text, followed by its status. It never re-renders, because a browser's translation replaces its text
- * nodes. Instead, its key includes everything that can change.
+ * A message's formatted text, followed by its status. This component never updates in place, because a browser's page
+ * translation may have replaced its text nodes. Its key includes everything that can change, so a change creates a new
+ * instance.
  *
  * @extends {Component<{ message: MessageData, me: string }>}
  */
@@ -164,10 +166,7 @@ class Text extends Component {
   }
 }
 
-/**
- * Drops the focus on touch screens, where a focused message keeps its toolbar open and the toolbar covers other
- * messages.
- */
+/** Removes the focus on touch screens. A focused message would keep its toolbar open, covering other messages. */
 const leaveOnTouch = () => hasMouse() || document.activeElement.blur();
 
 /** @param {MessageData} message */

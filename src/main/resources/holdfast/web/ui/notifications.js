@@ -13,17 +13,19 @@ import { plain } from './text.js';
 
 const WANTED = 'notifications'; // Storage key: 'on' when the user asked for them on this device.
 const TEXT_MAX = 160; // Characters.
-const NOTIFIED_LOCK_MS = 5000; // Other tabs receive the same message within this time.
+const NOTIFIED_LOCK_MS = 5000; // Long enough for all other tabs to receive the same message.
 const NOTIFIED = 'notified'; // Name of a cache that is shared with worker.js.
 
 export const canNotify = () => 'Notification' in globalThis;
-// The permission is checked last, because reading it calls into another browser process.
+// Returns whether notifications are turned on. The permission is checked last, because reading it requires a call to
+// another browser process.
 export const notifies = () =>
   canNotify() && deviceStorage.get(WANTED) === 'on' && Notification.permission === 'granted';
 
 /**
- * Returns whether a page can show notifications without a service worker. Chrome on Android cannot. The probe displays
- * nothing: a working constructor rejects `renotify` without a `tag`.
+ * Returns whether a page can show notifications without a service worker, which Chrome on Android cannot. The test
+ * notification is never displayed, because its options are deliberately invalid (`renotify` without a `tag`). Only the
+ * kind of error matters.
  */
 function hasConstructor() {
   try {
@@ -50,7 +52,10 @@ export async function setNotifications(on) {
 
 export const showsText = preferences => preferences['notify.text'] !== 'off';
 
-/** Safari on iPhones and iPads has notifications only for a page on the home screen. */
+/**
+ * Returns whether this is Safari on an iPhone or iPad, where notifications work only after the page is added to the
+ * home screen.
+ */
 export const needsHomeScreen = () => navigator.maxTouchPoints > 1 && navigator['standalone'] === false;
 
 const UNTRUSTED =
@@ -60,7 +65,8 @@ const UNTRUSTED =
 let lastSync = Promise.resolve(null);
 
 /**
- * Returns when this device can show notifications and, unless that is 'always', the reason.
+ * Returns when this device can show notifications: 'always', only while the page is 'open', or 'never'. In the last two
+ * cases, `why` gives the reason.
  *
  * @returns {Promise<{ when: 'always' | 'open' | 'never', why: string | null }>}
  */
@@ -94,8 +100,8 @@ async function subscribe() {
   const { key, endpoint } = await client.request('PUSH');
   const old = await worker.pushManager.getSubscription();
   if (old && old.endpoint === endpoint) return null;
-  // The servers do not know this subscription: it belongs to another session or cluster, or the push service has
-  // cancelled it.
+  // Replace the browser's subscription, if there is one, because the servers do not know it. It may belong to another
+  // session or cluster, or the push service may have cancelled it.
   await old?.unsubscribe();
   const fresh = (await worker.pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key })).toJSON();
   await client.request(
@@ -106,7 +112,10 @@ async function subscribe() {
   return null;
 }
 
-/** Unsubscribes in the browser first, because that works even without a server. */
+/**
+ * Cancels the push subscription. The browser's side is cancelled first, because that works even if no server is
+ * reachable.
+ */
 async function unsubscribe() {
   const worker = await navigator.serviceWorker?.getRegistration();
   const old = await worker?.pushManager?.getSubscription();
@@ -164,7 +173,10 @@ let release = () => {};
 /** @type {string[]} The conversation that the user is viewing, and `name/root` for its open thread. */
 let held = [];
 
-/** Holds a lock for each conversation that the user is viewing in this tab, so that other tabs can see it. */
+/**
+ * Holds a lock for each conversation or thread that the user is viewing in this tab. Other tabs check these locks, and
+ * show no notification for a message that is already on screen.
+ */
 function publishViewed() {
   const open = client.attention.isPresent && client.state.open;
   const places = !open ? [] : open.thread ? [open.name, `${open.name}/${open.thread.root}`] : [open.name];
@@ -178,10 +190,7 @@ function publishViewed() {
   places.forEach(place => navigator.locks?.request(lockName(place), { mode: 'shared' }, () => left));
 }
 
-/**
- * Closes the notification of a conversation that is shown or read, and sets the app badge to the number of remaining
- * ones.
- */
+/** Closes a conversation's notification, and sets the app badge to the number of notifications that remain. */
 async function closeNotifications(name) {
   const all = (await (await navigator.serviceWorker.getRegistration())?.getNotifications()) ?? [];
   all.filter(({ tag }) => tag === name).forEach(one => one.close());
@@ -195,8 +204,8 @@ async function isShown(name, message) {
 }
 
 /**
- * Resolves to whether this tab is the first to notify of a message. The first tab holds a lock until the others have
- * received it.
+ * Resolves to whether this tab is the first to handle a message, and should therefore show its notification. The first
+ * tab holds a lock for long enough that all other tabs find it taken.
  */
 const isFirst = (name, { seq }) =>
   new Promise(resolve => {
@@ -216,8 +225,8 @@ const isFirst = (name, { seq }) =>
   });
 
 /**
- * Records a message as notified, so that the service worker stays silent for it. Resolves to false if it was already
- * recorded.
+ * Records that a message's notification is being shown, so that the service worker does not alert the user again when
+ * the push arrives. Resolves to false if the message was already recorded.
  */
 async function recordIfNew(name, { seq, time }) {
   const cache = await caches.open(NOTIFIED);

@@ -81,8 +81,8 @@ export function Avatar({ name, online = undefined, small = false }) {
 }
 
 /**
- * A user's name. Real names can be chosen freely, so the username is always shown too, and only the real name is
- * truncated. `otherwise` is shown for an account without a real name.
+ * Shows a user's real name and username. The username is always shown and never truncated, because anyone can choose
+ * any real name. For an account without a real name, `otherwise` is shown.
  */
 export function Name({ of, otherwise = senderName(of) }) {
   const { name } = useProfile(of);

@@ -25,7 +25,10 @@ async function find(word) {
   return [...new Map(responses.flatMap(({ users }) => users).map(user => [user.username, user])).values()];
 }
 
-/** Returns { users, error } for the typed text. `users` is null until the first response, and if `text` is null. */
+/**
+ * Searches for users that match the typed text, and returns { users, error }. `users` is null if `text` is null or no
+ * response has arrived yet.
+ */
 export function usePeople(text) {
   const [found, setFound] = useState({ users: null, error: null });
   const word = text === null ? null : searchTerm(text);
@@ -47,8 +50,8 @@ export function usePeople(text) {
 }
 
 /**
- * A form for choosing one user, with suggestions. `run` receives the username and resolves to whether it succeeded.
- * Real names are not unique, so they only produce suggestions.
+ * A form for choosing one user. `run` receives the username and resolves to whether it succeeded. Typing a real name
+ * only shows suggestions to pick from, because real names are not unique.
  */
 export function PersonForm({ label, action, run }) {
   const [text, setText] = useState('');
@@ -123,7 +126,7 @@ export function People() {
     setText('');
   };
   const shown = users?.filter(user => !group || user.username !== me);
-  // Searches again instead of taking the first list entry, which may be stale or one of several matches.
+  // On Enter, search again for the current text. The displayed list may still show the results for earlier text.
   const submit = async event => {
     event.preventDefault();
     const word = searchTerm(text);

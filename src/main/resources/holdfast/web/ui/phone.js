@@ -51,7 +51,10 @@ export function Phone({ children }) {
     </section>`;
 }
 
-/** The QR code of a link, encoded by the server. Renders nothing with a 1.0 server, which lacks QR_CODE. */
+/**
+ * Shows a link as a QR code, which the server encodes. Renders nothing if the server is on release 1.0, which does not
+ * support the QR_CODE request.
+ */
 function Code({ text }) {
   const [rows, setRows] = useState(null);
   useEffect(() => {

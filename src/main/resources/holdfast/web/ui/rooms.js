@@ -14,7 +14,9 @@ const SHOWN_MAX = 50;
 const CREATE_ATTEMPTS = 3;
 export const TITLE_MAX = 80; // Characters.
 
-/** Loads all rooms that the user may see. Servers search only by name. */
+/**
+ * Loads all rooms that the user may see. Titles have to be matched in the client, because servers search only by name.
+ */
 async function loadRooms(onPage = _ => {}) {
   const rooms = [];
   for (let more = true; more && rooms.length < ROOMS_MAX;) {
@@ -29,7 +31,8 @@ async function loadRooms(onPage = _ => {}) {
 const randomSuffix = () => crypto.getRandomValues(new Uint32Array(1))[0].toString(36);
 
 /**
- * Creates a room from the typed text, and returns its name. If the text differs from the name, it becomes the title.
+ * Creates a room whose name is derived from the typed text, and returns that name. If the text differs from the name,
+ * the text becomes the room's title.
  */
 async function create(text, options) {
   for (let attempt = 1; ; attempt++) {
@@ -75,7 +78,7 @@ export function Rooms() {
 
   useEffect(() => void loadRooms(setRooms).catch(failure => setError(errorMessage(failure))), []);
 
-  // A second Enter must not create a second room.
+  // Runs one action at a time, so that pressing Enter twice does not create two rooms.
   const run = async (name, action) => {
     if (isBusy.current) return;
     isBusy.current = true;

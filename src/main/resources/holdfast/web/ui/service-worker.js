@@ -40,7 +40,8 @@ async function register(failures) {
     worker?.addEventListener('statechange', () => worker.state === 'redundant' && !registration.active && retry());
     return true;
   } catch (error) {
-    // A failed request is a TypeError or an AbortError. An untrusted certificate or blocked storage is permanent.
+    // Retry only after network errors. Other causes, such as an untrusted certificate or blocked storage, are
+    // permanent.
     const isTransient = container !== undefined && ['TypeError', 'AbortError', 'NetworkError'].includes(error.name);
     if (isTransient) retry();
     return isTransient;

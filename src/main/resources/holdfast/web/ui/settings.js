@@ -15,7 +15,8 @@ import { setTheme, theme } from './theme.js';
 import { full, relativeTime } from './time.js';
 import { hasMouse } from './viewport.js';
 
-// A new session appears in the servers' list after about a second.
+// Delay before reloading a session list that lacks the current session. A new session takes about a second to appear in
+// it.
 const LISTED_MS = 2_000;
 
 const THEMES = { system: 'System', light: 'Light', dark: 'Dark' };
@@ -121,8 +122,8 @@ function Notifications() {
 }
 
 /**
- * Lists the other servers' addresses. Without a service worker, the web client cannot load while its server is down, so
- * users need them in advance.
+ * Lists the other servers' addresses, so that users can bookmark them. Without a service worker, the web client does
+ * not load while its own server is down, and cannot show these addresses then.
  */
 function OtherAddresses() {
   const servers = useChat(state => state.servers);

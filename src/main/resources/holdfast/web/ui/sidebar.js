@@ -17,13 +17,14 @@ import { alphabetical, needsName, titleOf } from './titles.js';
 import { hasMouse } from './viewport.js';
 
 /**
- * Sorts the list alphabetically in a wide window. A phone shows message previews, so it lists the newest conversation
- * first.
+ * Returns the conversations in display order: alphabetical in a wide window, and newest first on a phone, where the
+ * rows show message previews.
  */
 const listed = conversations => (WIDE.matches ? alphabetical(conversations) : conversations);
 
 /**
- * Freezes the order while `isHeld`, appending new conversations, so that a row does not move just before it is clicked.
+ * Keeps the order of the conversations fixed while `isHeld` is true, so that a row does not move just before it is
+ * clicked. New conversations are added at the end.
  */
 function useOrder(conversations, isHeld) {
   const places = useRef(new Map());
@@ -86,7 +87,7 @@ export function Sidebar({ current, page, children }) {
     </div>`;
 }
 
-/** A room's title. If another room looks the same, the room's name follows and is never truncated. */
+/** Shows a room's title. If another room has the same title, the room's name follows, and is never truncated. */
 function RoomName({ name }) {
   const shown = useChat(state => titleOf(state, name)) || name.slice(1);
   return useChat(state => needsName(state, name))
@@ -132,7 +133,7 @@ function Row({ conversation, isCurrent, me }) {
   const isArchived = conversation.posting === 'nobody';
   const hasDraft = draft && !isCurrent;
   const shown = name === '@' + me ? `${me} (you)` : title(name);
-  // A notification shows the sender's real name only if it is loaded.
+  // Load the last sender's profile in advance, so that a notification can show the real name.
   useProfile(last?.sender ?? name);
   const { name: real } = useProfile(isRoom(name) ? name : name.slice(1));
   const label = [
@@ -151,8 +152,8 @@ function Row({ conversation, isCurrent, me }) {
   const states = ['row', isCurrent && 'current', unread > 0 && !muted && 'unread', (muted || isArchived) && 'muted']
     .filter(Boolean)
     .join(' ');
-  // The link covers the whole row. The other elements are hidden from screen readers, because its label has what
-  // matters.
+  // The link covers the whole row. The other elements are hidden from screen readers, because the link's label already
+  // summarizes them.
   return html`
     <li class=${states}>
       <${ConversationIcon} name=${name} online=${online} isPrivate=${conversation.isPrivate} />

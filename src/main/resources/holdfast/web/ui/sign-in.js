@@ -39,8 +39,8 @@ function explanation(error, name, inviteCode) {
 }
 
 /**
- * Links to each server whose certificate this browser has not accepted yet. Failover to a server requires its
- * certificate.
+ * Links to each server whose certificate this browser has not accepted yet. The client cannot fail over to a server
+ * until the user has accepted its certificate.
  */
 function Untrusted() {
   const server = useChat(state => state.connection.server?.id);
@@ -103,8 +103,8 @@ export function SignIn({ invitation, address }) {
   const notice = useRef();
   const signOutReason = useChat(state => state.notice?.text);
   const error = result.error ?? signOutReason ?? invited.error;
-  // Scroll the error into view, because a phone's keyboard may cover it. `result` changes even if the same error
-  // recurs.
+  // Scroll the error into view, because a phone's keyboard may cover it. Depending on `result` makes the effect run
+  // again when the same error recurs.
   useEffect(() => notice.current?.scrollIntoView({ block: 'nearest' }), [result, error]);
   useEffect(() => form.current?.elements.newPassword?.focus(), [needs.newPassword]);
 
@@ -120,7 +120,7 @@ export function SignIn({ invitation, address }) {
     const button = event.submitter?.value;
     const creates = button === 'create';
     const visits = button === 'guest';
-    // Browsers and password managers fill fields in without an event.
+    // Read the values from the form, because browsers and password managers may fill in fields without firing an event.
     /** @type {Record<string, any>} */
     const { password, newPassword, ...fields } = Object.fromEntries(new FormData(form.current));
     const name = fields.name.trim().toLowerCase();

@@ -43,7 +43,7 @@ export async function beginSso(purpose = {}) {
  * Finishes a sign-in if the provider has redirected the browser here. Removes the code from the URL and the history.
  */
 export async function finishSso() {
-  // Some providers ignore the request to respond in the fragment.
+  // Check the query string too, because some providers respond there even when asked to use the URL fragment.
   const response = [location.hash, location.search]
     .map(part => new URLSearchParams(part.slice(1)))
     .find(fields => fields.has('state') && (fields.has('code') || fields.has('error')));
@@ -51,7 +51,8 @@ export async function finishSso() {
   const begun = tabStorage.get('sso');
   tabStorage.remove('sso');
   go(`/${begun?.address ?? ''}`, { replace: true });
-  // The state check stops other websites from opening this URL with a code for an account of their choice.
+  // Check that this tab started the sign-in. Otherwise another website could open this URL with its own authorization
+  // code, and sign the user in to an attacker's account.
   if (begun?.state !== response.get('state'))
     return showFailure('This sign-in was not started in this tab. Start again.');
   if (response.has('error')) return showFailure(`The provider did not sign you in (${response.get('error')}).`);
@@ -63,15 +64,16 @@ export async function finishSso() {
     await client.signInBySso({ ...grant, username: purpose.username });
     toast(outcome(purpose));
   } catch (error) {
-    // A server may have redeemed the code just before it crashed. The provider still has its session, so a retry is
-    // usually silent.
+    // Start over once if the code is rejected, because a server may have redeemed it just before crashing. The user is
+    // still signed in at the provider, so the second attempt usually needs no input.
     if (error.code === 'BAD_CREDENTIALS' && !purpose.isRetry) await beginSso({ ...purpose, isRetry: true });
     else if (error.code === 'USERNAME_TAKEN') askName(errorMessage(error));
     else showFailure(errorMessage(error));
   }
 }
 
-// The password is asked for after the visit to the provider, so that the browser never has to store it.
+// Asks for the current password to confirm linking the account. This step comes after the redirect to the provider, so
+// that the password does not have to be stored across the redirect.
 function ConfirmLink({ grant, purpose }) {
   const me = useChat(state => state.me);
   const [error, setError] = useState(null);

@@ -125,7 +125,8 @@ const mentionsOf =
   };
 
 /**
- * Renders a room's name as a link, labelled with its title if known. The name of a known room may end with punctuation.
+ * Renders a room's name as a link, labelled with the room's title if that is known. Trailing punctuation counts as part
+ * of the name only if a known room is named that way.
  */
 function roomLink(word, bare, labelOf) {
   const typed = [word, bare].find(each => labelOf(each.toLowerCase())) ?? bare;
@@ -139,9 +140,10 @@ function roomLink(word, bare, labelOf) {
 }
 
 /**
- * Renders a bare URL. Appends the real destination, unless the visible part already shows exactly that.
+ * Renders a bare URL as a link. The real host or mailbox is appended, unless the visible part of the URL already shows
+ * it exactly.
  *
- * @param endsInvisibly whether an invisible character ends the URL, which makes the following text look like part of it
+ * @param endsInvisibly whether an invisible character follows the URL, making the next text look like part of it
  */
 function link(address, endsInvisibly) {
   if (!destination(address)) return address;
@@ -175,7 +177,10 @@ const withDestination = (label, address) =>
   html`<a href=${address} target="_blank" rel="noopener noreferrer" title=${address}>${label} <bdi
     class="link-host" dir="ltr" translate="no">(${destination(address)})</bdi></a>`;
 
-/** Removes characters from a label that could push the destination after it out of view, or cover it. */
+/**
+ * Sanitizes a link's label. Removes characters that could hide the destination shown after the label, by covering it or
+ * pushing it out of view.
+ */
 const cleanLabel = label =>
   plain(label).replace(DIRECTION_MARKS, '').replace(PADDING, ' ').replace(STACKED_MARKS, '$1').trim();
 

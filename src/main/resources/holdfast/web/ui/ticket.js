@@ -6,8 +6,8 @@ import { go, parseAddress } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 
 /**
- * Removes a ticket from the URL and the history, and asks whether to use it. Any website can open such a link, and
- * could otherwise trick the user into writing in an attacker's account.
+ * Removes a ticket from the URL and the history, and asks the user whether to sign in with it. Without that question,
+ * any website could open a ticket link and sign the user in to an attacker's account.
  */
 export function askTicket() {
   const { page, ticket } = parseAddress(location.hash);

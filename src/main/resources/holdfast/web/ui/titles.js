@@ -30,8 +30,8 @@ export function roomsCalled(text, rooms) {
 }
 
 /**
- * Returns a name for a new room: "Küche" becomes #kuche, and "Отдел 2" becomes #room-SUFFIX. `isTaken` forces the
- * suffix.
+ * Derives the name of a new room from its title: "Küche" becomes #kuche. `suffix` is appended if the title has
+ * non-Latin letters or if `isTaken` is set: "Отдел 2" becomes #room-SUFFIX.
  */
 export function nameForTitle(text, suffix, isTaken) {
   const isLatin = !/(?![a-z])\p{L}/u.test(folded(text));
@@ -93,7 +93,8 @@ export const roomLabel = (state, name) =>
 const collator = new Intl.Collator(undefined, { numeric: true });
 
 /**
- * Sorts rooms by their label, and users by username. Real names load later and would make the rows move.
+ * Sorts rooms by title or name, and users by username. Real names are not used, because they load later and the rows
+ * would then move.
  *
  * @param {Conversation[]} conversations
  */

@@ -1,4 +1,4 @@
-// Shows the sender, below a message, which recipients it did not reach. Other users do not see this.
+// A note below a message that lists the recipients it did not reach. Only the sender sees it.
 
 import { own } from '../core/messages.js';
 import { html, useState } from '/lib/preact.js';

@@ -20,7 +20,7 @@ export const checkVersionSoon = watchVersion(window, OWN_VERSION, async version 
   if (seen.has(version)) return;
   seen.add(version);
   setOffered(true);
-  // The new worker downloads the files in the background.
+  // Install the new service worker now, so that it downloads the new files in the background.
   const registration = await navigator.serviceWorker?.getRegistration().catch(() => null);
   registration?.update().catch(() => {});
 });

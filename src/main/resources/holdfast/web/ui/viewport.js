@@ -1,6 +1,6 @@
 // The viewport and the on-screen keyboard.
 
-const KEYBOARD_MIN = 120; // In px. A smaller change in height is caused by a browser toolbar.
+const KEYBOARD_MIN = 120; // In px. A smaller loss of height is a browser toolbar, not the keyboard.
 
 /**
  * Returns whether the device has a mouse. On touch screens, focusing a text field opens the keyboard, so callers avoid
@@ -23,7 +23,10 @@ export function followKeyboard() {
   });
 }
 
-/** Hides key events handled by an input method (IME) from all listeners. Safari marks them only with key code 229. */
+/**
+ * Stops key events that an input method (IME) is handling from reaching any listener. Safari identifies these events
+ * only by key code 229.
+ */
 export function ignoreImeKeys() {
   addEventListener('keydown', event => (event.isComposing || event.keyCode === 229) && event.stopPropagation(), true);
 }

@@ -16,8 +16,9 @@ const newSecret = () =>
   Array.from(crypto.getRandomValues(new Uint8Array(SECRET_BYTES)), byte => byte.toString(16).padStart(2, '0')).join('');
 
 /**
- * Returns the page's origin, or the connected server's if that is down. `isUnverified` means that programs cannot
- * verify its certificate, because the cluster issued it or it does not cover an IP address.
+ * Returns the origin for a webhook's URL: the page's own origin, or the connected server's if the page's server is
+ * down. `isUnverified` is true if senders will be unable to verify the certificate, because the cluster issued it
+ * itself or because the origin is an IP address.
  */
 async function reachableOrigin() {
   const isIpAddress = origin => /^https:\/\/([\d.]+|\[.*\])(:\d+)?$/.test(origin);
@@ -73,7 +74,10 @@ export function Webhooks({ room }) {
     </section>`;
 }
 
-/** Servers keep only a digest of the secret, so the address is shown once. */
+/**
+ * Shows a new webhook's URL with usage examples. The URL can be shown only once, because servers store only a digest of
+ * its secret.
+ */
 function Instructions({ address, isUnverified }) {
   const argument = address.includes('[') ? `'${address}'` : address; // Shells expand brackets.
   const tlsConfig = isUnverified ? '\n    http_config:\n      tls_config:\n        insecure_skip_verify: true' : '';

@@ -11,7 +11,7 @@ import { People } from './people.js';
 import { Rooms } from './rooms.js';
 import { Storage } from './storage.js';
 
-// A view gets the rest of the address as `item`.
+// The sections of the page. Each `View` receives the part of the URL after the section's id as its `item` prop.
 const SECTIONS = [
   { id: 'people', label: 'People', View: People },
   { id: 'invitations', label: 'Invitations', View: Invitations },

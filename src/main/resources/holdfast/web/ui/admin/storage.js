@@ -50,8 +50,8 @@ function Usage() {
 }
 
 /**
- * Deletes all matching files, starting from the page whose totals were shown. Later pages have only older files, so
- * nothing newer is deleted.
+ * A button that deletes all files matching the filter. Deletion starts from the response whose totals the user
+ * confirmed, and continues with older files only. Files uploaded since that response are therefore kept.
  */
 function DeleteAll({ filter, onDone }) {
   const [first] = useRequest('STORED_FILES', filter);
