@@ -23,9 +23,9 @@ import javax.crypto.spec.SecretKeySpec;
 
 /// The secret that all servers of a cluster share, and the keys derived from it, one per purpose.
 ///
-/// A secret chosen by a person is first stretched with PBKDF2, so each guess costs 100,000 hashes,
-/// whether an attacker tests it against a proof, a fingerprint or a token. Each cluster has its own
-/// salt, so a guess cannot be reused against another cluster.
+/// A secret chosen by a person is first stretched with PBKDF2. An attacker who has captured a
+/// handshake proof, a fingerprint or a token therefore needs 100,000 hashes for each guess. Each
+/// cluster has its own salt, so a guess cannot be reused against another cluster.
 ///
 /// Thread-safe. `toString` does not reveal the secret.
 public final class ClusterSecret {
@@ -55,7 +55,8 @@ public final class ClusterSecret {
     ADDRESSES("addresses", 32),
     /// Encrypts the private key of the public certificate.
     CERTIFICATES("certificates", 32),
-    /// The cluster's ACME account key. It is as long as `AUTHORITY`, for the same reason.
+    /// The cluster's ACME account key. Like `AUTHORITY`, it is longer than the curve's order, so
+    /// that the modulo bias is negligible.
     ACME("acme", 48);
 
     private final String label;
@@ -67,8 +68,9 @@ public final class ClusterSecret {
     }
   }
 
-  /// Maximum number of cached root keys; the least recently used one is evicted. The limit is
-  /// needed because peers supply the salt.
+  /// Maximum number of cached root keys, one per salt; the least recently used one is evicted. The
+  /// limit is needed because peers choose the salt, and could otherwise grow the cache without
+  /// bound.
   private static final int SALTS_MAX = 16;
 
   private final String text;
@@ -100,7 +102,8 @@ public final class ClusterSecret {
 
   /// @param previous the secret that this one replaces, which stays valid during a rotation
   ClusterSecret(String text, Optional<ClusterSecret> previous) {
-    Check.that(hasValidLength(text), "a secret of %d characters", text.length());
+    Check.that(
+        hasValidLength(text), "a secret of %d characters is too short or too long", text.length());
     this.text = text;
     this.previous = previous;
   }
@@ -170,7 +173,8 @@ public final class ClusterSecret {
                 .extractOnly());
   }
 
-  /// Runs PBKDF2 on a platform thread, because the caller may be a virtual one.
+  /// Stretches the secret with PBKDF2. This runs on a platform thread, because the long computation
+  /// would block the carrier thread if the caller is a virtual thread.
   private SecretKey stretched(byte[] salt) {
     return CompletableFuture.supplyAsync(
             () -> pbkdf2(salt),

@@ -33,7 +33,7 @@ enum ConfigKey {
   OIDC_SECRET_FILE("oidc.secret.file", Kind.FILE, "", 1, 4096),
   OIDC_ALLOW("oidc.allow", Kind.ALLOW_LIST, "", 1, 1),
 
-  // These differ between machines: see `LocalServer`.
+  // These keys have a different value on each machine: see `LocalServer`.
 
   LOCAL_SERVER("local.server", Kind.COUNT, "", 1, ServerId.MAX),
   LOCAL_ADDRESS("local.address", Kind.LISTEN_ADDRESS, "", 1, 1),

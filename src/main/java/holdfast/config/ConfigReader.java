@@ -31,7 +31,8 @@ final class ConfigReader {
       Pattern.compile(
           "HOLDFAST(_.+)?_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
 
-  /// Matches the value of such a service's `HOLDFAST_…_PORT` variable.
+  /// Matches the value of the `HOLDFAST_…_PORT` variable that Kubernetes and Docker create for a
+  /// service.
   private static final Pattern SERVICE_ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
 
   /// Variables of Holdfast that are not configuration keys.

@@ -38,7 +38,7 @@ public record HttpAddress(String host, OptionalInt port, int portOffset) {
   /// Returns the HTTP port of the server with this client port.
   ///
   /// @param isShared whether several servers share the configured port. The result is then the
-  ///   server's individual port.
+  ///   server's individual port, which is derived from `clientPort`, and not the shared port.
   public int portFor(int clientPort, boolean isShared) {
     int higher = clientPort + portOffset;
     int own = higher <= ConfigParsers.PORT_MAX ? higher : clientPort - portOffset;

@@ -16,12 +16,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The generated secret of a cluster that has no configured secret, and whose servers are therefore
-/// all on this machine.
+/// The generated secret of a cluster that has no configured secret. All servers of such a cluster
+/// run on this machine.
 ///
-/// The first server to start creates it in the data directory, readable only by its owner. Other
-/// users of the machine can reach the ports too, and must not be able to act as members or
-/// operators.
+/// The first server to start creates the secret in the data directory, in a file that only its
+/// owner can read. A secret is needed even on one machine, because other local users can reach the
+/// ports, and must not be able to act as members or operators.
 public final class LocalSecret {
   private static final Logger log = LoggerFactory.getLogger(LocalSecret.class);
 
@@ -37,8 +37,8 @@ public final class LocalSecret {
       return configured.get();
     }
     Path file = config.dataDir().resolve(FILE);
-    // A file that this user cannot see also appears to be missing. Creating it then fails with a
-    // permission error.
+    // `Files.exists` also returns false if this user may not access the directory. `create` then
+    // fails with a permission error, which reports the real problem.
     if (!Files.exists(file)) {
       create(file);
     }

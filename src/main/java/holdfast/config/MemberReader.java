@@ -71,7 +71,7 @@ public final class MemberReader {
       throws ConfigException {
     if (!hasSecret && !isLoopback(host)) {
       throw entry.invalid(
-          "not a loopback address, and there is no file cluster.secret next to this one: servers on a"
+          "not a loopback address, and there is no file cluster.secret next to the config file: servers on a"
               + " network authenticate each other with a secret that is the same on every machine. Create one"
               + " (openssl rand -hex 32 > cluster.secret), or use 127.0.0.1");
     }

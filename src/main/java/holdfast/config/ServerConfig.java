@@ -224,7 +224,7 @@ public record ServerConfig(
 
     ServerConfig config() throws ConfigException {
       Path secretFile = secretFile();
-      // A chat client may not be allowed to read it.
+      // Check only that a secret exists, because a chat client may not be allowed to read it.
       boolean hasSecret =
           all.containsKey(ConfigKey.CLUSTER_SECRET.key())
               || all.containsKey(ConfigKey.CLUSTER_SECRET_FILE.key())
@@ -400,8 +400,8 @@ public record ServerConfig(
       return new PrimaryPreference(false, order);
     }
 
-    /// Parses `survivor.takeover`. It must be long enough for two servers that can reach each other
-    /// to elect a primary first.
+    /// Parses `survivor.takeover`. The delay must span several election timeouts, so that two
+    /// servers that can reach each other elect a primary before either of them continues alone.
     private Optional<Duration> takeover(Duration electionMax) throws ConfigException {
       ConfigValue entry = valueOf(ConfigKey.SURVIVOR_TAKEOVER);
       if (entry.value().equals("off")) {
@@ -411,7 +411,7 @@ public record ServerConfig(
       Duration min = electionMax.multipliedBy(TAKEOVER_ELECTIONS_MIN);
       if (takeover.compareTo(min) < 0) {
         throw entry.invalid(
-            "must be at least %d times the longer election.timeout, %s, so that two servers that can reach each other elect one of them first"
+            "must be at least %d times the maximum election.timeout (at least %s), so that two servers that can reach each other elect a primary before either continues alone"
                 .formatted(TAKEOVER_ELECTIONS_MIN, ConfigParsers.durationText(min.toMillis())));
       }
       return Optional.of(takeover);
@@ -529,9 +529,9 @@ public record ServerConfig(
       return new ClusterSecret(text);
     }
 
-    /// Resolves a path relative to the config file's directory. Rejects syntax that only a shell
-    /// would expand: taken literally, it names the wrong directory, and data written there would
-    /// seem lost once the setting is corrected.
+    /// Resolves a path relative to the config file's directory. Rejects shell syntax such as a
+    /// leading `~` or `$`. It would be taken literally and name the wrong directory, and data
+    /// written there would seem lost once the setting is corrected.
     private Path path(ConfigValue entry) throws ConfigException {
       String value = entry.value();
       if (value.isEmpty()) {
@@ -643,8 +643,8 @@ public record ServerConfig(
     }
 
     /// Returns true if the web port listens only on loopback although `server` has a network
-    /// address. Its URL must not be advertised, because on another machine it would lead to a
-    /// different server.
+    /// address. The web client's URL must then not be advertised, because on another machine a
+    /// loopback URL would lead to a different server.
     public boolean isHidden(Member server) {
       return !isOpen() && !MemberReader.isLoopback(server.host());
     }

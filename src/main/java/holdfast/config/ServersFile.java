@@ -25,8 +25,9 @@ public final class ServersFile {
     write(file, with(TextFile.read(file), replaced, settings));
   }
 
-  /// Returns `before` with the lines whose keys match `replaced` removed and `settings` inserted.
-  /// They are inserted at the first removed line, or else after the last server.
+  /// Returns a copy of the config text `before` in which some settings are replaced. Lines whose
+  /// key matches `replaced` are removed. The new `settings` are inserted at the position of the
+  /// first removed line or, if no line was removed, after the last `server.N` line.
   public static String with(
       String before, Predicate<String> replaced, Map<String, String> settings) {
     List<String> lines = new ArrayList<>();
@@ -53,8 +54,8 @@ public final class ServersFile {
     return String.join("\n", lines) + "\n";
   }
 
-  /// Returns `text` with the lines of `defaults` appended that set one of `keys`, except for the
-  /// keys that `text` sets itself.
+  /// Returns `text` with default settings appended. For each of `keys` that `text` does not set,
+  /// the line with that key is copied from `defaults`.
   public static String withDefaults(String text, String defaults, List<String> keys) {
     List<String> added =
         keys.stream()

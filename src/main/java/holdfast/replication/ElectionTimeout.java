@@ -16,8 +16,9 @@ import java.util.TreeMap;
 /// Safety does not depend on the timeout. Different timeouts can only cause an unnecessary or a
 /// late election (DESIGN, Elections).
 final class ElectionTimeout {
-  /// The maximum timeout, as a multiple of the configured one. A slow disk also delays responses,
-  /// and must not keep the backups from detecting a failed primary.
+  /// The maximum timeout, as a multiple of the configured one. The limit is needed because a slow
+  /// disk inflates the measured round-trip times. Without it, the backups could take very long to
+  /// detect a failed primary.
   static final int FACTOR_MAX = 5;
 
   /// The timeout is this many round trips plus `HEARTBEATS` heartbeat intervals. TCP retransmits a
@@ -26,8 +27,9 @@ final class ElectionTimeout {
 
   private static final int HEARTBEATS = 2;
 
-  /// The number of samples, about one per heartbeat, from which the median is taken. A pause
-  /// affects only a few samples, whereas higher network latency affects all of them.
+  /// The number of round-trip samples from which the median is taken. There is about one sample per
+  /// heartbeat. The median ignores a short process pause, which affects only a few samples, but
+  /// follows a lasting rise in network latency.
   private static final int SAMPLES_MAX = 10;
 
   private final ReplicaSettings settings;
@@ -47,8 +49,8 @@ final class ElectionTimeout {
     }
   }
 
-  /// @param rank the number of voters that start an election before this server, until a primary
-  ///   announces a rank
+  /// @param rank the initial election rank: the number of voters that start an election before this
+  ///   server does. It applies until a primary announces another rank.
   ElectionTimeout(ReplicaSettings settings, int rank) {
     this.settings = settings;
     this.timeoutTicks = settings.electionTicksMin();
@@ -66,8 +68,8 @@ final class ElectionTimeout {
     return (int) ((long) timeoutTicks * settings.electionTicksMax() / settings.electionTicksMin());
   }
 
-  /// Returns how long the other of two voters must be silent before this server may continue alone.
-  /// This is always longer than the election timeout.
+  /// Returns how long the other voter of a two-voter cluster must be silent before this server may
+  /// continue alone. The result is always longer than the election timeout.
   int survivorTicks() {
     return Math.max(settings.survivorTicks(), max() + 1);
   }

@@ -61,13 +61,14 @@ final class ElectionTimer {
     deadline = now + ticks + shortDelay() + extraDelay();
   }
 
-  /// Moves the deadline forward to a short random delay from now, as in [#restartSoonAfter].
+  /// Makes the timer expire after a short random delay (see [#restartSoonAfter]), unless it would
+  /// expire earlier anyway.
   void shorten() {
     deadline = Math.min(deadline, now + shortDelay() + extraDelay());
   }
 
-  /// Postpones the deadline after granting a pre-vote, so that the candidate can finish its
-  /// election. Its vote request will arrive after one round trip.
+  /// Postpones the deadline after this server has granted a pre-vote, so that it does not compete
+  /// with the candidate. The candidate's real vote request needs about one round trip to arrive.
   void yieldToCandidate() {
     int trip = timeout.roundTripTicks();
     deadline = Math.max(deadline, now + trip + trip / 2);

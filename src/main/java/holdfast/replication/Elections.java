@@ -25,13 +25,13 @@ import java.util.function.Predicate;
 /// Holds this server's hard state and role, and handles every event that changes them (thesis §3.4,
 /// §4.2.3, §6.2, §9.6).
 final class Elections {
-  /// The number of maximum election timeouts that a server without a database waits before it
-  /// starts an election, once it has rejected a candidate whose log is behind.
+  /// How long a server that has lost its database delays its own election after it has rejected a
+  /// candidate whose log is behind. The unit is the maximum election timeout.
   private static final int TIMEOUTS_AFTER_REJECTION = 2;
 
-  /// The number of maximum election timeouts that a server without a database waits if it gets no
-  /// vote request. It must start an election eventually, because only a learner may have a
-  /// database.
+  /// How long a server that has lost its database delays its own election if it gets no vote
+  /// request. The unit is the maximum election timeout. The server cannot wait forever: if the only
+  /// database left is on a learner, no voter would ever start an election.
   private static final int TIMEOUTS_WITHOUT_CANDIDATE = 20;
 
   private final ServerId self;
@@ -65,7 +65,7 @@ final class Elections {
   /// The earliest tick at which this server may start an election if it has no database.
   private long lastResortTick;
 
-  /// Whether the last tick prohibited this server from starting an election.
+  /// Whether the last tick had `mayCampaign` set to false.
   private boolean campaignBlocked;
 
   /// Starts as a backup without a known primary, regardless of the server's previous role. It
@@ -97,10 +97,12 @@ final class Elections {
             : new Backup(Optional.empty(), settings.electionTicksMin());
   }
 
-  /// Moves to the next term after entries of the current term were lost, and withholds its vote in
-  /// that term. The current primary relies on this server's acknowledgements and would never resend
-  /// the entries. It will see the new term in a response and step down, and the next primary will
-  /// probe this log again.
+  /// Moves to the next term, because this server has lost entries of the current term. The current
+  /// primary believes that this server still has those entries, and would never resend them. When
+  /// it sees the new term in a response, it steps down, and the next primary probes this server's
+  /// log again.
+  ///
+  /// This server records a vote for itself, so that it votes for no other server in the new term.
   void leaveTerm() {
     hardState.vote(Timeline.termAfter(hardState.term()), self);
   }
@@ -112,8 +114,9 @@ final class Elections {
     timer.setPreferenceDelay(this::preferenceDelay);
   }
 
-  /// Returns this server's extra election delay in ticks. For each preferred voter that may be
-  /// alive, it waits longer than the maximum random delay after a primary's crash.
+  /// Returns this server's extra election delay in ticks. It adds one interval for each preferred
+  /// voter that is not known to be dead. The interval is longer than the random delay after a
+  /// primary's crash, so the preferred voter starts its election first.
   private int preferenceDelay() {
     return preference.preferredTo(self, membership().voters(), dead)
         * (settings.failoverTicksMax() + 1);
@@ -146,10 +149,12 @@ final class Elections {
 
   // ---- time and links
 
-  /// Advances the time. A primary that has lost contact with a quorum steps down, and soon starts a
-  /// new election. If all servers were paused together, the others still follow it and would
-  /// otherwise wait for a full timeout. If there is a new primary, its heartbeat arrives first or
-  /// the voters reject the request.
+  /// Advances the time.
+  ///
+  /// A primary that has lost contact with a quorum steps down, and starts a new election after a
+  /// short delay. This helps when all servers were paused together: the backups still follow the
+  /// old primary, and would wait for a full timeout before starting an election. If another primary
+  /// has been elected meanwhile, the early election is harmless, because the voters reject it.
   void onTick(Event.Tick tick) {
     int elapsed = tick.elapsed();
     int listened = tick.listened();
@@ -222,8 +227,8 @@ final class Elections {
     return timer.now() + (long) count * timeout.max();
   }
 
-  /// Records that the process of `peer` has died. If it was the primary, this server starts an
-  /// election soon, instead of waiting for the full timeout.
+  /// Records that the process of `peer` has died. If `peer` was the primary, this server starts an
+  /// election after a short delay and does not wait for the full timeout.
   void onPeerDied(ServerId peer) {
     dead.add(peer);
     switch (state) {
@@ -262,9 +267,9 @@ final class Elections {
     }
   }
 
-  /// Resumes following the primary after its link is restored. If its process has restarted, it is
-  /// no longer primary. So it must send a heartbeat within two heartbeat intervals plus a round
-  /// trip.
+  /// Resumes following the primary after the link to it is restored. The primary may have restarted
+  /// meanwhile and lost its role. This server therefore starts an election unless a heartbeat
+  /// arrives within two heartbeat intervals plus a round trip.
   private void followAgain(Backup backup) {
     int ticks = 2 * settings.heartbeatTicks() + timeout.roundTripTicks();
     long aliveUntil = Math.min(backup.aliveUntil(), timer.now() + ticks);
@@ -289,7 +294,7 @@ final class Elections {
       campaignSoonIfCandidateCannotWin(denial);
       return;
     }
-    // A candidate that would depose a live primary does not change this server's term.
+    // A vote request that is denied because the primary is alive does not raise this server's term.
     if (request.term() > hardState.term()
         && !denial.equals(Optional.of(VoteDenial.PRIMARY_ALIVE))) {
       becomeBackup(request.term(), Backup.WITHOUT_PRIMARY);
@@ -304,9 +309,9 @@ final class Elections {
     outbox.sendAfterSync(from, new PeerMessage.VoteResponse(hardState.term(), false, denial));
   }
 
-  /// Starts an election soon after rejecting a candidate whose log is behind, if that candidate
-  /// cannot reach a quorum without this server and the silent primary. There is no point in waiting
-  /// for a candidate that cannot win.
+  /// Shortens the election timer if this server has just denied its vote to a candidate whose log
+  /// is behind, and that candidate now cannot win. The candidate cannot win if the voters other
+  /// than this server, the previous primary and the dead servers are too few for a quorum.
   private void campaignSoonIfCandidateCannotWin(Optional<VoteDenial> denial) {
     if (denial.equals(Optional.of(VoteDenial.LOG_BEHIND)) && state instanceof Backup) {
       Set<ServerId> unavailable = silent();
@@ -339,8 +344,8 @@ final class Elections {
     if (membership().member(from).isEmpty()) {
       return;
     }
-    // Only real votes give reliable round-trip times: they are requested once per term, whereas
-    // pre-votes are repeated.
+    // Measure round-trip times only with real votes, which are requested once per term. Pre-vote
+    // requests are retried in the same term, so a response cannot be matched to its request.
     candidacy
         .filter(request -> !response.preVote() && response.term() == request.term())
         .filter(_ -> state instanceof Candidate || state instanceof PreCandidate)
@@ -390,7 +395,7 @@ final class Elections {
       case Candidate(var votes) -> {
         switch (votes.outcome(membership(), dead)) {
           case WON -> becomePrimary();
-          // Usually a split vote. The voters that responded have no primary.
+          // Usually caused by a split vote, so there is no primary to follow.
           case LOST -> endCandidacy(Backup.WITHOUT_PRIMARY, !votes.deniedForLog());
           case OPEN -> retrySoonIfSplit(votes);
         }
@@ -416,8 +421,9 @@ final class Elections {
     }
   }
 
-  /// Schedules an early new election if the votes are split and only the silent primary could still
-  /// break the tie. If its vote arrives in the meantime, it still counts.
+  /// Schedules an early new election if the votes are split and only the previous primary, which
+  /// has probably failed, could still break the tie. If its vote does arrive before the new
+  /// election, it still counts.
   private void retrySoonIfSplit(Votes votes) {
     if (votes.deniedFor(VoteDenial.ALREADY_VOTED)
         && !votes.deniedForLog()
@@ -437,9 +443,9 @@ final class Elections {
     return primary.isPresent() && dead.contains(primary.get());
   }
 
-  /// Adopts a higher term seen in a response, unless this server follows a live primary. The server
-  /// with the higher term can then take part in the next election. If this server is primary, it
-  /// steps down, at the cost of one election.
+  /// Adopts a higher term seen in a response, and schedules an election in which the sender can
+  /// take part. If this server is primary, it steps down. Does nothing if this server is a backup
+  /// that follows a live primary.
   void learnTerm(long term) {
     if (voteRules().livePrimary().filter(id -> !id.equals(self)).isEmpty()) {
       campaignSoon(term);
@@ -599,9 +605,10 @@ final class Elections {
                 self, Timeline.of(hardState.term()), membership(), log.appliedIndex(), silent));
   }
 
-  /// Creates a timeline, if that is still allowed (survivor rule 4). The term, the vote and the
-  /// entry are made durable together, before any message is sent. Entries after the applied index
-  /// are kept, and are committed together with the timeline's first entry.
+  /// Creates a timeline with this server as its primary, if that is still allowed (survivor rule
+  /// 4). The new term, the vote and the timeline's first entry are made durable together, before
+  /// any message is sent. Log entries after the applied index are kept, and are committed together
+  /// with that first entry.
   void onTimelineProposed(MembershipReader memberships, Event.TimelineProposed event) {
     int highest = Math.max(Timeline.of(hardState.term()).number(), filter.highestNumber());
     long term = new Timeline(highest + 1, self.value()).firstTerm();
@@ -652,17 +659,18 @@ final class Elections {
       Membership latest,
       long appliedIndex,
       Predicate<ServerId> silent) {
-    /// Returns the membership for a new timeline, if this server has every entry that the current
-    /// timeline has committed or can still commit. That requires exactly two voters, so that every
-    /// commit needs both of them. Their membership must be committed, and must be the latest one in
-    /// the log.
+    /// Returns the membership for a new timeline, or empty if creating one could lose committed
+    /// entries. Nothing is lost if there are exactly two voters: every commit then needs both, so
+    /// this server has every committed entry. The two-voter membership must also be committed, and
+    /// must be the latest one in the log.
     Optional<Membership> safeMembership() {
       boolean isSafe =
           latest.voters().size() == 2
               && latest.counts(self)
               && latest.isBootstrapped()
-              // Otherwise this log, which was copied or received, may end before the first entry of
-              // its own timeline (survivor rule 7b).
+              // The membership must be from this server's own timeline. If it is older, the log
+              // (copied from another server) may end before the first entry of that timeline
+              // (survivor rule 7b).
               && Timeline.of(latest.term()).equals(own)
               && latest.index() <= appliedIndex;
       return isSafe && latest.voters().stream().allMatch(id -> id.equals(self) || silent.test(id))
@@ -707,7 +715,8 @@ final class Elections {
 
     /// Moves to `term`, and clears the vote if the term is new.
     void enter(long term) {
-      Check.that(term >= current.term(), "term %d after %d", term, current.term());
+      Check.that(
+          term >= current.term(), "new term %d is below the current term %d", term, current.term());
       if (term > current.term()) {
         current = new HardState(term, Optional.empty());
       }
@@ -733,7 +742,7 @@ final class Elections {
               && (current.term() > saved.term()
                   || saved.vote().isEmpty()
                   || current.vote().equals(saved.vote())),
-          "hard state %s after %s, log ends at %s",
+          "hard state %s conflicts with the saved hard state %s or the last log position %s",
           current,
           saved,
           last);

@@ -7,12 +7,12 @@ import java.util.Optional;
 
 /// The inputs of a replica, including the passage of time.
 public sealed interface Event {
-  /// Reports that `elapsed` ticks have passed since the last `Tick`. A primary counts all of them,
-  /// and checks its quorum first. Other roles count only the ticks in which they were able to
-  /// receive messages.
+  /// Reports that `elapsed` ticks have passed since the last `Tick`. A primary advances its clock
+  /// by all of them, and then checks that it still has a quorum. Other roles advance their election
+  /// timer only by `listened`, so that a pause of their own does not trigger an election.
   ///
   /// @param listened the number of elapsed ticks in which this server was waiting for input, at
-  ///   least 1. It was paused or busy during the others.
+  ///   least 1. It was paused or busy during the remaining ticks.
   /// @param mayCampaign whether this server may start an election now. It votes as usual in either
   ///   case.
   record Tick(int elapsed, int listened, boolean mayCampaign) implements Event {}
@@ -36,9 +36,10 @@ public sealed interface Event {
   /// There is no response: the caller checks the membership and retries.
   record ChangeProposed(byte[] command) implements Event {}
 
-  /// Proposes the first entry of a new timeline. Its membership must be that of
-  /// `Replica.soloMembership` or, if `forced`, of `Replica.forcedSoloMembership`. Ignored if going
-  /// solo is no longer allowed.
+  /// Proposes the first entry of a new timeline, in which this server continues alone. The entry
+  /// must contain the membership returned by `Replica.soloMembership` or, if `forced`, by
+  /// `Replica.forcedSoloMembership`. The event is ignored if this server may no longer continue
+  /// alone.
   record TimelineProposed(byte[] command, boolean forced) implements Event {}
 
   /// An operator accepts the loss of any entries that this server may have lost (see
@@ -51,7 +52,8 @@ public sealed interface Event {
   /// Requests a hand-over to `target`, or by default to the voter with the highest match index.
   record TakeOverRequested(Optional<ServerId> target) implements Event {}
 
-  /// The log up to `last`, and the hard state of the same effects, are on disk.
+  /// Reports that an fsync has finished: the log up to `last` is on disk, and so is the hard state
+  /// that was written with those entries.
   record Synced(LogPosition last) implements Event {}
 
   /// Commands up to `index` are applied.
@@ -68,9 +70,10 @@ public sealed interface Event {
   /// reached a process with another boot id.
   record PeerDied(ServerId peer) implements Event {}
 
-  /// A new link to `peer` is up, to the same process or a new one. Only this event and messages
-  /// from a primary cancel an earlier `PeerDied`. Submit it in order and without delay, because a
-  /// candidate does not wait for the votes of peers that it considers dead.
+  /// Reports a new link to `peer`, whose process may or may not have restarted. After a `PeerDied`,
+  /// the peer is considered dead until this event arrives or the peer sends a message as primary.
+  /// Submit the event in order and without delay, because a candidate does not wait for the votes
+  /// of peers that it considers dead.
   record PeerAlive(ServerId peer) implements Event {}
 
   /// A command, with an id that the caller has assigned.

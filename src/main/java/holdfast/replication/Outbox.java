@@ -28,9 +28,9 @@ final class Outbox {
     responses.add(response);
   }
 
-  /// Returns everything collected, and clears the outbox. If the hard state has changed, all
-  /// messages wait for the fsync, because not even a REPLICATE may carry a term that a crash could
-  /// undo.
+  /// Returns the effects of this step, and clears the outbox. If the hard state has changed, all
+  /// messages wait for the fsync, including a REPLICATE. Otherwise a message could carry a term
+  /// that this server forgets in a crash.
   Effects drain(
       Optional<HardState> changed,
       List<LogEntry> entries,

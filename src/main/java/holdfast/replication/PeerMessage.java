@@ -16,9 +16,11 @@ public sealed interface PeerMessage {
   @JacksonInject("term")
   long term();
 
-  /// Requests a vote (thesis §3.4). With `preVote`, `term` is the next term, which the receiver
-  /// does not adopt (thesis §9.6). With `takeOver`, the primary itself requested this election, so
-  /// a voter may grant its vote even though the primary is alive (thesis §3.10).
+  /// Requests a vote (thesis §3.4).
+  ///
+  /// If `preVote` is set, `term` is the candidate's next term, and the receiver does not adopt it
+  /// (thesis §9.6). If `takeOver` is set, the primary itself requested this election, so a voter
+  /// may grant its vote even though the primary is alive (thesis §3.10).
   record RequestVote(long term, boolean preVote, boolean takeOver, LogPosition last)
       implements PeerMessage {
     @Override
@@ -47,7 +49,8 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// Entries that follow `prev`, or none to probe for the match index (thesis §3.5).
+  /// Carries the log entries that follow `prev`. A message without entries probes for the match
+  /// index (thesis §3.5).
   record Replicate(long term, LogPosition prev, List<LogEntry> entries, long commitIndex)
       implements PeerMessage {
     public Replicate {
@@ -108,7 +111,7 @@ public sealed interface PeerMessage {
   /// @param round the heartbeat's round, or `NO_ROUND` if its term is stale
   /// @param lastIndex the last index on the sender's disk
   /// @param lacksState see `StoredLog.hasState`
-  /// @param applyStopped see `Event.ApplyStopped`; servers before version 1.2 do not report it
+  /// @param applyStopped see `Event.ApplyStopped`; servers before release 1.2 do not report it
   record HeartbeatAck(
       long term,
       long round,
@@ -134,8 +137,9 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// Asks the primary of a higher timeline for a snapshot with the log, so that the sender can join
-  /// that timeline. `term` is the sender's own (survivor rules 5 and 7).
+  /// Asks the primary of a higher timeline for a snapshot that includes the log, so that the sender
+  /// can join that timeline. `term` is the sender's term in its current, lower timeline (survivor
+  /// rules 5 and 7).
   record TakeMeIn(long term) implements PeerMessage {
     @Override
     public String toString() {

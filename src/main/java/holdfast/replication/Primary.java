@@ -74,9 +74,9 @@ final class Primary implements RoleState {
     return log.memberships().latest();
   }
 
-  /// Returns whether this primary was elected with an empty log and no membership, so that its
-  /// first entry must bootstrap the cluster. An empty log may start at a later index if the cluster
-  /// is bootstrapped from a restored database.
+  /// Returns whether the next entry must be the one that bootstraps the cluster. That is the case
+  /// if the log is empty and no membership has been bootstrapped. The empty log need not start at
+  /// index 0, because a cluster can be bootstrapped from a restored database.
   boolean bootstrapNeeded() {
     return !membership().isBootstrapped() && log.last().equals(log.compactedPosition());
   }
@@ -85,8 +85,8 @@ final class Primary implements RoleState {
     return log.termAt(log.commitIndex()).equals(Optional.of(term));
   }
 
-  /// Returns whether proposals are rejected because of a hand-over. That is always the case for a
-  /// primary without a database, which only brings a successor up to date.
+  /// Returns whether proposals are rejected because of a hand-over. A primary that has lost its
+  /// database is always handing over: its only task is to replicate its log to a successor.
   boolean handingOver() {
     return handOver.isPresent() || !log.hasState();
   }
@@ -105,9 +105,9 @@ final class Primary implements RoleState {
     members.updateMembers();
   }
 
-  /// Appends the bootstrap entry, unless it is no longer needed or could never be committed. It
-  /// must contain the keys of a quorum, because votes and acknowledgements count only from members
-  /// with a key.
+  /// Appends the bootstrap entry, unless it is no longer needed or could never be committed. To be
+  /// committed, the entry must list member keys for a quorum of voters, because votes and
+  /// acknowledgements count only from members with a key.
   void onBootstrapProposed(MembershipReader memberships, byte[] command) {
     if (!bootstrapNeeded()) {
       return;
@@ -274,10 +274,12 @@ final class Primary implements RoleState {
         .ifPresent(progress -> progress.onConflict(rejection.prevIndex(), retryNext(rejection)));
   }
 
-  /// Returns the next index to probe after a conflict. If this log has entries of the conflicting
-  /// term, the logs may match up to the last of them. Otherwise all the backup's entries of that
-  /// term will be replaced (thesis §3.5). The member needs a snapshot only if the logs still differ
-  /// at the compaction point.
+  /// Returns the next index to probe after a backup has reported a conflict. If the primary's log
+  /// has entries of the conflicting term, the two logs may match up to the last of those entries.
+  /// Otherwise all the backup's entries of that term will be replaced (thesis §3.5).
+  ///
+  /// The probe does not skip past the compaction point, because the backup needs no snapshot if the
+  /// logs match there.
   private long retryNext(PeerMessage.ReplicateConflict rejection) {
     LogPosition conflict = rejection.conflict();
     long next =
@@ -291,10 +293,14 @@ final class Primary implements RoleState {
 
   void onHeartbeatAck(ServerId from, PeerMessage.HeartbeatAck ack) {
     Optional<Long> sentTick = members.sentTick(ack.round());
-    Check.that(ack.round() <= members.latestRound(), "member %s acks %s", from, ack);
-    // An entry that any server has applied is committed. Without this rule, a membership change
-    // could wait forever for a removed server that has already left, because the others knew that
-    // the change was committed.
+    Check.that(
+        ack.round() <= members.latestRound(),
+        "member %s acknowledged a heartbeat round that was never sent: %s",
+        from,
+        ack);
+    // If any server has applied a membership entry, that entry is committed. The primary needs this
+    // shortcut when a removed server has already left after learning that its removal was
+    // committed. Otherwise the primary could wait forever for that server's acknowledgement.
     log.memberships().committedSomewhereUpTo(Math.min(ack.appliedIndex(), log.last().index()));
     if (sentTick.isPresent()) {
       if (membership().isVoter(from)) {
@@ -462,7 +468,7 @@ final class Primary implements RoleState {
     members.forEach((peer, progress) -> progress.checkInvariants(peer, log.last().index()));
     Check.that(
         uncommittedBytes >= 0 && (uncommittedBytes == 0 || !uncommitted.isEmpty()),
-        "%d uncommitted bytes in %d entries",
+        "inconsistent count of uncommitted data: %d bytes in %d entries",
         uncommittedBytes,
         uncommitted.size());
   }

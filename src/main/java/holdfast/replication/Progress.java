@@ -37,8 +37,8 @@ final class Progress {
   /// In REPLICATE state, the unacknowledged batches, identified by their last index.
   private final SendWindow inFlight;
 
-  /// The highest commit index sent to the member, capped at the entries that it had or was being
-  /// sent.
+  /// The highest commit index announced to the member. Each announcement counts only up to the last
+  /// entry that the member had, or received in the same message.
   private long sentCommit;
 
   /// The highest heartbeat round acknowledged in this term, and the tick when it was sent.
@@ -52,16 +52,20 @@ final class Progress {
   /// Whether the member's process is known to have died.
   private boolean dead;
 
-  /// The tick since which the member has been in sync at every heartbeat.
+  /// The tick since which the member has been in sync without interruption, as checked at each
+  /// heartbeat.
   private long inSyncTick = NONE;
 
-  /// The first heartbeat round sent after an unacknowledged REPLICATE. Links preserve order, so if
-  /// this round is acknowledged before the entries up to `markIndex`, those entries were lost.
+  /// The first heartbeat round sent after a REPLICATE that is still unacknowledged. It is used to
+  /// detect lost messages. Links preserve order, so if this round is acknowledged before the
+  /// entries up to `markIndex`, those entries were lost.
   private long markRound = NONE;
 
   private long markIndex;
 
-  /// In SNAPSHOT state, the member's last log index in its first heartbeat acknowledgement.
+  /// The last log index that the member reported in its first heartbeat acknowledgement after
+  /// entering SNAPSHOT state. A later change of that index suggests that it has installed a
+  /// snapshot.
   private long reportedIndex = NONE;
 
   /// In SNAPSHOT state, whether the member is on a lower timeline.
@@ -98,7 +102,8 @@ final class Progress {
     return ackedRound;
   }
 
-  /// Returns whether a round sent at `tick` or later was acknowledged.
+  /// Returns whether the member has acknowledged a heartbeat round that was sent at `tick` or
+  /// later.
   boolean ackedRoundOf(long tick) {
     return ackedTick != NONE && ackedTick >= tick;
   }
@@ -108,8 +113,8 @@ final class Progress {
     return advancedTick != NONE && advancedTick >= tick;
   }
 
-  /// Returns whether a round sent at `tick` or later was acknowledged and the member is not known
-  /// to have died since.
+  /// Returns whether the member has acknowledged a heartbeat round that was sent at `tick` or
+  /// later, and is not known to be dead.
   boolean respondedSince(long tick) {
     return !dead && ackedRoundOf(tick);
   }
@@ -173,7 +178,7 @@ final class Progress {
           inFlight.onSent(next - 1, bytes, tick);
         }
       }
-      case SNAPSHOT -> Check.that(false, "REPLICATE to a member that needs a snapshot");
+      case SNAPSHOT -> Check.that(false, "sent REPLICATE to a member that needs a snapshot");
     }
   }
 
@@ -249,8 +254,8 @@ final class Progress {
       }
       case SNAPSHOT -> {
         if (isOnLowerTimeline) {
-          // A response in this term shows that the member has moved to this timeline. It never
-          // moves back.
+          // The member has responded in the current term, so it has joined this timeline. A server
+          // never returns to a lower timeline.
           onSnapshotEnded(lastIndex, log.last().index());
         } else if (reportedIndex == NONE) {
           reportedIndex = lastIndex;
@@ -261,8 +266,9 @@ final class Progress {
     }
   }
 
-  /// Starts probing on a new link, because messages in flight may have been lost. A member that
-  /// needed a snapshot may have one by now, so its probe starts at the end of the log.
+  /// Restarts probing when a new link to the member is up, because messages on the old link may
+  /// have been lost. A member that needed a snapshot may have installed one by now, so its probe
+  /// starts at the end of the log.
   void onLinkUp(long primaryLastIndex) {
     dead = false;
     become(
@@ -339,7 +345,7 @@ final class Progress {
   void checkInvariants(ServerId peer, long lastIndex) {
     Check.that(
         match < next && next <= lastIndex + 1 && inFlight.bytesInFlight() >= 0,
-        "member %s: match %d, next %d, last index %d, %s",
+        "inconsistent progress of member %s: match %d, next %d, last index %d, %s",
         peer,
         match,
         next,

@@ -28,7 +28,7 @@ final class ProgressTracker {
   private final HeartbeatRounds rounds;
   private long now;
 
-  /// The memberships whose members `others` tracks.
+  /// The joint membership from which `others` was last built.
   private JointMembership tracked;
 
   ProgressTracker(
@@ -144,15 +144,21 @@ final class ProgressTracker {
   }
 
   /// Returns whether `peer` is in sync, which means that it can acknowledge new entries within an
-  /// election timeout. It must be responsive, need no snapshot, and have every entry on disk that
-  /// this log had one election timeout ago. Thesis §4.2.1 has the same condition for promoting a
-  /// learner. It must also not be stuck on an entry that this primary has applied.
+  /// election timeout. That requires all of the following:
+  ///
+  /// - It is responsive, has its database and needs no snapshot.
+  /// - It has every entry on disk that the primary's log had one election timeout ago. Thesis
+  ///   §4.2.1 has the same condition for promoting a learner.
+  /// - It is not stuck on an entry that this primary has applied.
   ///
   /// Only voters in sync count when deciding whether the cluster can spare a server: in membership
-  /// changes, hand-overs, `failuresTolerated` and writes with ack=all. A voter that needs a
-  /// snapshot may be responsive for hours without acknowledging any entry. It still keeps its vote,
-  /// so that it can help to elect a primary that finishes the snapshot. If it were demoted and one
-  /// of the two remaining voters failed, the last voter could not be elected.
+  /// changes, hand-overs, `failuresTolerated` and writes with ack=all. Being responsive is not
+  /// enough, because a voter that needs a snapshot may respond for hours without acknowledging any
+  /// entry.
+  ///
+  /// A voter that needs a snapshot is not demoted, because its vote may be needed to elect the
+  /// primary that will finish the transfer. For example, if one of three voters were demoted and
+  /// another then failed, the last voter could not be elected.
   boolean isInSync(ServerId peer) {
     return isResponsive(peer)
         && matchIndex(peer) >= rounds.lastIndexSince(now - timeout.max())
@@ -170,15 +176,16 @@ final class ProgressTracker {
     return progress(peer).map(p -> p.inSyncSince(since)).orElse(false);
   }
 
-  /// Returns whether `voter` has been silent for the maximum election timeout, or for the minimum
-  /// one if its process is known to have died.
+  /// Returns whether `voter` has been silent for long enough to be demoted. The limit is the
+  /// maximum election timeout, or the minimum election timeout if the voter's process is known to
+  /// have died.
   boolean isGone(ServerId voter, boolean dead) {
     long since = now - (dead ? timeout.min() : timeout.max());
     return startTick < since && !progress(voter).map(p -> p.ackedRoundOf(since)).orElse(false);
   }
 
-  /// See `Replica.minVoterMatchIndex`. A new primary gives every voter one election timeout to
-  /// respond.
+  /// See `Replica.minVoterMatchIndex`. During the first election timeout of a term, voters that
+  /// have not responded yet also count, unless they are known to be dead.
   long minVoterMatchIndex() {
     boolean isNew = startTick >= now - timeout.max();
     long held = Long.MAX_VALUE;
@@ -212,9 +219,10 @@ final class ProgressTracker {
         && progress(peer).map(Progress::isOnLowerTimeline).orElse(false);
   }
 
-  /// Returns whether a snapshot of this server would contain the first entry of its timeline.
-  /// Without that entry, the receiver would have the current term but an older membership. It could
-  /// then continue alone without the entries that this timeline has committed (survivor rule 7b).
+  /// Returns whether this server has applied the first entry of its timeline, so that a snapshot
+  /// would contain it. An earlier snapshot would give the receiver the current term but an outdated
+  /// membership. That membership could allow the receiver to continue alone, without the entries
+  /// that this timeline has committed (survivor rule 7b).
   private boolean hasAppliedTimelineStart() {
     long membershipTerm = log.memberships().applied().term();
     return log.termAt(log.commitIndex()).equals(Optional.of(term))
@@ -222,9 +230,9 @@ final class ProgressTracker {
   }
 
   /// Returns the other responsive voters, in the order in which they should start elections if this
-  /// server fails. Voters in sync come first, because the others would not get enough votes. Ties
-  /// are broken by preference, and then by round-trip time, since the nearest voter has the newest
-  /// log.
+  /// server fails. Voters in sync come first, because a lagging voter would not get enough votes.
+  /// Ties are broken by the operator's preference, and then by round-trip time, since the nearest
+  /// voter usually has the newest log.
   List<ServerId> successors(PrimaryPreference preference) {
     Comparator<ServerId> order =
         Comparator.<ServerId>comparingInt(voter -> isInSync(voter) ? 0 : 1)
@@ -239,9 +247,9 @@ final class ProgressTracker {
 
   // ---- fault tolerance and hand-over
 
-  /// Returns how many more voter failures the cluster tolerates. Returns 0 while a voter in sync
-  /// may not know that the latest membership is committed, because a pending change that needs a
-  /// failed voter would block the cluster.
+  /// Returns how many more voter failures the cluster tolerates. Returns 0 until every voter in
+  /// sync has applied the latest membership. Before that, a voter may consider the change pending,
+  /// and still require a majority of the previous membership.
   int failuresTolerated() {
     Membership latest = membership();
     List<ServerId> inSync =
@@ -262,8 +270,9 @@ final class ProgressTracker {
   }
 
   /// Returns whether `peer` can take over the primary role. It must be in sync, because proposals
-  /// are rejected during the hand-over. If this primary cannot apply an entry, the successor must
-  /// have applied it. This keeps the role from cycling among servers with the same fault.
+  /// are rejected until it has caught up. If this primary is stuck on an entry that it cannot
+  /// apply, `peer` must have applied that entry. Otherwise servers that are stuck on the same entry
+  /// would pass the role back and forth.
   boolean canTakeOver(ServerId peer) {
     return !peer.equals(self)
         && membership().counts(peer)
@@ -287,10 +296,11 @@ final class ProgressTracker {
   private static final class HeartbeatRounds {
     private final int ticksKept;
 
-    /// Maps the first round of each tick to that tick.
+    /// Maps the number of a heartbeat round to the tick when it began. Only the first round of each
+    /// tick is recorded.
     private final TreeMap<Long, Long> ticks = new TreeMap<>();
 
-    /// Maps each tick to the last log index at its first round.
+    /// Maps a tick to the last log index at the time when that tick's first heartbeat round began.
     private final TreeMap<Long, Long> lastIndexes = new TreeMap<>();
 
     private long latest;
@@ -316,7 +326,8 @@ final class ProgressTracker {
       return latest;
     }
 
-    /// Returns the last log index at the first round since `tick`, or 0 if there was no such round.
+    /// Returns the last log index as of the first heartbeat round that began at `tick` or later, or
+    /// 0 if no round has begun since then.
     long lastIndexSince(long tick) {
       Map.Entry<Long, Long> first = lastIndexes.ceilingEntry(tick);
       return first == null ? 0 : first.getValue();

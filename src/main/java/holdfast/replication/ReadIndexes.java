@@ -13,7 +13,7 @@ final class ReadIndexes {
   /// The maximum number of unconfirmed reads. Further reads are rejected.
   static final int WAITING_MAX = 65_536;
 
-  /// The maximum number of unconfirmed rounds with reads.
+  /// The maximum number of heartbeat rounds in flight that reads are waiting for.
   static final int ROUNDS_MAX = 4;
 
   private record Group(long round, long index, List<Long> readIds) {}

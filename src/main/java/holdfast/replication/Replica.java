@@ -24,9 +24,9 @@ import java.util.random.RandomGenerator;
 /// The replication state machine of one server: events in, effects out. It has no clock, disk,
 /// network or random source of its own, so the same events always produce the same effects.
 ///
-/// The server must carry out the effects of one step before those of the next. It may compute the
-/// next step earlier. In that case, it must complete the previous step's fsync before it sends the
-/// new `sendAfterSync` messages or applies entries up to the new commit index. After each fsync,
+/// The server must carry out the effects of the steps in order. It may compute a step while the
+/// previous step's fsync is still running. It must then wait for that fsync before it sends the new
+/// step's `sendAfterSync` messages or applies entries up to the new commit index. After each fsync,
 /// the server submits `Event.Synced`.
 public final class Replica {
   private final ServerId self;
@@ -224,9 +224,9 @@ public final class Replica {
     if (follows) {
       commit(heartbeat.commitIndex());
     }
-    // If this server has a later term, `from` may be the primary of that term by now, and may have
-    // started a round with the same number. The response to the old round must not count for the
-    // new one.
+    // Do not echo the round of a heartbeat from a stale term. The response carries this server's
+    // current term, and `from` may have become primary of that term by now. It would then mistake
+    // the response for an acknowledgement of a new round with the same number.
     long round = follows ? heartbeat.round() : PeerMessage.HeartbeatAck.NO_ROUND;
     long applied = log.hasState() ? log.appliedIndex() : 0;
     outbox.sendAfterSync(
@@ -271,8 +271,8 @@ public final class Replica {
 
   // ---- the primary
 
-  /// Returns whether a member's response belongs to the current term. A higher term makes this
-  /// server step down.
+  /// Returns whether `response` comes from a member and belongs to the current term. If the
+  /// response has a higher term and this server is primary, it steps down.
   private boolean isCurrentResponse(ServerId from, PeerMessage response) {
     if (!jointMembership().contains(from)) {
       return false;
@@ -296,7 +296,7 @@ public final class Replica {
     elections.checkInvariants();
     Check.that(
         log.commitIndex() >= lastCommitIndex,
-        "commit index %d after %d",
+        "commit index fell to %d from %d",
         log.commitIndex(),
         lastCommitIndex);
     lastCommitIndex = log.commitIndex();
@@ -343,10 +343,10 @@ public final class Replica {
     return log.last();
   }
 
-  /// Returns whether this server may have lost acknowledged entries to log corruption. In that
-  /// state it starts no election, and votes only for candidates whose log ends in a later term than
-  /// the corrupt record. The state ends when it receives an entry of such a term, or with
-  /// `Event.LossAccepted`.
+  /// Returns whether this server may have lost acknowledged entries to log corruption. While that
+  /// is so, it starts no election, and votes only for candidates whose log ends in a later term
+  /// than that of the corrupt record. The restriction ends when this server receives an entry from
+  /// a later term than that of the corrupt record, or with `Event.LossAccepted`.
   public boolean mayHaveLostEntries() {
     return log.mayHaveLostEntries();
   }
@@ -366,10 +366,10 @@ public final class Replica {
     return log.memberships().committed();
   }
 
-  /// Returns the latest applied membership. The commit index is saved before entries are applied,
-  /// so this server still knows after a restart that this membership is committed. A removed server
-  /// may be told to leave only once its removal is applied, because until then it may be needed for
-  /// the commit.
+  /// Returns the latest applied membership. Unlike `committedMembership`, it is still known to be
+  /// committed after a restart, because the commit index is saved before entries are applied. A
+  /// removed server may therefore be told to leave only once its removal is applied. Until then,
+  /// its acknowledgement may be needed to commit the removal again.
   public Membership appliedMembership() {
     return log.memberships().applied();
   }
@@ -381,10 +381,10 @@ public final class Replica {
 
   /// Returns whether messages are accepted from the server `from` with the member key `key`.
   ///
-  /// Unknown servers are accepted, because this server's membership may be outdated, and it only
-  /// counts votes from its members anyway. Retired servers are rejected. So are members whose key
-  /// differs from the one in the log: they have lost their disk, and possibly votes and entries
-  /// with it.
+  /// Unknown servers are accepted, because this server's membership may be outdated. That is safe,
+  /// because only the votes of members are counted. Retired servers are rejected. A member is also
+  /// rejected if its key differs from the one in the log: a new key means that it has lost its
+  /// disk, and with it possibly votes and entries.
   public boolean acceptsMessagesFrom(ServerId from, String key) {
     Optional<Member> member =
         membership().member(from).or(() -> jointMembership().before().member(from));
@@ -449,10 +449,10 @@ public final class Replica {
         && membership().voters().size() == 1;
   }
 
-  /// Returns how many more voter failures the cluster tolerates. With
-  /// `ReplicaSettings.survivorTicks`, this assumes that they fail one at a time. Returns 0 if this
-  /// server is not primary, or if a voter in sync may not know yet that the latest membership is
-  /// committed (docs/DESIGN.md, The last survivor).
+  /// Returns how many more voter failures the cluster tolerates. If `ReplicaSettings.survivorTicks`
+  /// is set, the count assumes that voters fail one at a time. Returns 0 if this server is not
+  /// primary, or if a voter in sync has not yet applied the latest membership (docs/DESIGN.md, The
+  /// last survivor).
   public int failuresTolerated() {
     return elections.state() instanceof Primary primary ? primary.members().failuresTolerated() : 0;
   }
@@ -520,8 +520,8 @@ public final class Replica {
   }
 
   /// Returns the lowest match index among the other voters that are responsive and need no
-  /// snapshot, which include all voters in sync. Returns `Long.MAX_VALUE` if there is no such
-  /// voter, and 0 if this server is not primary.
+  /// snapshot. Every voter in sync is among them. Returns `Long.MAX_VALUE` if no voter qualifies,
+  /// and 0 if this server is not primary.
   public long minVoterMatchIndex() {
     return elections.state() instanceof Primary primary
         ? primary.members().minVoterMatchIndex()

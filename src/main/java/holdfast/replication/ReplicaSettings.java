@@ -38,15 +38,16 @@ public record ReplicaSettings(
     long cacheBytesMax,
     int survivorTicks) {
   public ReplicaSettings {
-    Check.that(heartbeatTicks >= 1, "heartbeatTicks %d", heartbeatTicks);
+    Check.that(heartbeatTicks >= 1, "heartbeatTicks %d must be at least 1", heartbeatTicks);
     Check.that(
         electionTicksMin > heartbeatTicks && electionTicksMax >= electionTicksMin,
-        "electionTicks %d..%d with a heartbeat every %d",
+        "electionTicks %d..%d must be a non-empty range above heartbeatTicks %d",
         electionTicksMin,
         electionTicksMax,
         heartbeatTicks);
     Check.that(batchEntriesMax >= 1 && batchBytesMax >= 1, "batch limits must be positive");
-    Check.that(windowEntriesMax >= batchEntriesMax, "the window must hold a batch");
+    Check.that(
+        windowEntriesMax >= batchEntriesMax, "windowEntriesMax must be at least batchEntriesMax");
     Check.that(
         survivorTicks == 0 || survivorTicks > electionTicksMax,
         "survivorTicks %d must exceed electionTicksMax %d",

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// A replica's role, together with the state that exists only in that role.
 sealed interface RoleState
     permits RoleState.Backup, RoleState.PreCandidate, RoleState.Candidate, Primary {
-  /// Follows the primary of its term, if it knows one.
+  /// The state of a backup, which follows the primary of its term if it knows one.
   ///
   /// @param aliveUntil the tick until which the primary is considered alive, or 0 if no primary was
   ///   seen in this term
@@ -19,13 +19,13 @@ sealed interface RoleState
     static final Backup WITHOUT_PRIMARY = new Backup(Optional.empty(), 0);
   }
 
-  /// Asks whether it could win an election in the next term, without entering that term (thesis
-  /// §9.6).
+  /// The state of a pre-candidate, which asks the voters whether it could win an election in the
+  /// next term, without entering that term (thesis §9.6).
   ///
   /// @param before the previous state, which is restored if the pre-vote fails
   record PreCandidate(Votes votes, Backup before) implements RoleState {}
 
-  /// Requests votes in its term, and has voted for itself.
+  /// The state of a candidate, which has voted for itself and requests votes in its term.
   record Candidate(Votes votes) implements RoleState {}
 
   /// The responses to one round of vote or pre-vote requests. A grant replaces an earlier denial
@@ -49,8 +49,9 @@ sealed interface RoleState
       responses.putIfAbsent(voter, Optional.of(denial));
     }
 
-    /// Counts the votes by the *candidate's* membership, because voters also respond to candidates
-    /// that they do not know. Expects no response from the servers in `dead`.
+    /// Returns the outcome of the election so far. Only voters in `membership`, which is the
+    /// *candidate's* membership, are counted; the voters' own memberships may differ. No response
+    /// is expected from the servers in `dead`.
     Outcome outcome(Membership membership, Set<ServerId> dead) {
       if (Quorum.reached(membership, this::hasGranted)) {
         return Outcome.WON;
@@ -63,8 +64,8 @@ sealed interface RoleState
       return possible ? Outcome.OPEN : Outcome.LOST;
     }
 
-    /// Returns whether a voter denied its vote because of the candidate's log. An early retry would
-    /// not help.
+    /// Returns whether a voter denied its vote because the candidate's log is behind or empty. In
+    /// that case, retrying the election early would not help.
     boolean deniedForLog() {
       return deniedFor(VoteDenial.LOG_BEHIND) || deniedFor(VoteDenial.NOT_FOUNDED);
     }

@@ -14,10 +14,12 @@ import java.util.ArrayDeque;
 ///
 /// Times may have any unit, as long as all calls use the same one. Not thread-safe.
 public final class SendWindow {
-  /// The initial window. TCP's initial window is smaller, so this one adds no delay.
+  /// The initial window size. It does not slow down a new connection, because TCP's own initial
+  /// window is smaller.
   private static final long INITIAL_BYTES = 32 << 10;
 
-  /// The minimum window. Larger windows are not split into parts smaller than this.
+  /// The minimum window size. It is also the minimum size of the parts in which a larger window is
+  /// sent.
   private static final long PART_BYTES = 16 << 10;
 
   /// The number of parts in which a full window is sent, so that the link stays busy while one part
@@ -34,9 +36,10 @@ public final class SendWindow {
   /// default).
   private static final int ROUND_TRIP_QUEUE_TIMES = 100;
 
-  /// Replaces `ROUND_TRIP_QUEUE_TIMES` if acknowledgements are slow even with a small window (1 s
-  /// by default). The cause may be a slow disk or a changed route, and then a smaller window would
-  /// only reduce throughput.
+  /// How long the minimum round-trip time stays valid while the estimated window is small, as a
+  /// multiple of `queueTime` (1 s by default). It is shorter than `ROUND_TRIP_QUEUE_TIMES`, because
+  /// a small estimate may come from an outdated round-trip time, for example after a disk has
+  /// slowed down or a route has changed.
   private static final int SMALL_WINDOW_QUEUE_TIMES = 10;
 
   private static final long NONE = Long.MAX_VALUE;
@@ -53,8 +56,8 @@ public final class SendWindow {
   private long bytesArrived;
   private long window;
 
-  /// The size towards which the window grows. It grows by the acknowledged bytes, which avoids
-  /// bursts.
+  /// The size towards which the window grows. Each acknowledgement enlarges the window by at most
+  /// the acknowledged bytes, which avoids bursts.
   private long target;
 
   /// The minimum round-trip time, and when it was measured.
@@ -93,7 +96,8 @@ public final class SendWindow {
   }
 
   /// Returns the number of bytes that may be sent now, or 0 if the sender must wait for an
-  /// acknowledgement. An indivisible larger message may be sent whenever the result is positive.
+  /// acknowledgement. If the result is positive, the sender may exceed it with one message that
+  /// cannot be split.
   public long available() {
     long free = window - bytesInFlight;
     // Avoid tiny frames.
@@ -157,9 +161,9 @@ public final class SendWindow {
     }
   }
 
-  /// Records a rate sample. The maximum is kept for a while, because a slow disk or a busy CPU
-  /// delays some acknowledgements. While there is little to send, the caller passes only samples
-  /// that raise the estimate.
+  /// Records a rate sample. The highest recent sample is used as the bandwidth, because a slow disk
+  /// or a busy CPU makes some samples too low. Samples are also too low while there is little to
+  /// send, so the caller then passes only those that raise the estimate.
   private void onRate(double measured, long now) {
     if (now - rateTime > RATE_QUEUE_TIMES * queueTime) {
       previousRate = rate;
@@ -174,7 +178,7 @@ public final class SendWindow {
     boolean isSmall = wanted < INITIAL_BYTES;
     isSaturated = isUsed && window < bytesMax;
     if (isUsed) {
-      // Without a queue, the link has an unknown amount of spare capacity, so keep growing.
+      // If no message was noticeably delayed, the link still has spare capacity, so keep growing.
       boolean hasQueue = roundMaxRtt > minRtt + queueTime / 2;
       long more = window * GROWTH_MAX;
       target =
@@ -192,9 +196,10 @@ public final class SendWindow {
     roundMaxRtt = 0;
   }
 
-  /// Measures the minimum round-trip time again, because the route may have changed. A saturated
-  /// link must drain first. On any other link the last round is a valid sample, but the window is
-  /// halved, because the bandwidth estimate is stale.
+  /// Measures the minimum round-trip time again, because the route may have changed. On a saturated
+  /// link, queueing would distort the measurement, so sending pauses until nothing is in flight. On
+  /// an unsaturated link, the last round's minimum is used directly. The window is then halved,
+  /// because the bandwidth estimate is stale.
   private void measureAgain(boolean saturated, long now) {
     if (saturated) {
       draining = true;

@@ -14,14 +14,15 @@ import java.util.Optional;
 record VoteRules(
     HardState hardState, LogPosition last, Optional<ServerId> livePrimary, boolean aliveUnknown) {
   /// Returns why this server denies its vote, or empty to grant it. The candidate need not be in
-  /// this server's membership. That membership may be outdated, and the candidate counts the votes
-  /// by its own.
+  /// this server's membership, which may be outdated. That is safe, because the candidate counts
+  /// the votes according to its own membership.
   Optional<VoteDenial> denialOf(ServerId candidate, PeerMessage.RequestVote request) {
     if (request.term() < hardState.term()) {
       return Optional.of(VoteDenial.STALE_TERM);
     }
-    // A primary that requests votes has stepped down, no matter how recent its last heartbeat is.
-    // In a take-over, the primary itself requested the election (thesis §3.10, §4.2.3).
+    // A live primary is a reason to deny the vote, with two exceptions. If the candidate is that
+    // primary, it has evidently stepped down. In a take-over, the primary itself requested the
+    // election (thesis §3.10, §4.2.3).
     boolean otherAlive = livePrimary.isPresent() && !livePrimary.get().equals(candidate);
     if ((otherAlive || aliveUnknown) && !request.takeOver()) {
       return Optional.of(VoteDenial.PRIMARY_ALIVE);

@@ -32,13 +32,15 @@ final class ClientPorts implements AutoCloseable {
   /// Maximum bytes that a client may leave unread before it is disconnected with SLOW_CONSUMER.
   private static final int QUEUE_BYTES_MAX = 4 << 20;
 
-  /// All connections together may use 3/8 of the heap, and unauthenticated ones 2/8.
+  /// The share of the heap that all connections together may use, in eighths. The next constant is
+  /// the share for unauthenticated connections.
   private static final int EIGHTHS_OF_HEAP = 3;
 
   private static final int EIGHTHS_UNAUTHENTICATED = 2;
 
-  /// The heap required per allowed connection, with and without TLS. At the limit, idle connections
-  /// use about three quarters of the budget.
+  /// The bytes of heap required for each allowed connection, with TLS here and without TLS in the
+  /// next constant. With these values, the maximum number of idle connections uses about three
+  /// quarters of the connections' memory budget.
   private static final int HEAP_PER_TLS_CONNECTION = 104 << 10;
 
   private static final int HEAP_PER_PLAIN_CONNECTION = 22 << 10;

@@ -25,9 +25,10 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Loads jackson-databind once per process, while the store is opening. Its first use on the
-/// replica thread would delay heartbeats and could cause an election. Records that are not warmed
-/// up take only a few milliseconds each on first use.
+/// Loads jackson-databind once per process, while the store is opening. Otherwise it would be
+/// loaded on the replica thread, which would delay heartbeats and could cause an election. Only the
+/// most common records are warmed up; each of the others takes just a few milliseconds on first
+/// use.
 final class CodecWarmUp {
   private static final CompletableFuture<Void> DONE = new CompletableFuture<>();
   private static final AtomicBoolean STARTED = new AtomicBoolean();
@@ -95,8 +96,8 @@ final class CodecWarmUp {
         new ServerEvent.Message("#a", 1, "a", "a", 1, Optional.empty(), Optional.empty(), ""));
   }
 
-  /// Runs the codec on the commands that servers log on their own around the time of the first
-  /// writes.
+  /// Runs the codec on the commands that servers generate themselves, without a client request,
+  /// soon after they start.
   private static void encodeAndDecodeOwnCommands() throws CommandCodec.UnreadableCommandException {
     for (Command command :
         List.of(

@@ -40,9 +40,9 @@ final class FileDescriptorLimit {
     return most;
   }
 
-  /// Returns the descriptors available to clients: all but the reserve, and at least half of
-  /// `limit`. With a limit below about 600, connections that are being rejected can therefore
-  /// briefly use descriptors that the server needs.
+  /// Returns the number of descriptors available to clients: `limit` minus `RESERVED`, but at least
+  /// half of `limit`. If `limit` is below about 600, the remaining reserve is so small that
+  /// connections being rejected can briefly use up descriptors that the server needs.
   static int availableToClients(int limit) {
     return Math.max(limit / 2, limit - RESERVED);
   }

@@ -125,7 +125,8 @@ final class Gateways {
     return Stream.concat(closedPorts.stream(), webFault().stream()).toList();
   }
 
-  /// Returns why the web port is not working, if it should be. Never blocks.
+  /// Returns why the web port is not working, or empty if it works or is closed on purpose. Never
+  /// blocks.
   Optional<Condition> webFault() {
     return webPort.flatMap(WebPort::fault);
   }
@@ -145,8 +146,8 @@ final class Gateways {
     return httpPort.map(http -> http.address("/metrics"));
   }
 
-  /// Closes the web port while clients are sent to other servers, and reopens it afterwards. Never
-  /// blocks.
+  /// Sets whether clients are being sent to other servers. The web port is closed while they are,
+  /// and reopened afterwards. Never blocks.
   void setAvoided(boolean avoided) {
     webPort.ifPresent(port -> port.setAvoided(avoided));
   }

@@ -18,12 +18,13 @@ import java.util.concurrent.TimeUnit;
 /// Drains a server before it closes: transfers the primary role, lets clients move to other servers
 /// while this one still serves them, and completes the remaining requests.
 final class GracefulShutdown {
-  /// Timeouts for the transfer of the primary role, and then for clients to disconnect voluntarily.
+  /// Timeout for the transfer of the primary role.
   private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(2);
 
+  /// How long clients have to disconnect voluntarily after the transfer.
   private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(2);
 
-  /// Timeout for the requests that are still in flight after that.
+  /// Timeout for the requests that are still in flight once `DISCONNECT_TIMEOUT` has passed.
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration POLL = Duration.ofMillis(2);

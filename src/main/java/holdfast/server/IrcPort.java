@@ -16,8 +16,10 @@ import org.slf4j.LoggerFactory;
 final class IrcPort {
   private static final Logger log = LoggerFactory.getLogger(IrcPort.class);
 
-  /// How many further ports to try if several servers share a machine. After one server is
-  /// replaced, the others keep their ports until they restart, so the computed port may be taken.
+  /// How many higher ports to try if the preferred port is taken and several servers share the
+  /// machine. The preferred port depends on the server's position in the config file. After a
+  /// server is replaced, positions shift, but the running servers keep their old ports until they
+  /// restart.
   private static final int EXTRA_PORTS_MAX = 16;
 
   private static final int PORT_MAX = 65_535;

@@ -26,7 +26,8 @@ import java.util.OptionalInt;
 /// address.
 public final class JoinClient {
 
-  /// Maximum number of attempts if the seed does not respond.
+  /// Maximum number of attempts to reach the seed, which is the member that this server contacts to
+  /// join.
   private static final int ATTEMPTS_MAX = 3;
 
   private final Member own;
@@ -78,7 +79,8 @@ public final class JoinClient {
     return own;
   }
 
-  /// Joins, unless that has happened already, and returns the members including this one.
+  /// Joins the cluster, unless an earlier call has done so, and returns all members, including this
+  /// server.
   List<Member> admitted(ServerConfig config, ClusterSecret secret, SqliteStore store)
       throws StartException {
     if (members.isEmpty()) {
@@ -135,8 +137,9 @@ public final class JoinClient {
         .linkSettings(own, Optional.empty());
   }
 
-  /// Returns what, apart from the secret, keeps servers with `config` from connecting to `member`,
-  /// such as its version. Returns empty if they are compatible or `member` does not respond.
+  /// Returns the reason why a server with `config` could not connect to `member`, such as an
+  /// incompatible protocol version. A different secret is not reported. Returns empty if the two
+  /// are compatible, or if `member` does not respond.
   public static Optional<String> difference(ServerConfig config, Member member) {
     try {
       return PeerJoin.findIncompatibility(

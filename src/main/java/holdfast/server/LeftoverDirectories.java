@@ -24,9 +24,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a leftover from the initial installation from serving clients. The package bootstraps a
-/// single-server cluster on every machine. Its directory is a *leftover* if it has no accounts and
-/// never had another member. Leftovers are renamed, never deleted.
+/// Keeps unused data directories from the initial installation from serving clients. Installing the
+/// Holdfast package bootstraps a single-server cluster on every machine. That cluster's directory
+/// is a *leftover* if it has no accounts and the cluster never had another member. Leftovers are
+/// renamed, never deleted.
 public final class LeftoverDirectories {
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss").withZone(ZoneOffset.UTC);
@@ -48,8 +49,9 @@ public final class LeftoverDirectories {
     }
   }
 
-  /// Fails if this server would run an empty cluster next to the data of a server that is not in
-  /// the config file. That happens when the packaged config file has overwritten the operator's.
+  /// Fails if this server would start an empty cluster although the data directory holds the data
+  /// of another server, which the config file does not list. That happens when a package
+  /// installation has overwritten the operator's config file.
   ///
   /// @throws StartException with exit status 4
   static void checkNoDataIsIgnored(ServerConfig config, ServerId self) throws StartException {
@@ -66,8 +68,8 @@ public final class LeftoverDirectories {
     } catch (IOException e) {
       throw new StartException(StartException.FAILED, FileOwner.describe(e));
     }
-    // If there are servers on other machines, an empty server may be a replacement, and it cannot
-    // bootstrap a cluster alone.
+    // Starting empty is allowed if the config file lists servers on other machines. This server may
+    // then be a replacement for the unlisted one, and it cannot bootstrap a new cluster alone.
     if (!ignored.isEmpty()
         && named.stream().noneMatch(LeftoverDirectories::isUsed)
         && config.servers().stream().allMatch(config::isLocal)) {
@@ -81,8 +83,8 @@ public final class LeftoverDirectories {
     }
   }
 
-  /// Renames the leftovers of servers that do not run on this machine. A failure is only logged:
-  /// `checkNoDataIsIgnored` still keeps them from serving.
+  /// Renames the leftover directories of servers that do not run on this machine. A failure is only
+  /// logged, because `checkNoDataIsIgnored` does not depend on the renaming.
   static void renameOthers(ServerConfig config, ServerId self) {
     try {
       for (Path directory : directories(config.dataDir())) {
@@ -121,8 +123,8 @@ public final class LeftoverDirectories {
   static Path moveOut(DataDirectory data) throws IOException {
     Path target = OwnerOnly.createDirectories(newName(data.directory()));
     DataDirectory.sync(target.getParent());
-    // Move the log last. After a crash, the database is then rebuilt from the log, and the move is
-    // retried.
+    // Move the log last. If the server crashes halfway, the next start rebuilds the database from
+    // the log and retries the move.
     for (String name :
         List.of(
             DataDirectory.MAIN,
@@ -158,8 +160,9 @@ public final class LeftoverDirectories {
     }
   }
 
-  /// Returns true if the directory's own server was always the only member. The id matters: the
-  /// incomplete log of a new member may also list a single member, but a different one.
+  /// Returns true if the server that owns `directory` was always the only member of its cluster.
+  /// Counting members is not enough: the incomplete log of a new member may also list only one
+  /// member, namely the server that bootstrapped the cluster.
   private static boolean wasAlone(Path directory) {
     try {
       List<Membership> memberships =

@@ -23,7 +23,8 @@ final class LocalIdentity implements Supplier<PeerIdentity> {
   private final ClusterViews views;
   private final CachedAccountCount accounts;
 
-  /// @param oldData describes older data next to this server's directory (`DirectoryContent`)
+  /// @param oldData describes quarantined data or an unfinished restore next to this server's
+  ///   directory, if there is any (see `DirectoryContent`)
   LocalIdentity(Member own, SqliteStore store, Optional<String> oldData, ClusterViews views) {
     this.address = new PeerIdentity.Address(own.host(), own.clientPort(), own.peerPort());
     this.memberKey = store.memberKey();

@@ -12,8 +12,8 @@ import holdfast.wire.CommandCodec;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Applies the whole log of a stopped server, committed or not. A cluster that has lost its quorum
-/// is bootstrapped again from the result.
+/// Applies the whole log of a stopped server, including uncommitted entries. The resulting state is
+/// used to bootstrap a new cluster after the old one has lost its quorum.
 public final class OfflineLogReplay {
   private OfflineLogReplay() {}
 
@@ -21,7 +21,7 @@ public final class OfflineLogReplay {
   /// writes the resulting state to `target`.
   ///
   /// @throws StoreException if the directory cannot be opened, or a log entry was written by a
-  ///   newer version
+  ///   newer release
   public static StateFile run(Path directory, Path target) throws IOException, StoreException {
     try (SqliteStore store =
         SqliteStore.open(

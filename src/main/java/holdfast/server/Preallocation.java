@@ -6,7 +6,8 @@ package holdfast.server;
 /// @param logFileBytesMax the size of a log file, unless `log.keep` requires a smaller one
 /// @param walBytes the initial size of the database's write-ahead log
 public record Preallocation(int logFileBytesMax, long walBytes) {
-  /// A log file holds about a second of writes at full speed. The write-ahead log is slightly
-  /// longer than the length at which it is reset.
+  /// The production sizes. One log file holds about a second of writes at full speed. SQLite's
+  /// write-ahead log is preallocated slightly beyond the size at which it is reset, so it normally
+  /// never grows.
   public static final Preallocation DEFAULT = new Preallocation(8 << 20, 40L << 20);
 }

@@ -54,8 +54,8 @@ final class ProcessHost implements Host {
     this.warnings = warnings;
   }
 
-  /// Returns the salt of this server's keys until it has a cluster. It also becomes the salt of a
-  /// cluster that this server bootstraps.
+  /// Returns the salt from which this server derives its keys until it belongs to a cluster. If
+  /// this server bootstraps a cluster, this salt becomes the cluster's salt.
   KeySalt ownSalt() {
     return ownSalt;
   }

@@ -4,9 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/// Detects starvation of the virtual threads that serve clients. Virtual threads are not preempted,
-/// so one infinite loop per CPU blocks them all. CPU time distinguishes such loops from a paused or
-/// overloaded machine, where the process consumes none. Not thread-safe.
+/// Detects starvation of the virtual threads that serve clients. It starts a trivial virtual
+/// thread, the probe, and checks whether it has run. Virtual threads are not preempted, so one
+/// infinite loop per CPU blocks them all. The probe is also delayed on a paused or overloaded
+/// machine, but only infinite loops make the process consume CPU time meanwhile. Not thread-safe.
 final class SchedulerProbe {
   enum State {
     OK,

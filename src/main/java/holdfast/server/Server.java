@@ -55,9 +55,10 @@ import org.slf4j.LoggerFactory;
 /// A running server. Creates its components, connects them, and starts and stops them in order.
 /// docs/DESIGN.md lists the threads.
 public final class Server implements AutoCloseable {
-  /// Exit statuses that ask the caller to act; see `awaitExit`.
+  /// The exit status that asks the caller to start the server again; see `awaitExit`.
   public static final int RESTART = -1;
 
+  /// The exit status that tells the caller to keep the server down; see `awaitExit`.
   public static final int REMOVED = -2;
 
   /// The `Implementation-Version` from the jar's manifest.
@@ -67,9 +68,10 @@ public final class Server implements AutoCloseable {
   /// How long to wait for each reader of the store when the process exits.
   private static final Duration READER_STOP_TIMEOUT = Duration.ofSeconds(2);
 
-  /// How long to wait for each reader when this process will reopen the directory. POSIX locks
-  /// belong to the process, so a file that is closed late would release SQLite's new locks. The
-  /// threads check for interruption after each step, so this timeout is never reached.
+  /// How long to wait for each reader of the store when this process will reopen the directory. The
+  /// wait is effectively unlimited, because POSIX locks belong to the process: a reader that closed
+  /// its file late would release the locks of the reopened database. Readers stop soon after an
+  /// interrupt, so the timeout is never reached.
   private static final Duration READER_STOP_TIMEOUT_ON_RESTART = Duration.ofDays(1);
 
   private static final Logger log = LoggerFactory.getLogger(Server.class);
@@ -113,7 +115,8 @@ public final class Server implements AutoCloseable {
   }
 
   /// @param configured the members to use until the log contains a membership
-  /// @param oldData describes older data next to this server's directory (`DirectoryContent`)
+  /// @param oldData describes quarantined data or an unfinished restore next to this server's
+  ///   directory, if there is any (see `DirectoryContent`)
   private Server(
       ServerConfig config,
       Member own,
@@ -430,10 +433,10 @@ public final class Server implements AutoCloseable {
     host.onClosed();
   }
 
-  /// Waits for the exit status, which is 0 after `stop`. For two statuses the server is still
-  /// running, and the caller must close it. `RESTART` asks the caller to start it again, for
-  /// example to install a snapshot. `REMOVED` means that it must stay down, because the cluster
-  /// rejects it or no member has a database.
+  /// Waits for the exit status, which is 0 after `stop`. If the status is `RESTART` or `REMOVED`,
+  /// the server is still running, and the caller must close it. `RESTART` asks the caller to start
+  /// it again, for example to install a snapshot. `REMOVED` means that it must stay down, because
+  /// the cluster rejects it or no member has a database.
   public int awaitExit() throws InterruptedException {
     return host.awaitExit();
   }

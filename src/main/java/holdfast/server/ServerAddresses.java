@@ -22,18 +22,20 @@ import org.slf4j.LoggerFactory;
 
 /// Decides where this server listens, and where it dials the other servers.
 ///
-/// Members are dialled at their addresses in the cluster's membership. A server whose own config
-/// file has a different address listens there and advertises it. A peer that reaches it there, with
-/// its known key, uses that address from then on, and `MembershipManager` updates the membership.
-/// Other addresses of the machine, such as those of a VPN or of containers, have no effect. While a
-/// member is unreachable, it is also dialled at its address in the config file, in case all servers
-/// have moved.
+/// Members are normally dialled at their addresses in the cluster's membership. A server moves when
+/// its own config file gives it a different address: it then listens at the new address and
+/// advertises it. Once a peer has reached it there and has verified its member key, the peer keeps
+/// using the new address, and `MembershipManager` updates the membership. Other addresses of the
+/// machine, such as those of a VPN or of containers, are never advertised.
+///
+/// While a member is unreachable, it is also dialled at its address in the local config file, in
+/// case all servers have moved at once.
 final class ServerAddresses implements PeerLinks.AlternateAddresses {
   private static final Logger log = LoggerFactory.getLogger(ServerAddresses.class);
 
   /// Prefix of the system properties with which tests put proxies between servers.
-  /// `holdfast.route.N` is the local port of the proxy to server N, and applies until that server
-  /// moves.
+  /// `holdfast.route.N` is the local port of the proxy to server N. The proxy is used until server
+  /// N changes its address.
   private static final String ROUTE = "holdfast.route.";
 
   private final ServerConfig config;
@@ -110,8 +112,8 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
     return own;
   }
 
-  /// Updates the address of a single server in the membership, so that clients learn it. In a
-  /// larger cluster, the other servers do this.
+  /// Updates this server's address in the membership if it is the only member, so that clients
+  /// learn the new address. In a larger cluster, the other servers update it.
   static void adopt(
       Member own,
       Membership known,

@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves the peer port while a server opens its data, which takes minutes if the index must be
-/// rebuilt. It rejects every link, but reports this server's cluster, so that other servers do not
-/// bootstrap a new one.
+/// Serves the peer port while a server opens its data directory, which takes minutes if the index
+/// must be rebuilt. It rejects every link. The rejection names this server's cluster, so that other
+/// servers do not bootstrap a new cluster in the meantime.
 final class StartingPeerPort implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StartingPeerPort.class);
 
@@ -35,12 +35,14 @@ final class StartingPeerPort implements AutoCloseable {
     this.links = links;
   }
 
-  /// Opens the port if this server has data and the port is available. Otherwise the other servers
-  /// wait for this one without knowing why.
+  /// Opens the peer port, or returns empty if this server has no accounts or the port is
+  /// unavailable. Failing to open it is harmless: the other servers still wait for this server, but
+  /// cannot report that it is starting.
   static Optional<StartingPeerPort> open(
       ServerConfig config, ServerId self, ClusterSecret secret, InstantSource clock) {
     try {
-      // A directory without accounts opens quickly, and the server may still discard its cluster.
+      // Skip a directory without accounts. It opens quickly, and its cluster must not be announced,
+      // because the server may still discard that cluster as unused.
       Optional<DirectorySummary> summary =
           DirectorySummary.inspect(config.directory(self)).filter(stored -> stored.accounts() > 0);
       if (summary.isEmpty()) {
@@ -102,7 +104,8 @@ final class StartingPeerPort implements AutoCloseable {
 
     @Override
     public void onFrames(int peer, String memberKey, List<byte[]> lines) {
-      throw new IllegalStateException("no server is admitted");
+      throw new IllegalStateException(
+          "received frames although all links are rejected during start-up");
     }
 
     @Override

@@ -21,21 +21,22 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens a server's data directory, and meanwhile reports its cluster to other servers through a
-/// [StartingPeerPort].
+/// Opens a server's data directory. While that is in progress, a [StartingPeerPort] tells the other
+/// servers which cluster this server belongs to.
 final class StoreOpener {
-  /// Maximum number of messages indexed in memory. A higher value means less work per message, but
-  /// a slower start. They take about 30 MB if each is in a different conversation.
+  /// Maximum number of recent messages whose index entries are kept only in memory. A higher value
+  /// means less work per message, but a slower start. The entries take about 30 MB if each message
+  /// is in a different conversation.
   private static final int INDEX_TAIL_MAX = 524_288;
 
   /// Maximum number of reads queued for the read pool. Further reads fail with BUSY.
   private static final int READS_WAITING_MAX = 1_024;
 
-  /// `log.keep` is divided into at least this many files.
+  /// The minimum number of files over which the `log.keep` bytes of retained log are spread.
   private static final int LOG_FILES_MIN = 8;
 
-  /// Maximum time between SQL commits. All writes in a transaction share the cost of its commit,
-  /// and a read that needs them commits it early.
+  /// Maximum time between SQL commits. Delaying a commit lets many writes share its cost. A read
+  /// that needs an uncommitted write triggers the commit early.
   private static final Duration COMMIT_INTERVAL = Duration.ofMillis(20);
 
   private static final Logger log = LoggerFactory.getLogger(StoreOpener.class);
@@ -68,7 +69,7 @@ final class StoreOpener {
       store.close();
       try (DataDirectory data = DataDirectory.lock(config.directory(self))) {
         log.info(
-            "server {} was alone in an unused cluster, whose data was moved to {}: it starts empty, with the servers in {}",
+            "server {} was the only member of an unused cluster: moved its data to {}; starting empty with the servers listed in {}",
             self,
             LeftoverDirectories.moveOut(data),
             config.file());
@@ -97,7 +98,8 @@ final class StoreOpener {
         new CommandCodec());
   }
 
-  /// Puts the directory of a new cluster into place, if `restore` was interrupted before that.
+  /// Completes an interrupted `restore` by moving the data directory that it prepared into place.
+  /// Does nothing if there is no prepared directory.
   private static void completeRestore(Path directory) throws IOException {
     if (!DataDirectory.isLocked(directory)) {
       NewDirectories.install(directory, Instant.now())

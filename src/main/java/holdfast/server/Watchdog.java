@@ -22,9 +22,9 @@ final class Watchdog implements AutoCloseable {
   /// Interval between two checks.
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
-  /// The replica thread counts as blocked if this many consecutive checks find it in the same pass.
-  /// The watchdog counts checks instead of measuring time, because a paused process resumes with an
-  /// old heartbeat.
+  /// The replica thread counts as blocked if this many consecutive checks find it in the same
+  /// iteration of its loop. The watchdog counts checks instead of measuring time, because elapsed
+  /// time would raise a false alarm after the whole process was paused.
   private static final int BLOCKED_CHECKS = 10;
 
   private static final Logger log = LoggerFactory.getLogger(Watchdog.class);

@@ -34,16 +34,18 @@ import org.slf4j.LoggerFactory;
 /// opened or fails, the server reports a `fault`, keeps serving its other clients, and retries
 /// every second.
 ///
-/// Servers on the same machine can share a second port, in addition to their own. It works as long
-/// as any of them is running, and browsers have to accept only one certificate for it. Thread-safe.
+/// Servers on the same machine can share a second port, in addition to their own. The shared port
+/// works as long as any of those servers is running, and browsers have to accept only one
+/// certificate for it. Thread-safe.
 final class WebPort implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WebPort.class);
 
   /// Time without input or output after which an HTTP connection is closed.
   private static final Duration HTTP_IDLE_MAX = Duration.ofSeconds(60);
 
-  /// Jetty starts at the first connection, or after this delay. That keeps it from competing with
-  /// the first election for CPU, but has it ready before a failover sends browsers here.
+  /// Jetty starts at the first connection, or at the latest after this delay. The delay keeps Jetty
+  /// from competing with the first election for CPU. Starting it without a connection makes it
+  /// ready before a failover sends browsers here.
   private static final Duration START_DELAY = Duration.ofSeconds(15);
 
   /// Interval between checks of the port, and between attempts to open it.
@@ -74,7 +76,8 @@ final class WebPort implements AutoCloseable {
 
   private volatile Optional<String> url = Optional.empty();
 
-  /// This server's own port. If the configured port is 0, this is the port that was assigned first.
+  /// This server's own port. If the configured port is 0, this is the port that the operating
+  /// system assigned at the first opening, and it is reused when the port is reopened.
   private int port;
 
   private boolean isClosed;
@@ -182,9 +185,9 @@ final class WebPort implements AutoCloseable {
     }
   }
 
-  /// Returns the URL of this server's web client. Returns empty if it is reachable only locally and
-  /// the cluster spans several machines, because the URL would refer to a different server on those
-  /// machines.
+  /// Returns the URL of this server's web client. Returns empty if the web port listens only on
+  /// loopback while the cluster spans several machines, because on another machine a loopback URL
+  /// would lead to a different server.
   Optional<String> url() {
     return url;
   }
@@ -193,7 +196,8 @@ final class WebPort implements AutoCloseable {
     return address.url(own.host(), port);
   }
 
-  /// Returns why browsers cannot use this port although they should. Never blocks.
+  /// Returns why browsers cannot use this port, or empty if it works or is closed on purpose. Never
+  /// blocks.
   Optional<Condition> fault() {
     return closedBecause
         .or(this::failure)

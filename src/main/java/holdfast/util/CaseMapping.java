@@ -4,17 +4,17 @@ import java.util.Locale;
 
 /// Converts untrusted text to lower or upper case in linear time.
 ///
-/// The methods of `String` are quadratic for some characters. They search the whole word for each
-/// `Σ`, which takes seconds for one message. They also copy their result for each character that
-/// becomes two, such as `İ` or `ß`.
+/// `String.toLowerCase` and `String.toUpperCase` take quadratic time for some characters, so that
+/// one message can take seconds. For each `Σ`, they scan the whole surrounding word. For each
+/// character that expands to two, such as `İ` or `ß`, they copy the result so far.
 public final class CaseMapping {
   /// The number of UTF-16 code units that are converted to upper case at a time.
   private static final int CHUNK_CHARACTERS = 32;
 
   private CaseMapping() {}
 
-  /// Returns `text.toLowerCase(Locale.ROOT)`, except that `Σ` becomes `σ` at the end of a word,
-  /// too.
+  /// Returns `text.toLowerCase(Locale.ROOT)`, except that `Σ` always becomes `σ`, never the
+  /// word-final form `ς`.
   public static String lower(String text) {
     return text.replace('Σ', 'σ').replace("İ", "i\u0307").toLowerCase(Locale.ROOT);
   }

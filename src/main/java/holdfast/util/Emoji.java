@@ -12,12 +12,14 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Replaces emoji names like `:tada:`.
 public final class Emoji {
-  /// Matches a name only between white space: `root:x:0:0` contains none.
+  /// Matches an emoji name only if it is surrounded by white space, so that text like `root:x:0:0`
+  /// is left alone.
   private static final Pattern NAME =
       Pattern.compile("(?<!\\S):([a-z0-9_+-]+):(?!\\S)", Pattern.UNICODE_CHARACTER_CLASS);
 
-  /// A resource with groups of `[emoji, name]` pairs, shared with the web client. If a name occurs
-  /// in both groups, the console uses the later emoji, which has no variation selector.
+  /// A resource with two groups of `[emoji, name]` pairs, shared with the web client. If a name
+  /// occurs in both groups, this class uses the emoji from the second group, which has no variation
+  /// selector.
   private static final String FILE = "/holdfast/web/ui/emoji.json";
 
   private static final Map<String, String> ALL = read();

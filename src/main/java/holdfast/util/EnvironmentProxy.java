@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Selects a proxy based on the environment variables `https_proxy`, `http_proxy` and `no_proxy`,
-/// in lower or upper case, which the JDK ignores. If they are not set, system properties such as
-/// `https.proxyHost` apply. Loopback addresses are always reached directly.
+/// in lower or upper case. The JDK itself ignores these variables. If they are not set, system
+/// properties such as `https.proxyHost` apply. Loopback addresses are always reached directly.
 ///
 /// If the variable that applies to a request is invalid, the request fails with an
 /// `IllegalArgumentException`.
@@ -35,7 +35,8 @@ public final class EnvironmentProxy extends ProxySelector {
   private static final int DEFAULT_PORT = 80;
   private static final int HTTPS_PORT = 443;
 
-  /// Matches a proxy URL. `URI` rejects host names with `_`, which containers often have.
+  /// Matches a proxy URL. `URI` is not used for parsing, because it rejects host names with `_`,
+  /// which containers often have.
   private static final Pattern PROXY =
       Pattern.compile(
           "(?i)(?:http://)?(?:(?<user>[^:/]*)(?::(?!//)(?<password>.*))?@)?"
@@ -63,8 +64,8 @@ public final class EnvironmentProxy extends ProxySelector {
   }
 
   /// Returns an authenticator that sends each proxy password only to its own proxy. Returns empty
-  /// if no password is set, because a client with an authenticator reports status 401 as an
-  /// exception.
+  /// if no password is set. An unnecessary authenticator would do harm, because an `HttpClient`
+  /// that has one turns a 401 response into an exception.
   public Optional<Authenticator> authenticator() {
     if (login("https").isEmpty() && login("http").isEmpty()) {
       return Optional.empty();

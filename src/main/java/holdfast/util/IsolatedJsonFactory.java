@@ -9,14 +9,16 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonFactoryBuilder;
 import tools.jackson.core.sym.ByteQuadsCanonicalizer;
 
-/// Creates JSON parsers that have no symbol table, so that no input affects how another is read.
-/// Every mapper that sees untrusted input is built on one. Thread-safe.
+/// Creates JSON parsers that have no symbol table, so that one input cannot affect how another is
+/// parsed. Every mapper that reads untrusted input uses this factory. Thread-safe.
 ///
-/// By default, all parsers of a factory share a table of field names. Names with equal hashes
-/// overflow it, and it then rejects valid input. Disabling `CANONICALIZE_PROPERTY_NAMES` alone
-/// would send bytes through a `Reader`, which is slower, accepts invalid UTF-8 and reports no byte
-/// offsets. This class keeps the byte parser, with the empty table that Jackson gives to its
-/// non-blocking parser in that case.
+/// By default, all parsers of a factory share a table of field names. An attacker can overflow that
+/// table with names that have equal hashes, after which the parsers reject valid input.
+///
+/// Disabling `CANONICALIZE_PROPERTY_NAMES` avoids the table, but makes Jackson decode bytes through
+/// a `Reader`, which is slower, accepts invalid UTF-8 and reports no byte offsets. This class
+/// therefore keeps the byte parser, and gives it the empty placeholder table that Jackson uses for
+/// its non-blocking parser.
 public final class IsolatedJsonFactory extends JsonFactory {
   private static final long serialVersionUID = 1L;
 

@@ -11,7 +11,8 @@ import java.util.Optional;
 /// not hide the lines of the others. The number of keys is bounded, and further keys share one
 /// limit.
 public final class LogThrottle {
-  /// Maximum interval of the shared limit, so that a flood of keys hides a new key only briefly.
+  /// Maximum interval of the limit that untracked keys share. It is short so that, during a flood
+  /// from many keys, the lines of a new key are suppressed only briefly.
   private static final long OVERFLOW_INTERVAL_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
   private final long intervalNanos;

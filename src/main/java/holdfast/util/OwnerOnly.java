@@ -59,7 +59,7 @@ public final class OwnerOnly {
   }
 
   /// Removes all permissions of other users from an existing directory. The group keeps its
-  /// permissions, because it may collect logs there.
+  /// permissions, because a log collector may rely on them.
   public static void closeToOthers(Path directory) throws IOException {
     PosixFileAttributeView view =
         Files.getFileAttributeView(directory, PosixFileAttributeView.class);

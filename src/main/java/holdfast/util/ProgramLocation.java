@@ -9,9 +9,9 @@ public final class ProgramLocation {
 
   private ProgramLocation() {}
 
-  /// Returns the program's jar file or class directory. `CodeSource` is not reliable for this: it
-  /// has no location if the start-up cache was recorded in another directory, as it is for all
-  /// installation packages.
+  /// Returns the program's jar file or class directory. `CodeSource` cannot be used for this,
+  /// because it has no location if the JVM's start-up cache was recorded in another directory. That
+  /// is the case in every installation package.
   public static Path path() {
     String url = ProgramLocation.class.getResource("/" + RESOURCE).toString();
     String root = url.substring(0, url.length() - RESOURCE.length());

@@ -56,7 +56,7 @@ public record RecordShape(String typeName, List<Component> components, Construct
   /// @param absent the value to use if the field is absent, or empty if the field is required
   /// @param omitsEmpty whether `@JsonInclude` omits `false`, 0 or an empty list
   /// @param secret whether it is annotated with [Secret]
-  /// @param since the version in its [Since] annotation, or 0 if it has none
+  /// @param since the command version in its [Since] annotation, or 0 if it has none
   public record Component(
       String name,
       Optional<Object> absent,

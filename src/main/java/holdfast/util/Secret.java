@@ -5,7 +5,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Excludes a request's component from the payload digest, which is stored in the log.
+/// Marks a request component that holds a secret, such as a password. The component is excluded
+/// from the payload digest, because that digest is stored in the log.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Secret {}

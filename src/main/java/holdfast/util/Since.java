@@ -5,8 +5,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// The version that introduced a record, a record component or an enum constant. Servers of earlier
-/// versions cannot read it. Elements of version 1 need no annotation.
+/// The command version that introduced a record, a record component or an enum constant. Servers
+/// that support only earlier command versions cannot read that element. Elements of command version
+/// 1 need no annotation.
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.RECORD_COMPONENT, ElementType.FIELD})
 public @interface Since {

@@ -31,8 +31,8 @@ public final class WebLibraries {
       if (content == null) {
         throw new IOException("missing class path resource " + name);
       }
-      // Browsers resolve a bare package name only through an import map, which would be an inline
-      // script.
+      // Rewrite the bare import of `preact` to a relative path. Browsers resolve bare names only
+      // through an import map, which would have to be an inline script.
       return new String(content.readAllBytes(), StandardCharsets.UTF_8)
           .replace("from\"preact\"", "from\"./preact-core.js\"")
           .getBytes(StandardCharsets.UTF_8);

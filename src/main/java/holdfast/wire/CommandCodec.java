@@ -28,17 +28,18 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
 
-/// Encodes and decodes log commands, as compact JSON that begins with the version: `{"v":1,`.
+/// Encodes and decodes log commands, as compact JSON that begins with the command version:
+/// `{"v":1,`.
 ///
 /// A command is encoded only once, without a timestamp. The primary splices the timestamp in. After
 /// that, the same bytes are replicated and stored.
 public final class CommandCodec implements MembershipReader, WriteCodec {
   /// The newest command version that this server can write and read. Each command is written with
-  /// the lowest version that can express it (see `Since`), so that older servers can read it
-  /// whenever possible.
+  /// the lowest command version that can express it (see `Since`), so that older servers can read
+  /// it whenever possible.
   public static final int VERSION = Command.VERSION_1_2;
 
-  /// The largest possible version, since the command prefix has room for one digit.
+  /// The largest possible command version, since the command prefix has room for only one digit.
   private static final int VERSION_MAX = 9;
 
   private static final byte[] VERSION_NAME = ascii("{\"v\":");
@@ -60,7 +61,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return body(versionNeeded(command), RecordShape.of(command.getClass()).typeName(), command);
   }
 
-  /// Splices the version and the type in front of the record's fields.
+  /// Encodes `record`, with the command version and the type in front of its fields.
   private static byte[] body(int version, String type, Object record) {
     byte[] fields = Json.write(record);
     boolean isEmpty = fields.length == "{}".length();
@@ -70,8 +71,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return body;
   }
 
-  /// Returns the version that a server needs to read `command`. That is the highest version among
-  /// its type and its non-default fields.
+  /// Returns the command version that a server needs to read `command`. That is the highest `Since`
+  /// value among the command's type and its non-default fields.
   static int versionNeeded(Object command) {
     int version = Math.max(1, since(command.getClass()));
     for (RecordShape.Component component : RecordShape.of(command.getClass()).components()) {
@@ -92,7 +93,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return since == null ? 0 : since.value();
   }
 
-  /// Returns the version of an enum constant, which may be newer than its enum.
+  /// Returns the command version that introduced an enum constant, or 0 if it has no `Since`
+  /// annotation. A constant may be newer than its enum.
   private static int since(Enum<?> constant) {
     try {
       return since(constant.getDeclaringClass().getField(constant.name()));
@@ -101,7 +103,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     }
   }
 
-  /// Returns the version of an encoded command, or 0 if the bytes are not a command.
+  /// Returns the command version of an encoded command, or 0 if the bytes are not a command.
   public static int versionOf(byte[] command) {
     return versionAt(command, 0);
   }
@@ -120,7 +122,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   public static byte[] stamp(byte[] body, long time) {
     Check.that(versionOf(body) > 0, "a command must begin with its version");
     Check.that(!startsWith(body, PREFIX_BYTES, TIME), "the command already has a timestamp");
-    Check.that(time >= 0 && time <= Json.INTEGER_MAX, "time %d", time);
+    Check.that(time >= 0 && time <= Json.INTEGER_MAX, "timestamp %d is out of range", time);
     byte[] digits = ascii(Long.toString(time));
     byte[] stamped = new byte[body.length + TIME.length + digits.length + 1];
     int at = copy(body, 0, PREFIX_BYTES, stamped, 0);
@@ -150,7 +152,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
   /// Decodes a command from the log.
   ///
-  /// @throws UnreadableCommandException if this version cannot read it. The caller must not skip
+  /// @throws UnreadableCommandException if this release cannot read it. The caller must not skip
   ///   the command
   public static Command decode(byte[] command) throws UnreadableCommandException {
     return read(command, parser -> command(typeAt(command, 0), parser));
@@ -160,7 +162,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   /// `decode`. Always leaves the parser at the end of the command.
   ///
   /// @param line the input of the parser
-  /// @return the command, or empty if this version cannot read it. `decode` reports the reason when
+  /// @return the command, or empty if this release cannot read it. `decode` reports the reason when
   ///   the entry is applied
   public static Optional<Command> decodeEmbedded(JsonParser parser, byte[] line) {
     int start = (int) parser.currentTokenLocation().getByteOffset();
@@ -230,7 +232,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   ///
   /// @param clusterId 128 bits in hex
   /// @param tokenKey the 32-byte key that signs sign-in tokens
-  /// @param version see `Command.Members`
+  /// @param version the cluster's initial command version (see `Command.Members`)
   public static byte[] bootstrap(
       long time, String clusterId, byte[] tokenKey, List<Member> members, int version) {
     BootstrapFields fields =
@@ -246,8 +248,9 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
   /// Encodes a new membership, including the retired server ids.
   ///
-  /// @param outside see `Command.Members`
-  /// @param version see `Command.Members`
+  /// @param outside whether a member may still have writes from another timeline to resubmit (see
+  ///   `Command.Members`)
+  /// @param version the command version that the cluster may use from this entry on
   public static byte[] members(long time, Membership membership, boolean outside, int version) {
     List<Integer> retired = membership.retired().stream().map(ServerId::value).toList();
     MembersFields fields =
@@ -256,14 +259,15 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return stamp(body(versionToRaiseTo(version), "MEMBERS", fields), time);
   }
 
-  /// Returns the version with which to encode an entry that raises the command version. From
-  /// version 3 on, such an entry migrates the schema and changes rules, so a downgraded server must
-  /// not be able to apply it.
+  /// Returns the command version with which to encode an entry that raises the cluster's command
+  /// version to `version`. Raising it to 3 or higher migrates the schema and changes the chat
+  /// rules. The entry then carries the new command version itself, so that a downgraded server
+  /// cannot apply it. Other entries carry command version 1.
   private static int versionToRaiseTo(int version) {
     return version >= Command.VERSION_1_2 ? version : 1;
   }
 
-  /// Returns the value of the `command_version` field, which is omitted for version 1.
+  /// Returns the value of the `command_version` field, which is omitted for command version 1.
   private static Optional<Integer> versionField(int version) {
     return Optional.of(version).filter(_ -> version > 1);
   }
@@ -279,8 +283,10 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     try {
       return Optional.of(read(command, parser -> Json.bind(MembersFields.class, parser).of(entry)));
     } catch (UnreadableCommandException e) {
-      // Continuing with a different membership than the other servers could elect two primaries.
-      throw new IllegalStateException("entry " + entry + ": " + e.getMessage(), e);
+      // Fail rather than skip the entry: if this server used a different membership than the
+      // others, two primaries could be elected.
+      throw new IllegalStateException(
+          "cannot read the membership in entry " + entry + ": " + e.getMessage(), e);
     }
   }
 
@@ -309,7 +315,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   }
 
   /// Returns the `type` of the command at `start`, or an empty string if the type does not directly
-  /// follow the version and the timestamp.
+  /// follow the `v` and `time` fields.
   private static String typeAt(byte[] bytes, int start) {
     int field = start + PREFIX_BYTES;
     if (startsWith(bytes, field, TIME)) {
@@ -390,9 +396,9 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     }
   }
 
-  /// Thrown if a logged command has a newer version or an unknown type, or is corrupt. Skipping the
-  /// command would make this replica diverge from the others, so the server stops applying entries
-  /// and reports the problem.
+  /// Thrown if a logged command has a newer command version or an unknown type, or is corrupt.
+  /// Skipping the command would make this replica diverge from the others, so the server stops
+  /// applying entries and reports the problem.
   public static final class UnreadableCommandException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -404,8 +410,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
       this.isNewer = isNewer;
     }
 
-    /// Returns true if the command has a newer version than this server can read, and false if it
-    /// is corrupt.
+    /// Returns true if the command has a newer command version than this server can read, and false
+    /// if it is corrupt.
     public boolean isNewer() {
       return isNewer;
     }

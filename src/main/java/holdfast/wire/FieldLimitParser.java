@@ -14,8 +14,9 @@ final class FieldLimitParser extends JsonParserDelegate {
     super(parser);
   }
 
-  /// Checks the limit when advancing from a field name to its value. Names can be read through many
-  /// methods, but values only through this one.
+  /// Advances to the next token, and checks the field limit when moving from a field name to its
+  /// value. Overriding this method is enough: Jackson has many methods that advance to a name, but
+  /// only this one advances to a value.
   @Override
   public JsonToken nextToken() {
     if (delegate.hasToken(JsonToken.PROPERTY_NAME)

@@ -142,8 +142,9 @@ public final class Json {
     return line.toByteArray();
   }
 
-  /// Writes a field whose value is already encoded, copying its bytes unchanged. The generator
-  /// accepts raw values only as strings, which would need decoding and re-encoding.
+  /// Writes a field whose value is already encoded, copying its bytes unchanged. The bytes go
+  /// directly to the output stream, because the generator accepts raw values only as strings, which
+  /// would require decoding and re-encoding them.
   public static void writeRaw(String name, byte[] value, JsonGenerator frame) {
     frame.writeName(name).writeRawValue("").flush();
     ((ByteArrayOutputStream) frame.streamWriteOutputTarget()).writeBytes(value);
@@ -179,8 +180,8 @@ public final class Json {
     return parse(new FieldLimitParser(STRICT.createParser(json, 0, length)), objectParser);
   }
 
-  /// Checks that the input begins with `{`. Jackson would accept a byte order mark, and detect
-  /// encodings other than UTF-8.
+  /// Checks that the input begins with `{`. Without this check, Jackson would accept a byte order
+  /// mark, and encodings other than UTF-8.
   private static void checkStart(byte[] json, int length) throws FrameException {
     int start = 0;
     while (start < length && (json[start] == ' ' || json[start] == '\t')) {
@@ -221,7 +222,7 @@ public final class Json {
     } catch (InputCoercionException e) {
       throw FrameException.badRequest(JsonValues.mustBe("within its range", parser).getMessage());
     } catch (DatabindException e) {
-      // Lists of strings wrap the exceptions of their items.
+      // Jackson's deserializer for string lists wraps an item's exception, so unwrap it.
       if (e.getCause() instanceof InvalidRequestException invalid) {
         throw FrameException.badRequest(invalid.getMessage());
       }
@@ -248,7 +249,8 @@ public final class Json {
     return READERS.get(type).with(new InjectableValues.Std(injected)).readValue(parser);
   }
 
-  // ---- errors. Jackson's own messages quote the input, which may be a password.
+  // ---- errors. Jackson's own messages are not used, because they quote the input, which may
+  // contain a password.
 
   private static InvalidRequestException mismatch(MismatchedInputException e, JsonParser parser) {
     Class<?> type = e.getTargetType() == null ? Object.class : e.getTargetType();
@@ -256,7 +258,7 @@ public final class Json {
     if (e instanceof InvalidNullException) {
       kind = "a value other than null";
     } else if (type.isEnum()) {
-      kind = "a value that this version supports";
+      kind = "a value that this release supports";
     } else {
       kind = Collection.class.isAssignableFrom(type) ? "an array" : "an object";
     }

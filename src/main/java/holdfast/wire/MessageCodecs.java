@@ -16,8 +16,8 @@ import tools.jackson.core.JsonParser;
 
 /// Streaming codecs for the records on the path of every chat message: the SEND request, its
 /// command, its response and the MESSAGE event. They replace data binding for these records, so a
-/// new component must be added here; `MessageCodecsTest` fails otherwise. Only clients read
-/// responses and events, and they use data binding.
+/// component that is added to one of the records must also be added here; `MessageCodecsTest` fails
+/// otherwise. The response and the event have no streaming decoder, because only clients read them.
 final class MessageCodecs {
   private MessageCodecs() {}
 
@@ -101,7 +101,8 @@ final class MessageCodecs {
         broadcast);
   }
 
-  /// Reads an audience without data binding, because every message to a room has one.
+  /// Reads an audience. This avoids data binding for speed, because every message to a room has an
+  /// audience.
   static Audience readAudience(JsonParser parser) {
     JsonValues.expectObject(parser);
     List<Long> accounts = List.of();

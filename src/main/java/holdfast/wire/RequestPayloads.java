@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import tools.jackson.core.JsonParser;
 
-/// The payloads of the requests whose fields differ from their records' components.
+/// The JSON payloads of the requests that cannot be bound directly, because their JSON fields
+/// differ from the components of their records.
 final class RequestPayloads {
   private RequestPayloads() {}
 
@@ -34,8 +35,8 @@ final class RequestPayloads {
     return request;
   }
 
-  /// A parsed payload. It becomes a request once the header is known, whose fields may come later
-  /// in the line.
+  /// A parsed payload that still lacks its request header. The header is added afterwards, because
+  /// its fields may follow the payload in the line.
   interface Payload {
     ClientRequest request(RequestHeader header) throws FrameException;
   }

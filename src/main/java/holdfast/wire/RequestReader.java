@@ -61,8 +61,9 @@ final class RequestReader {
     payload = RequestTypes.find(name).map(type -> readPayload(type, parser));
   }
 
-  /// Reads the payload, but defers any error. A syntax error later in the line takes precedence,
-  /// and the `id` may not have been read yet.
+  /// Reads the payload. If it is invalid, the error is thrown only later, when the request is
+  /// built. The rest of the line must be parsed first, because a syntax error there takes
+  /// precedence, and because the error needs the `id`, which may follow the payload.
   private static RequestPayloads.Payload readPayload(
       Class<? extends ClientRequest> type, JsonParser parser) {
     try {

@@ -18,7 +18,7 @@ public sealed interface ServerFrame {
   /// An error response. An error without an `id` says why the server is closing the connection.
   ///
   /// @param name the error code as received
-  /// @param code the parsed error code, or empty if this version does not know it
+  /// @param code the parsed error code, or empty if this release does not know it
   /// @param retry whether the same request may succeed later or on another server
   @SuppressWarnings("AvoidCommonTypeNames") // the protocol's name; always written ServerFrame.Error
   record Error(

@@ -163,8 +163,8 @@ final class WireModule extends SimpleModule {
     }
   }
 
-  /// Gives a field that is absent or `null` its default, and fails if it has none. Jackson leaves
-  /// `@JsonProperty(defaultValue)` to modules.
+  /// Supplies the default value of a field that is absent or `null`, and fails if the field has no
+  /// default. This is needed because Jackson itself does not apply `@JsonProperty(defaultValue)`.
   private static final class AbsentFields extends ValueDeserializerModifier {
     private static final long serialVersionUID = 1L;
 
@@ -208,7 +208,8 @@ final class WireModule extends SimpleModule {
     }
   }
 
-  /// Reads an unwrapped `Optional` of a record, which is present if the record's first field is.
+  /// Reads an `Optional` record whose fields are unwrapped into the enclosing object. The result is
+  /// present if the object contains the record's first field.
   private static final class UnwrappedOptional extends ValueDeserializer<Optional<?>> {
     private final JavaType content;
 

@@ -11,8 +11,9 @@ import java.util.Optional;
 /// A member of the cluster.
 ///
 /// @param key the random identity of its data directory (128 bits in hex), or empty until the log
-///   records it. After bootstrap, only votes and acknowledgements from members with a key count,
-///   because a server that has lost its disk may have forgotten its vote.
+///   records it. A server that has lost its disk, and so may have forgotten its vote, is recognized
+///   by its new key. After bootstrap, votes and acknowledgements therefore count only from members
+///   whose key is recorded.
 /// @param moved whether an operator changed the address after the member was added, so that older
 ///   configuration files may have an outdated address
 public record Member(

@@ -29,7 +29,9 @@ public final class MembershipHistory {
     this.memberships = new ArrayList<>(stored);
     this.reader = reader;
     Check.that(
-        !configured.isBootstrapped(), "configured members carry log index %d", configured.index());
+        !configured.isBootstrapped(),
+        "the configured membership must have log index 0, but has %d",
+        configured.index());
     for (int i = 1; i < stored.size(); i++) {
       Check.that(
           stored.get(i - 1).index() < stored.get(i).index(),
@@ -53,9 +55,9 @@ public final class MembershipHistory {
     return joint;
   }
 
-  /// Computes the joint membership. The membership just before the latest one is certainly
-  /// committed, because a primary appends a change only after the previous one is committed. This
-  /// server may not have learned of that commit yet.
+  /// Computes the joint membership. Only the last two memberships matter, because a primary appends
+  /// a change only after the previous one is committed. The second-to-last membership is therefore
+  /// committed, even if this server's commit index has not reached it yet.
   private JointMembership computeJoint() {
     Membership latest = latest();
     if (latest.index() <= knownCommittedIndex) {
@@ -63,8 +65,8 @@ public final class MembershipHistory {
     }
     Membership before =
         memberships.size() > 1 ? memberships.get(memberships.size() - 2) : configured;
-    // The creator of a timeline has all entries of the previous timeline, and needs no
-    // acknowledgement from its voters.
+    // A membership that starts a timeline needs no majority of the previous voters, because the
+    // server that creates the timeline already has all entries of the previous one.
     boolean one = before.voters().equals(latest.voters()) || latest.startsTimelineAfter(before);
     return one ? JointMembership.of(latest) : new JointMembership(before, latest);
   }

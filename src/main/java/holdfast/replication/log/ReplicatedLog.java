@@ -36,9 +36,10 @@ public final class ReplicatedLog {
   private long appliedIndex;
   private long commitIndex;
 
-  /// See `StoredLog.lostTailTerm`. Invariant: this is 0, or at least the term of the last entry. It
-  /// is reset when an entry of a later term is appended, because no lost entry can follow such an
-  /// entry.
+  /// The term in which this server lost the end of its log to corruption, or 0 (see
+  /// `StoredLog.lostTailTerm`). Invariant: it is 0, or at least the term of the last entry. It is
+  /// reset to 0 when an entry of a later term is appended, because the log then contains every lost
+  /// entry that was committed.
   private long lostTailTerm;
 
   /// See `Event.ApplyStopped`.
@@ -71,7 +72,7 @@ public final class ReplicatedLog {
     }
     Check.that(
         compactedPosition.index() <= appliedIndex && appliedIndex <= last.index(),
-        "stored log: compacted %s, applied %d, last %s",
+        "stored log violates compacted <= applied <= last: compacted %s, applied %d, last %s",
         compactedPosition,
         appliedIndex,
         last);
@@ -104,9 +105,10 @@ public final class ReplicatedLog {
     return lostTailTerm > 0;
   }
 
-  /// Returns the latest position at which this log could have ended before any corruption.
-  /// Candidates' logs are compared with this position, so that this server grants only votes that
-  /// it would also have granted with the lost entries.
+  /// Returns the position with which a candidate's log is compared. Normally this is the last
+  /// position. If entries may have been lost, it is the highest position at which the log could
+  /// have ended before the loss. This server then grants only votes that it would also have granted
+  /// with its complete log.
   public LogPosition lastPossible() {
     return mayHaveLostEntries() ? new LogPosition(lostTailTerm, Long.MAX_VALUE) : last;
   }
@@ -147,7 +149,11 @@ public final class ReplicatedLog {
   public LogPosition positionAt(long index) {
     Optional<Long> term = termAt(index);
     Check.that(
-        term.isPresent(), "no term for index %d of %s to %s", index, compactedPosition, last);
+        term.isPresent(),
+        "index %d is outside the log, which runs from %s to %s",
+        index,
+        compactedPosition,
+        last);
     return new LogPosition(term.orElseThrow(), index);
   }
 
@@ -166,7 +172,7 @@ public final class ReplicatedLog {
     }
     requireUncommitted(prevIndex);
     Map.Entry<Long, Long> run = runs.floorEntry(prevIndex);
-    // Committed entries cannot differ, so the search ends there.
+    // Committed entries cannot conflict, so never report an index at or below the commit index.
     return new LogPosition(run.getValue(), Math.max(run.getKey(), commitIndex + 1));
   }
 
@@ -185,8 +191,16 @@ public final class ReplicatedLog {
   }
 
   public void append(LogEntry entry) {
-    Check.that(entry.index() == last.index() + 1, "append %s after %s", entry, last);
-    Check.that(entry.term() >= last.term(), "append %s after %s", entry, last);
+    Check.that(
+        entry.index() == last.index() + 1,
+        "cannot append entry %s: its index does not follow the last entry %s",
+        entry,
+        last);
+    Check.that(
+        entry.term() >= last.term(),
+        "cannot append entry %s: its term is below that of the last entry %s",
+        entry,
+        last);
     if (runs.isEmpty() || runs.lastEntry().getValue() != entry.term()) {
       runs.put(entry.index(), entry.term());
     }
@@ -240,7 +254,7 @@ public final class ReplicatedLog {
   public void commit(long index) {
     Check.that(
         index >= commitIndex && index <= last.index(),
-        "commit %d after %d, last is %s",
+        "new commit index %d is not between the commit index %d and the last entry %s",
         index,
         commitIndex,
         last);
@@ -260,7 +274,8 @@ public final class ReplicatedLog {
   }
 
   public void applied(long index) {
-    Check.that(index <= commitIndex, "applied %d, committed is %d", index, commitIndex);
+    Check.that(
+        index <= commitIndex, "applied index %d is past the commit index %d", index, commitIndex);
     appliedIndex = Math.max(appliedIndex, index);
     memberships.appliedUpTo(appliedIndex);
     trim();
@@ -277,8 +292,8 @@ public final class ReplicatedLog {
     return isApplyStopped;
   }
 
-  /// Returns the highest index up to `index` that this step's `sendAfterSync` may acknowledge. The
-  /// entry must be durable once this step's fsync, if any, has completed.
+  /// Returns the highest index, at most `index`, that this step may acknowledge to the primary. An
+  /// entry qualifies if it is already on disk, or will be after this step's fsync.
   public long acknowledgeable(long index) {
     return unsaved.isEmpty() ? Math.min(index, syncedIndex) : index;
   }
@@ -300,7 +315,7 @@ public final class ReplicatedLog {
   public List<LogEntry> entries(long fromIndex, int entriesMax, long bytesMax) {
     Check.that(
         fromIndex > compactedPosition.index() && fromIndex <= last.index() && entriesMax >= 1,
-        "%d entries from %d of a log from %s to %s",
+        "cannot read %d entries at index %d: the log runs from %s to %s",
         entriesMax,
         fromIndex,
         compactedPosition,
@@ -322,8 +337,8 @@ public final class ReplicatedLog {
   }
 
   private List<LogEntry> entriesOnDisk(long fromIndex, int entriesMax, long bytesMax) {
-    // The disk may still have a tail that was replaced in memory, so stop reading before the window
-    // starts.
+    // Read only the entries before the in-memory window. From there on, the disk may still hold old
+    // entries that have been replaced in memory.
     int max = (int) Math.min(entriesMax, window.firstIndex() - fromIndex);
     List<LogEntry> found = reader.read(fromIndex, max, bytesMax);
     Check.that(
@@ -345,7 +360,7 @@ public final class ReplicatedLog {
   public void onCompacted(LogPosition upTo) {
     Check.that(
         upTo.index() <= cachedIndex && upTo.index() >= compactedPosition.index() && matches(upTo),
-        "compact to %s, applied and synced is %d, compacted %s",
+        "invalid compaction up to %s: the log is applied and synced up to %d, and compacted up to %s",
         upTo,
         cachedIndex,
         compactedPosition);
@@ -386,20 +401,20 @@ public final class ReplicatedLog {
         compactedPosition.index() <= appliedIndex
             && appliedIndex <= commitIndex
             && commitIndex <= last.index(),
-        "compacted %s, applied %d, committed %d, last %s",
+        "log indexes are out of order: compacted %s, applied %d, committed %d, last %s",
         compactedPosition,
         appliedIndex,
         commitIndex,
         last);
     Check.that(
         syncedIndex <= last.index() - unsaved.size(),
-        "synced %d, last %s, %d unsaved",
+        "synced index %d is too high: the log ends at %s and has %d unsaved entries",
         syncedIndex,
         last,
         unsaved.size());
     Check.that(
         window.endIndex() == last.index() + 1 && window.firstIndex() <= syncedIndex + 1,
-        "in memory %d to %d, synced %d, last %s",
+        "the entries in memory (%d to %d) do not cover the range from the synced index %d to the last entry %s",
         window.firstIndex(),
         window.endIndex() - 1,
         syncedIndex,
@@ -465,7 +480,11 @@ public final class ReplicatedLog {
     }
 
     void append(LogEntry entry) {
-      Check.that(entry.index() == endIndex(), "entry %s after index %d", entry, endIndex() - 1);
+      Check.that(
+          entry.index() == endIndex(),
+          "entry %s does not follow the last index in memory, %d",
+          entry,
+          endIndex() - 1);
       slots.add(entry);
     }
 

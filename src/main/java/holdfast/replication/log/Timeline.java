@@ -4,13 +4,15 @@ import holdfast.util.Check;
 import java.util.Comparator;
 
 /// A branch of the cluster's history that one server created by continuing alone (docs/DESIGN.md,
-/// The last survivor). It is encoded in the upper 24 bits of each of its terms. The first timeline
-/// is (0, 0), and without `survivor.takeover` there is no other. Timelines are ordered by number,
-/// then by creator, and the higher one always wins (survivor rule 6).
+/// The last survivor). Every term contains its timeline in its upper 24 bits.
+///
+/// The first timeline is (0, 0), and without `survivor.takeover` there is no other. Timelines are
+/// ordered by number, then by creator. When servers of two timelines meet, the higher timeline
+/// always wins (survivor rule 6).
 ///
 /// @param number 0 to 4095, higher than any number that the creator had seen
-/// @param creator the id of the server that created it, or 0 for the first timeline and for one
-///   that an operator created
+/// @param creator the id of the server that created the timeline, or 0 for the first timeline and
+///   for one that an operator created
 public record Timeline(int number, int creator) implements Comparable<Timeline> {
   /// The number of low-order bits of a term that count elections.
   public static final int TERM_BITS = 29;
@@ -23,8 +25,9 @@ public record Timeline(int number, int creator) implements Comparable<Timeline> 
       Comparator.comparingInt(Timeline::number).thenComparingInt(Timeline::creator);
 
   public Timeline {
-    Check.that(number >= 0 && number <= NUMBER_MAX, "timeline number %d", number);
-    Check.that(creator >= 0 && creator <= ServerId.MAX, "timeline creator %d", creator);
+    Check.that(number >= 0 && number <= NUMBER_MAX, "timeline number %d is out of range", number);
+    Check.that(
+        creator >= 0 && creator <= ServerId.MAX, "timeline creator %d is out of range", creator);
   }
 
   /// Returns the timeline of `term`.
@@ -49,7 +52,10 @@ public record Timeline(int number, int creator) implements Comparable<Timeline> 
   /// Returns the term after `term`, in the same timeline.
   public static long termAfter(long term) {
     long next = term + 1;
-    Check.that(next >>> TERM_BITS == term >>> TERM_BITS, "no term after %d in its timeline", term);
+    Check.that(
+        next >>> TERM_BITS == term >>> TERM_BITS,
+        "term %d is the last possible term of its timeline",
+        term);
     return next;
   }
 

@@ -10,8 +10,9 @@ public sealed interface MemberChange {
   /// Returns the member that the change affects.
   ServerId subject();
 
-  /// Adds `member`, initially as a learner. If it is already a member and `member` has a key, its
-  /// address is updated. A member without a key gets the first key that its server presents.
+  /// Adds `member`, initially as a learner. If its id is already in the membership, and `member`
+  /// has a key, only the address is updated. If `member` has no key, the cluster records the first
+  /// key that a server with this id presents.
   record Add(Member member) implements MemberChange {
     @Override
     public ServerId subject() {

@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 ///   have died
 /// @param inSync tests whether a member can acknowledge new entries now (`Replica.isInSync`)
 /// @param staysInSync tests whether a learner has been in sync for `ReplicaSettings.caughtUpTicks`
-/// @param survivor whether all voters of a new membership must be in sync, and not just a quorum.
-///   In survivor mode, a voter that failed during the change would block the others (survivor rule
-///   2).
+/// @param survivor whether survivor mode is on. All voters of a new membership must then be in
+///   sync, and not just a quorum, because a voter that failed during the change would keep the
+///   others from continuing (survivor rule 2).
 public record MemberRules(
     ServerId self,
     Membership current,
@@ -25,8 +25,9 @@ public record MemberRules(
     Predicate<ServerId> inSync,
     Predicate<ServerId> staysInSync,
     boolean survivor) {
-  /// Returns why `wanted` must not be appended next, or empty if it may be. At most one member may
-  /// differ (thesis §4.1). In addition, any member without a key may be given one.
+  /// Returns why `wanted` must not become the next membership, or empty if it may. It may differ
+  /// from the current membership in at most one member (thesis §4.1). Recording the key of a member
+  /// that had none does not count as a difference.
   public Optional<ChangeDenial> denialOf(Membership wanted) {
     List<ServerId> changed = new ArrayList<>();
     for (Member member : wanted.members()) {
@@ -87,8 +88,9 @@ public record MemberRules(
   }
 
   /// Returns whether enough voters of `wanted` are in sync to commit it and later entries. A
-  /// learner that is being promoted does not count, unless there is only one voter: if it failed
-  /// immediately, the others must be able to continue.
+  /// learner that is being promoted does not count, so that the existing voters can continue even
+  /// if it fails right after its promotion. The exception is a cluster with one voter, which could
+  /// not grow otherwise.
   private boolean hasEnoughInSync(Membership wanted) {
     if (survivor) {
       return wanted.voters().stream().allMatch(inSync);
@@ -229,8 +231,9 @@ public record MemberRules(
     return "server %s is not in sync yet (`status` shows its progress)".formatted(id);
   }
 
-  /// Removes the old member first. If it is dead, the number of live voters stays the same, and the
-  /// quorum never grows. The successor is validated before the removal.
+  /// Returns the next step of a replacement. The old member is removed before its successor is
+  /// added. In this order, replacing a dead member never requires a larger quorum from the live
+  /// voters. The successor is validated first, so that an invalid request removes nothing.
   private ChangeStep toReplace(ServerId id, Member successor) {
     if (id.equals(successor.id())) {
       return new ChangeStep.Rejected(
@@ -271,8 +274,8 @@ public record MemberRules(
     return new ChangeStep.Rejected("server %s is not a member".formatted(id));
   }
 
-  /// Returns the membership that demotes the first voter that is `gone`. At least two voters always
-  /// remain.
+  /// Returns a membership in which the first voter that matches `gone` is demoted to learner, or
+  /// empty if no voter can be demoted. At least two voters always remain.
   public Optional<Membership> demotion(Predicate<ServerId> gone) {
     for (Member member : current.members()) {
       Membership wanted = current.with(member.withVote(false));

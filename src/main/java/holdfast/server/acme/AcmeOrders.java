@@ -54,11 +54,11 @@ import org.slf4j.LoggerFactory;
 
 /// Obtains and renews one certificate for the cluster's web host names from a public CA (ACME, RFC
 /// 8555). The primary places the order. For each name, the CA connects to port 443 of any server
-/// that the name resolves to, and expects the response to a TLS-ALPN-01 challenge (RFC 8737). By
-/// then, all servers have that response from the replicated state.
+/// that the name resolves to, and expects the response to a TLS-ALPN-01 challenge (RFC 8737). The
+/// primary therefore replicates that response to all servers before it asks the CA to connect.
 ///
-/// The first order waits until the rolling restart that introduces the new settings has finished,
-/// because the CA may connect to any server and tries only once.
+/// The first order waits until all servers have been restarted with the new web settings, because
+/// the CA may connect to any server and tries only once.
 public final class AcmeOrders implements Workers.Work, CertificateOrders {
   /// How long an operator waits for the result of an order.
   public static final Duration ORDER_TIMEOUT = Duration.ofMinutes(3);
@@ -67,7 +67,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
-  /// How long the first order waits for a server that is down, and may be restarting.
+  /// How long the first certificate order waits for a server that is down, in case that server is
+  /// only restarting.
   private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(1);
 
   /// Timeout for each step at the CA.
@@ -82,7 +83,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
 
   private static final Duration POLL = Duration.ofMillis(50);
 
-  /// The seed is longer than a P-256 key.
+  /// The length of the random seed for the certificate's key. It is longer than a P-256 key, so
+  /// that the modulo bias is negligible.
   private static final int KEY_SEED_BYTES = 48;
 
   private final ServerConfig config;
@@ -97,7 +99,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   /// success.
   private final BlockingQueue<CompletableFuture<String>> requests = new ArrayBlockingQueue<>(1);
 
-  /// When the first order started waiting only for servers that are down, by `System.nanoTime`.
+  /// The `System.nanoTime` at which the first certificate order began to wait for servers that are
+  /// down, or empty if it is not waiting for them.
   private Optional<Long> awaitedNanos = Optional.empty();
 
   public AcmeOrders(
@@ -201,8 +204,9 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
         .isEmpty();
   }
 
-  /// Returns a warning that lists the running servers for which the first order waits, because
-  /// their web URLs differ from those in this server's config file.
+  /// Returns a warning if the first certificate order is waiting for servers to be restarted with
+  /// the current web settings. The warning lists the running servers whose web URL differs from the
+  /// one in this server's config file.
   private Optional<String> restartWarning(Optional<X509Certificate> used) {
     String outdated =
         views.current().servers().stream()
@@ -216,7 +220,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
                 .formatted(names().getFirst(), outdated));
   }
 
-  /// Returns true if the first order has to wait for a restart.
+  /// Returns true if the first certificate order must wait, because a server still has outdated web
+  /// settings or may be restarting.
   private boolean awaitsRestart(Optional<X509Certificate> used) {
     boolean isOutdated = restartWarning(used).isPresent();
     if (isOutdated
@@ -284,7 +289,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   // ---- the CA
 
   /// Orders a certificate for `names`. A name that fails its challenge is omitted, so that the
-  /// other names still get a certificate. The first name is required.
+  /// other names still get a certificate. If the first name fails its challenge, the whole order
+  /// fails.
   private AcmeState order(
       Login login, List<String> names, Optional<X509Certificate> used, AcmeState attempt)
       throws AcmeException, InterruptedException {
@@ -369,12 +375,12 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     String type = response.getType().toString();
     String remedy =
         switch (type.substring(type.lastIndexOf(':') + 1)) {
-          case "rateLimited" -> "its limit is reached, wait";
-          case "dns" -> "give the name the addresses of the servers";
+          case "rateLimited" -> "the CA's rate limit is reached: wait for the next attempt";
+          case "dns" -> "create DNS records that point the name to the servers";
           case "caa" -> "allow this authority in the CAA record of the name";
           case "connection", "tls", "unauthorized" ->
-              "the name must lead to the servers only, and their port 443 must be open to everybody";
-          default -> "otherwise name a certificate of your own in tls.certificate";
+              "the name must resolve only to the cluster's servers, and their port 443 must be reachable from the internet";
+          default -> "if this persists, set tls.certificate to a certificate of your own";
         };
     return response.getProblem() + "; " + remedy;
   }
@@ -401,7 +407,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
         "cannot replicate the certificate's state to a majority of the servers");
   }
 
-  /// Waits until all servers that are up have applied what this one has.
+  /// Waits until all servers that are up have reached this server's applied index.
   private void awaitOthers() throws InterruptedException {
     try {
       long index = replica.call((driver, _) -> driver.appliedIndex());

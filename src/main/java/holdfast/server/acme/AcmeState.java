@@ -52,7 +52,8 @@ public record AcmeState(
     byte[] answer) {
   static final String PREFERENCE = "certificate";
 
-  /// The directory URL of a test CA, which can validate on any port.
+  /// The ACME directory URL of a test CA, if one is set. Unlike a public CA, a test CA can validate
+  /// challenges on any port.
   private static final Optional<String> OTHER_AUTHORITY =
       Optional.ofNullable(System.getProperty("holdfast.acme"));
 
@@ -74,8 +75,8 @@ public record AcmeState(
 
   static final Duration BACKOFF_MAX = Duration.ofDays(1);
 
-  /// The longest back-off that a CA requests. A longer one must have been computed with a wrong
-  /// clock.
+  /// The longest back-off that a CA is expected to request. A stored retry time that is further
+  /// away must have been computed with a wrong clock, and is ignored.
   static final Duration RETRY_AFTER_MAX = Duration.ofDays(8);
 
   private static final int DOUBLINGS_MAX = 10;
@@ -95,8 +96,8 @@ public record AcmeState(
   }
 
   /// Returns true if this server needs a certificate from a public CA. That is the case if it
-  /// serves the web client on port 443 under a DNS name, and neither a file nor a proxy provides a
-  /// certificate.
+  /// serves the web client on port 443 under a DNS name, and `tls.certificate` is not set. A server
+  /// behind a reverse proxy does not listen on port 443, and so needs none.
   public static boolean isNeeded(ServerConfig config) {
     Optional<HttpAddress> page = config.web().address();
     return config.encryption().certificate().isEmpty()
@@ -162,8 +163,9 @@ public record AcmeState(
     }
   }
 
-  /// Begins an attempt. It counts as failed until it succeeds, so that the next primary also backs
-  /// off if this one crashes in the meantime.
+  /// Returns the state at the start of an attempt to order a certificate. The attempt counts as
+  /// failed until it succeeds, so that the next primary also backs off if the current primary
+  /// crashes during the attempt.
   AcmeState attempt(String name, Instant now) {
     int count = name.equals(domain) ? failures + 1 : 1;
     Duration doubled = BACKOFF_MIN.multipliedBy(1L << Math.min(count - 1, DOUBLINGS_MAX));
@@ -225,7 +227,7 @@ public record AcmeState(
                 ? "the public certificate expires at " + used.get().getNotAfter().toInstant()
                 : "the public certificate lacks " + String.join(", ", missing);
     return Optional.of(
-        "%s: %s; next attempt at %s, or now with `certificate`"
+        "%s: %s; next attempt at %s, or run `certificate` to retry now"
             .formatted(what, fault, Instant.ofEpochMilli(next).truncatedTo(ChronoUnit.SECONDS)));
   }
 

@@ -23,7 +23,8 @@ public final class ServerEncryption implements AutoCloseable {
   /// Interval between two checks for changed files and expiring certificates.
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
-  /// Interval between checks until the cluster is bootstrapped, which changes the salt.
+  /// The shorter check interval used until the cluster is bootstrapped. Bootstrapping may change
+  /// the key salt, and the certificates must then be reissued promptly.
   private static final Duration BOOTSTRAP_CHECK_INTERVAL = Duration.ofMillis(50);
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);

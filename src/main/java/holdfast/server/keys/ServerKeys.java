@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// This server's keys, derived from the cluster's secret and salt. The salt is part of the
-/// replicated state. Until this server has that state, it uses its own random salt and sends it to
-/// every peer that connects, so two servers need not agree on a salt in advance. The salt of the
-/// server that bootstraps the cluster becomes the cluster's salt, and all other servers have
-/// already derived the keys for it by then. Thread-safe.
+/// This server's keys, derived from the cluster's secret and salt. Thread-safe.
+///
+/// The cluster's salt is part of the replicated state. Until this server has that state, it uses
+/// its own random salt and sends it to every peer that connects, so two servers need not agree on a
+/// salt in advance. The salt of the server that bootstraps the cluster becomes the cluster's salt.
+/// The other servers have connected to that server by then, so they have already derived the keys
+/// for its salt.
 public final class ServerKeys implements ServiceKeys {
   /// Maximum bytes queued for one peer before its link is closed. This exceeds the core's
   /// replication window, so that the window throttles a slow backup first.
@@ -64,7 +66,7 @@ public final class ServerKeys implements ServiceKeys {
   }
 
   /// Returns the CA that currently issues this server's certificates. While the secret is being
-  /// rotated, the previous CA cross-signs it.
+  /// rotated, this CA is cross-signed by the CA of the previous secret.
   public ClusterAuthority authority() {
     List<ClusterAuthority> all = authorities(salt());
     return all.size() == 1 ? all.getFirst() : all.getFirst().replacing(all.getLast());

@@ -6,12 +6,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Locale;
 import java.util.Optional;
 
-/// A summary of a server's data directory. When servers of different clusters meet, it shows the
-/// operator which of them has the messages.
+/// A summary of a server's data directory. If a server connects to a server of a different cluster,
+/// the summaries show the operator which of the two holds the chat history.
 ///
 /// @param logEntries the index of the last log entry
-/// @param putAside the name of quarantined data or of an unfinished restore, if the directory is
-///   otherwise empty
+/// @param putAside describes quarantined data or an unfinished restore next to the directory, if
+///   the directory itself is empty
 /// @param databaseLost see `StoredLog.hasState`
 public record DirectoryContent(
     @JsonInclude(NON_DEFAULT) long logEntries,

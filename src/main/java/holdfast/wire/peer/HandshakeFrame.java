@@ -10,9 +10,9 @@ import java.util.Optional;
 /// anything else is read from the link.
 ///
 /// Each side first sends a nonce, which the other side's proof must cover. The dialer sends its
-/// proof first, so a caller without the secret gets no material for offline guessing. Then both
-/// sides send their identities. A server that wants to become a member sends JOIN instead, and the
-/// connection is closed after the response.
+/// proof first, so an attacker who connects without the secret gets no proof to use for offline
+/// guessing. Then both sides send their identities. A server that wants to become a member sends
+/// JOIN in place of its identity, and the connection is closed after the response.
 public sealed interface HandshakeFrame {
   /// PEER_HELLO, sent by the dialer.
   ///
@@ -37,8 +37,8 @@ public sealed interface HandshakeFrame {
   /// PEER_REFUSED, which the acceptor may send at any time.
   ///
   /// @param reason a message for the operator; empty before the proofs are exchanged
-  /// @param identity the acceptor's identity, if the proofs were exchanged and it belongs to a
-  ///   cluster
+  /// @param identity the acceptor's identity; present only if the proofs were exchanged and the
+  ///   acceptor belongs to a cluster
   record Rejected(String code, String reason, @JsonUnwrapped Optional<PeerIdentity> identity)
       implements HandshakeFrame {
     public Rejected {
@@ -66,7 +66,7 @@ public sealed interface HandshakeFrame {
   /// JOIN_REPLY with `accepted` false. `reason` is a message for the operator.
   record JoinRejected(String code, String reason) implements HandshakeFrame {}
 
-  /// The inclusive range of versions that a server can read.
+  /// An inclusive range of protocol versions or command versions that a server can read.
   record Versions(int min, int max) {
     public boolean overlaps(Versions other) {
       return min <= other.max && other.min <= max;

@@ -30,7 +30,7 @@ public final class PeerCodec {
   /// A frame and its claimed sender. The caller must check that the link was authenticated as that
   /// sender.
   ///
-  /// @param decoded the entries of a REPLICATE whose commands this version can read
+  /// @param decoded for a REPLICATE, the entries whose commands this server was able to decode
   public record PeerReceived(ServerId from, PeerFrame frame, List<DecodedEntry> decoded) {}
 
   /// A log entry, and the command that was decoded from its bytes.
@@ -68,8 +68,9 @@ public final class PeerCodec {
     };
   }
 
-  /// Encodes a harmless request to which servers of every version and in every role respond. No
-  /// read has the id 0, so the response is ignored.
+  /// Encodes a request that tests whether a peer responds. It is a READ_INDEX, to which servers of
+  /// every release and in every role respond. It has the read id 0, which no real read uses, so the
+  /// response has no effect.
   public static byte[] probe(int self) {
     return encode(new ServerId(self), new PeerFrame.ReadIndex(0, 0));
   }

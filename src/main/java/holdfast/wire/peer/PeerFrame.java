@@ -55,7 +55,8 @@ public sealed interface PeerFrame {
   /// `backlogs`.
   record PushProgress(long upTo, List<PushBacklog> backlogs) {}
 
-  /// `account` has yet to be notified of the messages from the id `from` on.
+  /// A backlog of push notifications: `account` has not yet been notified of the messages whose id
+  /// is `from` or higher.
   record PushBacklog(long account, long from) {}
 
   record HeartbeatAck(@JsonUnwrapped PeerMessage.HeartbeatAck message, @JsonUnwrapped Report report)
@@ -72,14 +73,14 @@ public sealed interface PeerFrame {
 
   /// A backup's report on itself.
   ///
-  /// @param time its wall-clock time, in milliseconds since the epoch
+  /// @param time the backup's wall-clock time, in milliseconds since the epoch
   /// @param digestIndex the log index that `digest` covers: a multiple of 1,000, or 0
   /// @param digest the running digest up to `digestIndex`, in hex
-  /// @param syncMs its fsync latency in milliseconds, rounded down
-  /// @param rescue its writes from an earlier timeline, if any
-  /// @param doubt known or suspected corruption of its database, if any
-  /// @param filesIndex the log index up to which it has the files of all commands, except for lost
-  ///   files. Version 1.0.0 does not send this field
+  /// @param syncMs the backup's fsync latency in milliseconds, rounded down
+  /// @param rescue counts the backup's writes from an earlier timeline, if it has any
+  /// @param doubt known or suspected corruption of the backup's database, if any
+  /// @param filesIndex the log index up to which the backup has all attached files, except for lost
+  ///   ones. Release 1.0.0 does not send this field
   record Report(
       long lagMs,
       long time,
@@ -97,15 +98,18 @@ public sealed interface PeerFrame {
   ///
   /// @param damaged whether the database is known to be corrupt, so that the backup needs a
   ///   snapshot
-  /// @param request requests a comparison of all rows, once for each distinct value; 0 if no
-  ///   comparison is requested
+  /// @param request asks the primary for a scrub, which compares the database rows of all servers.
+  ///   Each new value asks for one scrub, and 0 asks for none
   record Corruption(
       @JsonInclude(NON_DEFAULT) boolean damaged, @JsonInclude(NON_DEFAULT) long request) {
     public static final Corruption NONE = new Corruption(false, 0);
   }
 
-  /// Counts a server's writes from an earlier timeline: those that are `waiting` to be logged
-  /// again, and those that could not be replayed.
+  /// Counts the writes that a server accepted in an earlier timeline and that the current timeline
+  /// lacks.
+  ///
+  /// @param waiting the writes that have yet to be replayed in the current timeline
+  /// @param unreplayable the writes that could not be replayed
   record Rescue(@JsonProperty("rescuing") long waiting, long unreplayable) {
     public static final Rescue NONE = new Rescue(0, 0);
   }
@@ -121,14 +125,15 @@ public sealed interface PeerFrame {
   record Forward(long term, long session, long number, byte[] command, AckLevel ack)
       implements RequestFrame {}
 
-  /// Reports the log position of a forwarded write. With ack=all it is sent on commit, and `acked`
-  /// is the number of voters that have the entry. With ack=primary it is sent as soon as the entry
-  /// is on the primary's disk.
+  /// Reports the log position of a forwarded write. With ack=all, this frame is sent when the entry
+  /// is committed, and `acked` is the number of voters that have the entry. With ack=primary, it is
+  /// sent as soon as the entry is on the primary's disk.
   record Forwarded(long term, long session, long number, long index, long entryTerm, int acked)
       implements RequestFrame {}
 
-  /// The primary did not append a forwarded write. The code `GAP` means that an earlier write is
-  /// missing, and that the sender must forward again from the number `expected`.
+  /// Reports that the primary did not append a forwarded write. The code `GAP` means that an
+  /// earlier write of the session is missing. The forwarding server must then resend its writes,
+  /// starting with the sequence number `expected`.
   record ForwardRejected(long term, long session, long number, String code, long expected)
       implements RequestFrame {
     public static final String GAP = "GAP";
@@ -139,13 +144,14 @@ public sealed interface PeerFrame {
   /// The response to READ_INDEX. `index` is -1 if the request was rejected.
   record ReadIndexReply(long term, long readId, long index) implements RequestFrame {}
 
-  /// The primary offers a snapshot.
+  /// The primary's offer of a snapshot.
   ///
-  /// @param logIndex a member that has the entry with this index and `logTerm` needs no snapshot.
-  ///   For a member of an earlier timeline, this is the last index before the current timeline
-  /// @param replaces whether the member's log is complete, but its database is lost or corrupt.
-  ///   Version 1.0.0 decides this for the member, as of `logIndex`; later versions send 0 as the
-  ///   index
+  /// @param logIndex together with `logTerm`, identifies a log entry: a member that has this entry
+  ///   needs no snapshot. For a member of an earlier timeline, it is the last index before the
+  ///   current timeline
+  /// @param replaces whether the snapshot is to replace the lost or corrupt database of a member
+  ///   whose log is complete. A primary of release 1.0.0 sets `logIndex` to the index at which it
+  ///   made that decision; later releases send 0
   record SnapshotOffer(
       @JacksonInject("term") long term, long logTerm, long logIndex, boolean replaces)
       implements PeerFrame {}
@@ -218,19 +224,21 @@ public sealed interface PeerFrame {
   /// `account` is typing in `conversation`.
   record Typing(long term, long account, ConversationId conversation) implements PeerFrame {}
 
-  /// A frame that only older servers send: PROBE and PROBE_REPLY of version 1.0.0. It is ignored,
-  /// whereas a frame of an unknown type closes its link.
+  /// A frame that only older servers send: PROBE and PROBE_REPLY of release 1.0.0. These types are
+  /// recognized only so that they can be ignored, because a frame of an unknown type would close
+  /// the link.
   record Obsolete() implements PeerFrame {}
 
-  /// A frame of a scrub, in which the primary compares the rows of all servers. Keys are decimal
-  /// strings, because they use all 64 bits.
+  /// A frame of a scrub, in which the primary compares the database rows of all servers. Row keys
+  /// are sent as decimal strings, because they use all 64 bits, which not every JSON parser can
+  /// represent.
   sealed interface ScrubFrame extends PeerFrame {
     @JacksonInject("term")
     long term();
   }
 
   /// Requests the digest of the slice of `table` that begins at the key `from`, as of the applied
-  /// index `index`. Only servers that run `version` respond.
+  /// index `index`. A server responds only if it runs the release named in `version`.
   record ScrubAsk(long term, long number, String version, long index, String table, String from)
       implements ScrubFrame {
     public ScrubAsk {
@@ -265,12 +273,12 @@ public sealed interface PeerFrame {
       long term, long index, List<ScrubGroup> groups, @JsonInclude(NON_DEFAULT) long number)
       implements ScrubFrame {}
 
-  /// Assigns a server to a group. Servers in the same group have equal rows, unless the group is
-  /// `CORRUPT`.
+  /// Assigns a server to a group in the result of a scrub. Servers in the same group have equal
+  /// rows, unless the group is `CORRUPT`.
   ///
-  /// @param unverified whether the server's rows came from a snapshot that no round has confirmed
-  ///   yet. Such rows would share any corruption of their source, so they do not count towards a
-  ///   majority
+  /// @param unverified whether the server's rows came from a snapshot that no scrub round has
+  ///   confirmed yet. The server is then excluded from checksum voting, because it would have
+  ///   copied any corruption from the snapshot's sender
   record ScrubGroup(ServerId serverId, int group, @JsonInclude(NON_DEFAULT) boolean unverified) {
     public static final int CORRUPT = 0;
   }
@@ -282,8 +290,8 @@ public sealed interface PeerFrame {
   /// Announces a new file. The receiver fetches it, and responds with FILE_HELD.
   record FileOffer(StoredFile file) implements FileFrame {}
 
-  /// Confirms that the sender has a durable copy. The sender keeps it for an hour even if no
-  /// message refers to it.
+  /// Confirms that the sender has a durable copy of `file`. The sender keeps the copy for an hour
+  /// even if no message refers to it.
   record FileHeld(StoredFile file) implements FileFrame {}
 
   /// Requests up to `length` bytes from the offset `at`.
@@ -295,6 +303,7 @@ public sealed interface PeerFrame {
   /// Requests a FILE_REPORT.
   record FileQuery() implements FileFrame {}
 
-  /// Reports how many files the sender is missing, among those of the commands up to the id `asOf`.
+  /// Reports how many attached files the sender is missing. Only files from commands whose id is at
+  /// most `asOf` are counted.
   record FileReport(long asOf, int lacking) implements FileFrame {}
 }

@@ -30,8 +30,9 @@ public record PeerIdentity(
   /// The address at which a server listens for clients and peers.
   public record Address(String host, int clientPort, int peerPort) {}
 
-  /// The newest peer frame version. A new frame type may be sent only to servers that announce the
-  /// version that introduced it (see `PeerLinks.frameVersion`). A new field needs no new version.
+  /// The newest frame version that this server can read. A new frame type requires a new frame
+  /// version, and may be sent only to servers that announce at least that version (see
+  /// `PeerLinks.frameVersion`). A new field does not require a new frame version.
   public static final int FRAME_VERSION = 2;
 
   /// The frame version that introduced keepalives, which are empty lines from the dialer.
@@ -43,7 +44,7 @@ public record PeerIdentity(
   /// The number of digits of a cluster id that messages show.
   private static final int SHORT_ID = 8;
 
-  /// Creates the identity of a server that runs this version.
+  /// Creates an identity with the current `FRAME_VERSION` and no address.
   public PeerIdentity(
       Optional<String> clusterId,
       String memberKey,
@@ -59,8 +60,8 @@ public record PeerIdentity(
         clusterId, memberKey, bootId, commandVersions, frameVersion, own, content);
   }
 
-  /// Returns whether the server sends and accepts keepalives. Such a server stops sending liveness
-  /// signals on a link on which no keepalives arrive.
+  /// Returns whether the server sends and accepts keepalives. If it does, it stops sending its own
+  /// liveness signals on a link when it no longer receives keepalives on that link.
   public boolean usesKeepalives() {
     return frameVersion >= KEEPALIVE_VERSION;
   }

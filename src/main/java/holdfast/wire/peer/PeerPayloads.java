@@ -20,8 +20,9 @@ import holdfast.wire.FrameException;
 import java.util.List;
 import java.util.Optional;
 
-/// The payloads of the frames whose fields differ from their records' components. The numbers that
-/// the core computes with are bounded, so that they cannot overflow.
+/// The JSON payloads of the frames that cannot be bound directly, because their JSON fields differ
+/// from the components of their records. Numbers that reach the replication core have an upper
+/// bound, so that arithmetic on them cannot overflow.
 final class PeerPayloads {
   /// All records of this class.
   static final List<Class<?>> TYPES = List.of(PeerPayloads.class.getDeclaredClasses());
@@ -159,7 +160,7 @@ final class PeerPayloads {
             case "MOVE" -> fields.move(subject);
             case "REPLACE" -> fields.replace(subject, memberKey);
             case "TRANSFER" -> new MemberChange.Transfer(subject);
-            default -> throw FrameException.badRequest("`change` is not supported by this version");
+            default -> throw FrameException.badRequest("`change` is not supported by this release");
           };
       return new PeerFrame.Change(term, changeId, requested);
     }

@@ -21,7 +21,8 @@ import tools.jackson.core.JsonParser;
 
 /// Reads the frames of an authenticated peer in one pass. The payload follows the other fields.
 final class PeerReader {
-  /// The frames that have a record in `PeerPayloads`, or no `type` of their own.
+  /// The frames that are not bound directly to their records, because they need a separate payload
+  /// codec or have no `type` of their own.
   private static final Set<Class<?>> NOT_BOUND =
       Set.of(
           PeerFrame.Core.class,

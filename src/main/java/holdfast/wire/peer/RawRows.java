@@ -13,7 +13,7 @@ import java.util.Arrays;
 final class RawRows {
   private static final byte[] NO_ROWS = {};
 
-  /// Encloses the JSON text, which never contains a zero byte.
+  /// The byte before and after the JSON text. JSON text never contains a zero byte.
   private static final byte DELIMITER = 0;
 
   private static final byte ESCAPE = 0x1b;

@@ -71,7 +71,8 @@ final class ReplicationCodecs {
     json.writeEndArray();
   }
 
-  /// Reads REPLICATE, and adds its readable entries to `decoded` in the same pass.
+  /// Reads a REPLICATE. In the same pass, decodes the commands of its entries and adds them to
+  /// `decoded`. Commands that this server cannot decode are not added.
   static PeerMessage readReplicate(
       long term, JsonParser parser, byte[] line, List<DecodedEntry> decoded) {
     Long prevIndex = null;
@@ -179,7 +180,8 @@ final class ReplicationCodecs {
     return Arrays.copyOfRange(line, start, (int) parser.currentLocation().getByteOffset());
   }
 
-  /// Reads a number that the core computes with. The upper bound prevents overflows.
+  /// Reads a number for the replication core. The upper bound keeps arithmetic on it from
+  /// overflowing.
   private static long count(JsonParser parser) {
     return JsonValues.count(parser, Json.INTEGER_MAX);
   }
