@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The uploaded files that belong to a backup, or to a restored database.
+/// Finds, verifies, copies and prunes the uploaded files that a backup or a restored database
+/// refers to.
 public final class BackupFiles {
   private static final int CACHE_KIB = 1024;
 
@@ -52,7 +53,7 @@ public final class BackupFiles {
   /// Returns the files that the messages in `database` refer to. No server may be using the
   /// database.
   public static List<StoredFile> referencedBy(Path database) throws IOException {
-    // SQLite would not report why it cannot open the file.
+    // Check access first, because SQLite's error would not say why the file cannot be opened.
     database.getFileSystem().provider().checkAccess(database, AccessMode.READ);
     try (Sqlite sqlite = Sqlite.openReadOnly(database, CACHE_KIB)) {
       if (sqlite.number("SELECT count(*) FROM sqlite_master WHERE name = 'file'") == 0) {

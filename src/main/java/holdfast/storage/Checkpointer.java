@@ -16,9 +16,10 @@ import org.slf4j.LoggerFactory;
 /// Copies the database's write-ahead log (WAL) into the database file. It has its own thread and
 /// connection, so that commits do not wait for it. SQLite fsyncs the WAL before each checkpoint.
 ///
-/// Under constant load, these checkpoints never reach the end of the WAL, so SQLite could never
-/// reset it. When the WAL gets too long, the writer therefore copies the remainder between two
-/// transactions. That is fast, because the rest is already copied and on disk.
+/// SQLite resets the WAL only after all of it has been copied. Under constant load, this thread
+/// never gets that far. So when the WAL gets too long, the writer (the replica thread) copies the
+/// last pages itself, between two transactions. That is fast, because all earlier pages are already
+/// copied and on disk.
 final class Checkpointer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
   private static final int CACHE_KIB = 256;
@@ -33,8 +34,9 @@ final class Checkpointer implements AutoCloseable {
   /// After this time even a short WAL is copied.
   private static final Duration IDLE = Duration.ofSeconds(5);
 
-  /// The minimum number of pending pages for a checkpoint, which costs two fsyncs. Copying much
-  /// more at once would delay the fsyncs of the server's log.
+  /// A checkpoint starts once this many pages are waiting to be copied. A lower value would waste
+  /// fsyncs, since each checkpoint costs two. A much higher value would delay the fsyncs of the
+  /// server's log.
   private static final long COPY_PAGES_MIN = (1L << 20) / Schema.PAGE_BYTES;
 
   /// When the WAL is longer than this, the writer finishes the checkpoint.
@@ -56,9 +58,11 @@ final class Checkpointer implements AutoCloseable {
   private volatile boolean tooLong;
   private volatile Optional<RuntimeException> failure = Optional.empty();
 
-  /// @param file the database file, which this thread fsyncs. SQLite would fsync it only when a
-  ///   checkpoint reaches the end of the WAL, so the writer would have to wait for all pages copied
-  ///   until then
+  /// Creates a checkpointer. Call `start` to start its thread.
+  ///
+  /// @param file the database file, which this thread fsyncs after every checkpoint. SQLite itself
+  ///   fsyncs it only when a checkpoint reaches the end of the WAL. That is the writer's
+  ///   checkpoint, which would then have to wait for all previously copied pages to reach the disk
   Checkpointer(Path database, SyncedFile file) {
     this.file = file;
     sqlite = Sqlite.open(database, CACHE_KIB);
@@ -115,8 +119,9 @@ final class Checkpointer implements AutoCloseable {
       wal = copy();
     }
     if (wal.pages() > WAL_PAGES_MAX) {
-      // Copy what was written during the first checkpoint, so that little is left for the writer.
-      // If a reader blocks this checkpoint, it would block the writer's, too.
+      // Copy again to pick up the pages written during the first checkpoint, so that little is left
+      // for the writer. If much is still left, a reader is blocking checkpoints, and there is no
+      // point in asking the writer to try.
       wal = copy();
       tooLong = wal.pages() > WAL_PAGES_MAX && wal.pages() - wal.copied() < COPY_PAGES_MIN;
     }

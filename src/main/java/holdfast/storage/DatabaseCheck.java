@@ -54,7 +54,7 @@ public final class DatabaseCheck {
   ///
   /// @param logIndex the digest covers the rows written by commands up to this index
   /// @param digest SHA-256 in hex, over all columns except error messages, whose wording differs
-  ///   between versions
+  ///   between releases
   public record Table(String name, long logIndex, long rows, String digest) {}
 
   /// The result for all tables.
@@ -177,8 +177,8 @@ public final class DatabaseCheck {
     tables.add(new Table(table, asOf, all.rows(), all.digest()));
   }
 
-  /// Returns the log index of the last command that changed a message. That command may have
-  /// modified older rows.
+  /// Returns the log index of the last command that changed an existing message. Such commands
+  /// modify rows in place, so even a digest of older messages reflects the state at this index.
   private static long lastChange(Sqlite sqlite) {
     return EntryId.indexOf(sqlite.number("SELECT coalesce(max(id), 0) FROM message_change"));
   }

@@ -31,13 +31,13 @@ import org.slf4j.LoggerFactory;
 
 /// Checks and recovers `holdfast.db` at startup. If only derived data is corrupt, the database is
 /// rebuilt from its rows. If it is otherwise corrupt, missing, or older than the log, it is
-/// replaced with an empty one. The log then fills it again if it still has all entries; otherwise a
-/// snapshot does.
+/// replaced with an empty one. The empty database is then refilled from the log, or from a snapshot
+/// if the log has been compacted.
 public final class DatabaseFile {
   private static final Logger log = LoggerFactory.getLogger(DatabaseFile.class);
   private static final int CACHE_KIB = 1024;
 
-  /// A completely rebuilt database that is about to replace the corrupt one.
+  /// The file name of a completely rebuilt database that is about to replace the corrupt one.
   private static final String REBUILT = "rebuilt.db";
 
   /// The suffix of the marker file that a running server writes when it finds its database corrupt.
@@ -68,8 +68,8 @@ public final class DatabaseFile {
     }
   }
 
-  /// Checks that a directory without a log has no database either. If it has one, the server has
-  /// lost its votes, and must not start.
+  /// Checks that a directory without a log has no database either. A database without a log means
+  /// that the server has lost its record of the votes it cast, so it must not start.
   static void requireAbsent(DataDirectory data) throws IOException, StoreException {
     if (Files.exists(data.main()) && Files.size(data.main()) > 0) {
       try (Sqlite main = Sqlite.openReadOnly(data.main(), CACHE_KIB)) {
@@ -101,8 +101,9 @@ public final class DatabaseFile {
   /// Recovers the database if necessary. Afterwards it is readable, has at least the base schema
   /// version, and has no write-ahead log.
   ///
-  /// @throws StoreException if the file belongs to another program or a newer version, or if a
-  ///   single server lacks the disk space to rebuild its corrupt database
+  /// @throws StoreException if the file belongs to another program or has a newer schema version,
+  ///   or if this is the cluster's only server and it lacks the disk space to rebuild its corrupt
+  ///   database
   static void prepare(DataDirectory data, MembershipReader memberships)
       throws IOException, StoreException {
     switch (chooseRecovery(data)) {
@@ -136,8 +137,9 @@ public final class DatabaseFile {
     return DataDirectory.withSuffix(data.main(), CORRUPT_SUFFIX);
   }
 
-  /// Handles a database that is marked as corrupt. If all its pages are well-formed, the corruption
-  /// may be in the rows. A rebuild would preserve that, so the database is replaced.
+  /// Rebuilds or replaces a database that is marked as corrupt. A rebuild is attempted only if the
+  /// structural check finds a fault. Otherwise the corruption may be in the row values, which a
+  /// rebuild would simply copy, so the database is replaced.
   private static void rebuildOrReplace(DataDirectory data, MembershipReader memberships)
       throws IOException, StoreException {
     Optional<String> fault = findCorruption(data, true);
@@ -168,8 +170,9 @@ public final class DatabaseFile {
     createOrCheck(data, false);
   }
 
-  /// Returns whether the log lists no other member that could send a snapshot. The log has not been
-  /// repaired yet, so this also returns true if it is unreadable.
+  /// Returns whether this server is the only member in its log, so that no other server could send
+  /// it a snapshot. To be safe, also returns true if the log is unreadable, which is possible
+  /// because it has not been repaired yet.
   private static boolean isOnlyMember(DataDirectory data, MembershipReader memberships)
       throws IOException {
     try {
@@ -199,10 +202,11 @@ public final class DatabaseFile {
     }
   }
 
-  /// Replaces a corrupt database with a copy of its rows. Returns false, and changes nothing,
-  /// unless all rows can be copied.
+  /// Replaces a corrupt database with a copy of its rows. If not all rows can be copied, changes
+  /// nothing and returns false.
   ///
-  /// @param isOnlyCopy whether giving up would discard the cluster's only database
+  /// @param isOnlyCopy whether this is the cluster's only database, which would be lost if the
+  ///   caller replaced it
   /// @throws StoreException if it is the only copy, and there is not enough disk space to rebuild
   ///   it
   private static boolean rebuild(DataDirectory data, String reason, boolean isOnlyCopy)
@@ -293,8 +297,8 @@ public final class DatabaseFile {
         });
       }
       Schema.MAIN.verifyKnown(main, data.main());
-      // Check before upgrading, because a bit flip in the version number would repeat an upgrade
-      // step.
+      // Check the definitions before upgrading. Otherwise a bit flip in the schema version number
+      // could cause an upgrade step to run twice.
       Schema.MAIN.checkDefinitions(main);
       Schema.MAIN.upgrade(main, data.main());
       if (checkAllPages || Files.size(data.main()) <= Sqlite.CHECKED_BYTES_MAX) {
@@ -308,8 +312,8 @@ public final class DatabaseFile {
     }
   }
 
-  /// Checks two header fields whose corruption SQLite would report as a read-only file or an
-  /// unsupported format.
+  /// Checks the header fields for the write version and the schema format. If they are corrupt,
+  /// SQLite reports a read-only file or an unsupported format rather than corruption.
   private static void checkHeader(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       ByteBuffer header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(HEADER_BYTES), HEADER_BYTES));
@@ -343,8 +347,8 @@ public final class DatabaseFile {
     CONSISTENT
   }
 
-  /// Replaces the database if the log cannot bring it up to date. The log's record of the cluster
-  /// has a checksum, so it overrides the database's.
+  /// Replaces the database if the log cannot bring it up to date. If the two disagree about the
+  /// cluster id or the key salt, the log is trusted, because only the log has checksums.
   ///
   /// @throws StoreException if the log lacks an entry that the database has applied
   static void reconcileWith(LogFiles entries, DataDirectory data)
@@ -389,8 +393,10 @@ public final class DatabaseFile {
     createOrCheck(data, false);
   }
 
-  /// Returns whether the cluster id and the key salt differ although they must be equal. They must
-  /// be if the log has not recorded its cluster yet and still contains the bootstrap entry.
+  /// Returns whether the database's cluster id or key salt is corrupt. The two are equal in any
+  /// cluster that was bootstrapped rather than restored, so a difference reveals corruption. The
+  /// check applies only if the log has not recorded its cluster yet and still begins with the
+  /// bootstrap entry.
   private static boolean hasCorruptClusterId(LogFiles entries, SnapshotState state) {
     return entries.cluster().equals(LogFiles.Cluster.UNKNOWN)
         && entries.start().index() == 0

@@ -25,10 +25,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A directory of uploaded files, in a data directory or next to a backup. A file's path is
-/// `ab/KEY`, where the *shard* `ab` is the beginning of its id. The key contains the size and
-/// SHA-256, so a copy can be verified without a database. A file gets its name only when it is
-/// complete and on disk, and never changes afterwards. The directory is created with the first
-/// file.
+/// `ab/KEY`, where the *shard* `ab` is the first two characters of the file's id. The key contains
+/// the size and SHA-256, so a copy can be verified without a database. A file is moved to that path
+/// only when it is complete and on disk, and never changes afterwards. The directory is created
+/// when the first file is stored.
 ///
 /// Thread-safe. Virtual threads must not use it, because a hung disk would block their carrier
 /// threads.
@@ -39,8 +39,8 @@ public final class FileDirectory {
 
   private static final String PARTIAL = "partial";
 
-  /// The suffix of a copy that failed verification. It may be the last copy, so it is kept until it
-  /// is replaced or its message is deleted.
+  /// The file name suffix of a copy that failed verification. No better copy may exist anywhere, so
+  /// the corrupt one is kept until it is replaced or its message is deleted.
   private static final String CORRUPT_SUFFIX = ".damaged";
 
   private static final int SHARD_CHARACTERS = 2;
@@ -129,7 +129,8 @@ public final class FileDirectory {
     return Instant.ofEpochMilli(path(file).toFile().lastModified());
   }
 
-  /// Makes the directory entry of a copy durable, as well as those of its parent directories.
+  /// Fsyncs the directories on the path to `file`, so that the file can still be found after a
+  /// power failure.
   public void sync(StoredFile file) throws IOException {
     checkThread();
     DataDirectory.sync(path(file).getParent());

@@ -61,10 +61,10 @@ import java.util.function.Function;
 /// Reads applied and committed data. Any thread may call it: a small thread pool does the work
 /// while the caller, usually a virtual thread, waits.
 ///
-/// A read sees at least all commands up to the `appliedId` at the time it started, and all
-/// *announced* commands. A command is announced if its outcome may be sent while the transaction
-/// that applies it is still open. A read then requests the commit of that transaction and waits for
-/// it, but not for any later write.
+/// A read sees at least all commands up to the `appliedId` at the time it started. It also sees all
+/// *announced* commands: those whose outcome may already have been sent to a client, although the
+/// SQL transaction that applies them is still open. To see them, the read asks for that transaction
+/// to be committed, and waits for the commit. It does not wait for any later write.
 ///
 /// Every read may throw DiskFailedException, or RejectedReadException if it should be retried
 /// later. The caller must check permissions.
@@ -145,8 +145,8 @@ public final class Reads {
     return onReader(reader -> work.apply(reader.main));
   }
 
-  /// Runs `work` on a reader thread, and reports a disk failure to `onFailure`. An invalid row
-  /// fails only this read.
+  /// Runs `work` on a reader thread, and reports a disk failure to `onFailure`. An invalid value in
+  /// a single row is not reported: it only makes this read fail.
   private <T> T onReader(Function<Connections, T> work) {
     try {
       return pool.read(work);
@@ -167,10 +167,10 @@ public final class Reads {
     return read(main -> index.read(main, rows -> work.apply(main, rows)));
   }
 
-  /// Waits until all announced commands are committed, as every read does.
+  /// Waits until all announced commands are committed to the database. Every read does this first.
   ///
-  /// @throws RejectedReadException if they were rolled back, so that their outcomes were sent but
-  ///   cannot be read yet
+  /// @throws RejectedReadException if the transaction was rolled back. Clients may then know the
+  ///   outcomes of commands whose changes cannot be read yet
   public void awaitAnnounced() {
     long wanted = announcedId;
     if (appliedId >= wanted) {
@@ -311,8 +311,9 @@ public final class Reads {
     return indexed((main, rows) -> work.apply(new ImportReads(main, rows)));
   }
 
-  /// See `PushReads.after`. `upToId` must not exceed `appliedId`, so this never forces an early
-  /// commit.
+  /// Returns the accounts that should get push notifications; see `PushReads.after`. `upToId` must
+  /// not exceed `appliedId`. Unlike other reads, this one therefore need not ask for the open
+  /// transaction to be committed early.
   public PushReads.Slice pushReceivers(long afterId, long upToId) {
     return onReader(reader -> new PushReads(reader.main).after(afterId, upToId));
   }
@@ -335,7 +336,7 @@ public final class Reads {
 
   /// Returns up to `limit` other accounts with which `account` has a direct conversation.
   public List<Long> directPartners(long account, int limit) {
-    Check.that(limit >= 1, "limit %d", limit);
+    Check.that(limit >= 1, "limit %d is below 1", limit);
     return indexed((_, rows) -> rows.directs(account, limit)).stream()
         .map(direct -> direct.other(account))
         .filter(other -> other != account)
@@ -352,9 +353,9 @@ public final class Reads {
     return indexed((_, rows) -> rows.readSeq(account, conversation));
   }
 
-  /// Returns the rooms that were closed and the accounts that were deleted after `after` and before
-  /// the time `before`, in chronological order. Each comes with the conversations that it made
-  /// unreadable.
+  /// Returns room closures and account deletions in chronological order, starting after the entry
+  /// `after` and ending before the time `before`. Each entry lists the conversations that no
+  /// account can read as a result.
   public List<ConversationReads.Ended> ended(
       ConversationReads.Ended after, long before, int limit) {
     return indexed((main, rows) -> new ConversationReads(main, rows).ended(after, before, limit));
@@ -369,10 +370,12 @@ public final class Reads {
     return indexed((main, rows) -> new ConversationReads(main, rows).messageAt(conversation, seq));
   }
 
-  /// Returns a page of a conversation in ascending order: the messages just before the seq
-  /// `before`, those just after the seq `after`, or the newest if neither is given. The page's
-  /// `more` refers to newer messages if `after` is given, and otherwise to older ones. Omits the
-  /// messages that `account` has hidden.
+  /// Returns a page of a conversation's messages, in ascending order. Omits the messages that
+  /// `account` has hidden.
+  ///
+  /// The page has the messages just before the seq `before`, those just after the seq `after`, or
+  /// the newest if neither is given. Its `more` flag refers to newer messages if `after` is given,
+  /// and otherwise to older ones.
   public Page<ShownMessage> history(
       long account,
       ConversationId conversation,
@@ -429,7 +432,7 @@ public final class Reads {
         (main, rows) -> new ThreadReads(main, rows).isUnread(account, message, hasFlags));
   }
 
-  /// Returns the messages with ids below `before` that notified `account` in its rooms. A page may
+  /// Returns the room messages that notified `account`, starting below the id `before`. A page may
   /// be short or empty and still have a `next`.
   public MentionReads.MentionPage mentions(
       long account, boolean unseenOnly, long before, int limit) {
@@ -469,14 +472,16 @@ public final class Reads {
 
   /// Returns the conversations of `account`, most recent first. They are ordered by their last
   /// message, or by the time of joining for a room without messages. `after` is the last
-  /// conversation of the previous page; if it is no longer in the list, the page is empty.
+  /// conversation of the previous page; if it is no longer in the list, the first page is returned
+  /// again.
   public Page<ConversationRow> conversations(
       long account, Optional<ConversationId> after, int limit) {
     return conversations(account, after, limit, Optional.empty());
   }
 
-  /// Returns the conversations of `account`. If `filter` is present, each row describes the
-  /// conversation's timeline, and the page may be shorter than `limit`.
+  /// Returns the conversations of `account`. If `filter` is present, each row's last message and
+  /// unread messages are taken from the conversation's main view (see `TimelineReads`). The page
+  /// may then be shorter than `limit`.
   public Page<ConversationRow> conversations(
       long account,
       Optional<ConversationId> after,
@@ -550,7 +555,8 @@ public final class Reads {
     return read(main -> new ChatRows(main).webhooks(room));
   }
 
-  /// See `Webhook.work`.
+  /// Returns whether the webhook can still post: it must not be revoked, and its creator must pass
+  /// `Webhook.isActive`.
   public boolean works(Webhook webhook) {
     return !webhook.isRevoked()
         && Webhook.isActive(account(webhook.by()), member(webhook.room(), webhook.by()));
@@ -588,10 +594,13 @@ public final class Reads {
     return read(main -> new ListReads(main).announcementsSince(time, limit));
   }
 
-  /// Returns the messages for the export of `account`, after the id `afterId` and in log order.
-  /// They are its own messages, its direct conversations, and the messages in its current rooms
-  /// since it joined. Its messages in other rooms come without other users' reactions. A call scans
-  /// a limited number of messages, so a page may be empty and still have `more`.
+  /// Returns the messages for the data export of `account`, in log order, starting after the id
+  /// `afterId`.
+  ///
+  /// The export contains the account's own messages, its direct conversations, and the messages in
+  /// its current rooms since it joined. In rooms that the account has left, its messages come
+  /// without other users' reactions. A call scans a limited number of messages, so a page may be
+  /// empty and still have `more`.
   public ExportPage exported(long account, long afterId, int limit) {
     checkLimit(limit);
     return indexed((main, rows) -> new ExportReads(main, rows).exported(account, afterId, limit));

@@ -86,8 +86,8 @@ public final class SqliteStore implements Store, AutoCloseable {
   /// transaction is due immediately, because only a commit shows whether there is space again.
   private boolean commitFailed;
 
-  /// The freeze for which `bytesBeforeFreeze`, the size of the log up to the freeze's index, was
-  /// measured.
+  /// The `DedupFreeze` for which `bytesBeforeFreeze` was last computed. That field caches the size
+  /// of the log up to the index at which the freeze began.
   private DedupFreeze measuredFreeze = DedupFreeze.NONE;
 
   private long bytesBeforeFreeze;
@@ -169,8 +169,8 @@ public final class SqliteStore implements Store, AutoCloseable {
     main.checkpoint(Sqlite.CheckpointMode.TRUNCATE);
     data.preallocateWal(settings.walBytesReserved());
     writeAheadLog = register(new SyncedFile(DataDirectory.withSuffix(data.main(), "-wal")));
-    // The log's background thread may still fsync the write-ahead log, so wait for it before
-    // closing that.
+    // The log's background thread may still be fsyncing `writeAheadLog`, so wait for that thread
+    // before the file is closed.
     opened.push(logFiles::awaitBackground);
     state = new AppliedState(main);
     hasState = state.appliedIndex() >= logFiles.start().index();
@@ -209,7 +209,8 @@ public final class SqliteStore implements Store, AutoCloseable {
       throws IOException {
     Path directory = data.directory();
     if (SnapshotInstall.isReady(data)) {
-      // A move to a later timeline may read all of the log.
+      // Verify every log file first, because installing a snapshot from a later timeline may read
+      // the whole log.
       LogRepair.open(directory, settings, memberships, DatabaseFile.applied(data), true).close();
       SnapshotInstall.runIfReady(data, settings, memberships, writes);
     }
@@ -221,8 +222,8 @@ public final class SqliteStore implements Store, AutoCloseable {
     return resource;
   }
 
-  /// Records the cluster in the log as well, so that a server that loses its database remains a
-  /// member.
+  /// Copies the cluster id and key salt from the database to the log, so that the server remains a
+  /// member if it loses its database.
   private void recordCluster() {
     state
         .clusterId()
@@ -263,7 +264,8 @@ public final class SqliteStore implements Store, AutoCloseable {
 
   @Override
   public Optional<LogPosition> compact(long upToIndex, long keepBytes) {
-    Check.that(!hasState || upToIndex <= committedIndex(), "%d is not committed", upToIndex);
+    Check.that(
+        !hasState || upToIndex <= committedIndex(), "compacting uncommitted index %d", upToIndex);
     if (!hasState) {
       return Optional.empty();
     }
@@ -306,8 +308,10 @@ public final class SqliteStore implements Store, AutoCloseable {
     logFiles.clearLostTail();
   }
 
-  /// Prepares recovery from `failure`, and returns whether a restart will recover. The next startup
-  /// drops a corrupt database, or a corrupt log file whose entries the database has not applied.
+  /// Prepares for recovery from the corruption that `failure` reports, and returns whether a
+  /// restart will recover from it. A corrupt database is marked, so that the next startup rebuilds
+  /// or replaces it. A corrupt log file is compacted away now if the database has applied its
+  /// entries, and is otherwise dropped at the next startup.
   public boolean discardCorrupt(DiskFailedException failure) {
     if (DatabaseFile.markIfCorrupt(failure)) {
       return true;
@@ -320,9 +324,9 @@ public final class SqliteStore implements Store, AutoCloseable {
     return true;
   }
 
-  /// Marks the database as corrupt if an index is known to disagree with its rows, and returns
-  /// whether it did. The index is then the likely cause of `failure`, a broken invariant or a
-  /// constraint violation, which would recur after every restart.
+  /// Handles a broken invariant or a constraint violation that occurred while applying a command.
+  /// If an index is known to disagree with its rows, that is the likely cause, and `failure` would
+  /// recur after every restart. In that case, marks the database as corrupt and returns true.
   public boolean discardSuspected(RuntimeException failure) {
     boolean isDiskFailure =
         failure instanceof DiskFailedException && !Sqlite.isConstraintViolation(failure);
@@ -449,8 +453,8 @@ public final class SqliteStore implements Store, AutoCloseable {
     checkpointer.afterCommit(main);
   }
 
-  /// A transaction that adds a timeline is due immediately, because readers must know all
-  /// timelines.
+  /// Returns the time until the open transaction should be committed. A transaction that adds a
+  /// timeline is due immediately, because readers must know all timelines.
   @Override
   public OptionalLong commitDueNanos() {
     if (openSinceNanos.isEmpty()) {

@@ -76,9 +76,9 @@ public interface Store extends LogReader {
   /// Records that the log is applied up to `index`, whose command has the given `id`.
   void setApplied(long index, long id, byte[] runningDigest);
 
-  /// Allows responses to the applied commands before their transaction is committed. Later reads
-  /// wait for the commit, or for a rollback, after which the commands are applied again. Only
-  /// commands that the cluster has committed may be announced.
+  /// Allows clients to be told the outcomes of the applied commands before the SQL transaction is
+  /// committed. Later reads wait until that transaction ends. If it is rolled back, the commands
+  /// are applied again. This is safe only for commands that the cluster has committed.
   void announceApplied();
 
   /// Commits the open transaction, if any, and makes its changes visible to readers. The entries
@@ -99,8 +99,9 @@ public interface Store extends LogReader {
   /// `keepBytes` remain. `upToIndex` must be committed to the database. Returns the new start of
   /// the log, or empty if nothing was deleted.
   ///
-  /// While a member is outside the voter list (survivor rule 8), only corrupt files are deleted.
-  /// That member's own writes can only be found by comparing its log with this one.
+  /// While a member that has lost its vote may still return with writes of its own (survivor rule
+  /// 8), the log is compacted only to drop corrupt files. The log must be kept, because those
+  /// writes can only be found by comparing the member's log with this server's.
   Optional<LogPosition> compact(long upToIndex, long keepBytes);
 
   /// Returns the index up to which the log must be compacted to drop a corrupt file, if one was
@@ -124,12 +125,13 @@ public interface Store extends LogReader {
   /// Returns the size of the log in bytes.
   long logBytes();
 
-  /// Returns roughly how much the log has grown since a member left the voter list (survivor rule
-  /// 8), or 0 if no member is outside it.
+  /// Returns roughly how many bytes the log has grown since compaction was suspended, or 0 if it is
+  /// not suspended. It is suspended while a member that has lost its vote may return with writes of
+  /// its own (survivor rule 8).
   long logBytesSinceFreeze();
 
-  /// Returns the log's fsync latency in ms, as the minimum of the last few, or 0 if there have been
-  /// too few.
+  /// Returns the log's fsync latency in ms: the shortest of the last few fsyncs. Returns 0 until
+  /// there have been enough fsyncs.
   long syncMs();
 
   /// Returns whether there is enough space to write again after a DiskFullException.

@@ -7,17 +7,18 @@ import java.time.InstantSource;
 
 /// The limits and timing of the store.
 ///
-/// @param indexTailMax the number of messages and read marks that are indexed in memory. The first
-///   ones of a conversation count as several (`Memtable.weight`). A transaction may exceed the
-///   limit by its own rows
+/// @param indexTailMax the maximum number of messages and read marks that are indexed only in
+///   memory. Each index row that they need counts extra (see `Memtable.weight`). The rows of the
+///   open transaction may exceed the limit
 /// @param readsWaitingMax the number of reads that may wait for a reader thread; further reads are
 ///   rejected
 /// @param walBytesReserved the size to preallocate for the database's write-ahead log, or 0 for
-///   none. An fsync of a growing file delays all other fsyncs on the disk
+///   none. Preallocation helps because an fsync of a growing file delays all other fsyncs on the
+///   disk
 /// @param commitDelayNanos how long a database transaction may stay open across steps
-/// @param rowsPerConversation the number of message rows that can be scanned in the time of one
-///   index lookup for a conversation (0.1 ms). It decides whether missed events are found by scan
-///   or by lookup
+/// @param rowsPerConversation the cost of looking up one conversation in the index (0.1 ms),
+///   expressed as the number of message rows that can be scanned in that time. It decides whether
+///   missed events are found by scanning or by index lookups
 public record StoreSettings(
     int indexTailMax,
     int readsWaitingMax,
@@ -30,12 +31,12 @@ public record StoreSettings(
 
   public StoreSettings {
     Check.that(indexTailMax >= 4, "indexTailMax %d is below 4", indexTailMax);
-    Check.that(readsWaitingMax >= 1, "readsWaitingMax %d", readsWaitingMax);
-    Check.that(commitDelayNanos >= 0, "commitDelayNanos %d", commitDelayNanos);
-    Check.that(rowsPerConversation >= 0, "rowsPerConversation %d", rowsPerConversation);
+    Check.that(readsWaitingMax >= 1, "readsWaitingMax %d is below 1", readsWaitingMax);
+    Check.that(commitDelayNanos >= 0, "commitDelayNanos %d is negative", commitDelayNanos);
+    Check.that(rowsPerConversation >= 0, "rowsPerConversation %d is negative", rowsPerConversation);
   }
 
-  /// Creates settings for a low write rate, with which every transaction is committed immediately.
+  /// Creates settings that commit every transaction immediately, which suits a low write rate.
   public StoreSettings(int indexTailMax, int readsWaitingMax, int logFileBytes) {
     this(
         indexTailMax,

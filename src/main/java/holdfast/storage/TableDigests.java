@@ -21,11 +21,12 @@ import java.util.function.LongPredicate;
 /// column therefore changes no digest, and a migrated server can compare its messages with an
 /// unmigrated one.
 public final class TableDigests implements AutoCloseable {
-  /// A slice ends at the next key after this many bytes: about 2,000 messages.
+  /// The target size of a slice: about 2,000 messages. A slice ends at the first new key after this
+  /// size is reached.
   static final long SLICE_BYTES = 1L << 20;
 
-  /// The overhead that each value adds to the size of a slice, so that a slice of short values is
-  /// bounded, too.
+  /// The number of bytes that each value counts toward the size of a slice, on top of its length.
+  /// This bounds a slice even if its values are short or empty.
   private static final int VALUE_BYTES = 16;
 
   private static final int PENDING_BYTES = 8 << 10;
@@ -66,8 +67,10 @@ public final class TableDigests implements AutoCloseable {
     return read(table, from, SLICE_BYTES, _ -> false);
   }
 
-  /// @param isEnd returns true for the first key that is to be treated as beyond the end of the
-  ///   table
+  /// Hashes the slice of `table` that begins at the key `from`, with a target size of `bytesMax`.
+  ///
+  /// @param isEnd the table is treated as ending just before the first key that matches this
+  ///   predicate
   Slice read(String table, long from, long bytesMax, LongPredicate isEnd) {
     // The columns are looked up each time, because this connection may outlive a migration.
     List<String> key = keyColumns(table);
@@ -105,8 +108,8 @@ public final class TableDigests implements AutoCloseable {
     return columns(table, "pk > 0 ORDER BY pk");
   }
 
-  /// Returns all columns except the message of a rejected request, whose wording differs between
-  /// versions.
+  /// Returns the columns to hash: all except the error message of a rejected request, whose wording
+  /// differs between releases.
   List<String> hashedColumns(String table) {
     return columns(table, "NOT (?1 = 'request' AND name = 'message') ORDER BY cid");
   }

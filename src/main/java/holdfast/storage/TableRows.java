@@ -10,10 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Reads the rows that a digest covers as text, so that an operator can see how servers differ.
-/// Uses the connection and the transaction of a `TableDigests`.
+/// Reads table rows as text, so that an operator can see how servers differ when their digests do
+/// not match. Uses the connection and the transaction of a `TableDigests`.
 public final class TableRows {
-  /// A page ends with the row that brings it to this many characters.
+  /// The target size of a page, in characters. The row that reaches this size is the last on the
+  /// page.
   private static final int PAGE_CHARS = 32 << 10;
 
   private final TableDigests digests;
@@ -63,8 +64,8 @@ public final class TableRows {
     };
   }
 
-  /// Returns the decoded text, or, if the bytes are not valid UTF-8, the bytes with all non-ASCII
-  /// ones escaped. Decoding would hide such corruption.
+  /// Returns a text value without hiding invalid UTF-8, as decoding alone would. If `bytes` is
+  /// valid UTF-8, returns `decoded`. Otherwise returns `bytes` with every non-ASCII byte escaped.
   private static String exact(String decoded, byte[] bytes) {
     if (bytes == null || Arrays.equals(bytes, decoded.getBytes(StandardCharsets.UTF_8))) {
       return decoded;

@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/// Reads the user-visible content of a backup of any version, one message thread at a time. A
-/// backup has no indexes and is never modified, so temporary tables serve as indexes.
+/// Reads the user-visible content of a backup with any supported schema version, one message thread
+/// at a time. A backup has no indexes and is never modified, so temporary tables serve as indexes.
 public final class BackupContent implements AutoCloseable {
   private static final int CACHE_KIB = 16 << 10;
 

@@ -29,8 +29,9 @@ import java.util.regex.Pattern;
 
 /// Looks up chat rows by key on one connection, and maps rows to model objects.
 public final class ChatRows {
-  /// The columns that `readAccount` reads. An explicit list would fail before the migration that
-  /// adds a column, whereas SQLite expands the asterisk again after a schema change.
+  /// The columns that `readAccount` reads. This is `*` rather than a list of names, because
+  /// migrations add columns. Naming such a column would fail before its migration, whereas SQLite
+  /// expands `*` again after every schema change.
   static final String ACCOUNT_COLUMNS = "*";
 
   static final String ROOM_COLUMNS = "id, name, topic, private, closed, pins";
@@ -45,7 +46,7 @@ public final class ChatRows {
   private static final String WEBHOOKS = "SELECT high, low, room, account, by, used FROM webhook";
 
   /// The columns that `readMessage` reads; see `ACCOUNT_COLUMNS`. The query must not select any
-  /// other column.
+  /// other column, because `readMessage` infers the schema version from the number of columns.
   static final String MESSAGE_COLUMNS = "*";
 
   // The number of columns before schema version 3.
@@ -110,8 +111,9 @@ public final class ChatRows {
         .orElse(RoomOptions.DEFAULT);
   }
 
-  /// Returns the account with this identity. The row is verified, because a flipped bit in the
-  /// index must not sign a user in to another account. Must be called in a transaction.
+  /// Returns the account with this single sign-on identity. The result of the index lookup is
+  /// checked against the row, because a flipped bit in the index must not sign a user in to another
+  /// account. Must be called in a transaction.
   public Optional<Account> accountOf(Identity identity) {
     String select = "SELECT id FROM account INDEXED BY account_by_identity WHERE ";
     PreparedQuery query =
@@ -141,8 +143,9 @@ public final class ChatRows {
         .filter(found -> requireName(found.name(), name));
   }
 
-  /// Returns true if the names are equal, and otherwise throws, because a corrupt index must not
-  /// send a message to the wrong recipient.
+  /// Checks that a row found through an index has the name that was looked up. Throws if it does
+  /// not, because a corrupt index must not cause a message to go to the wrong recipient. Otherwise
+  /// returns true, for use as a filter.
   private boolean requireName(String found, String expected) {
     if (!expected.equals(found)) {
       throw new DiskFailedException(

@@ -20,7 +20,8 @@ import java.util.stream.LongStream;
 /// takes time proportional to its result or, for the list, to the account's number of
 /// conversations.
 public final class ConversationReads {
-  /// A page of conversations ends early once its timeline searches have exceeded this cost.
+  /// The cost limit for one page of conversations; see `TimelineReads`. The page ends early once
+  /// its searches have exceeded the limit.
   private static final int PAGE_COST_MAX = 10 * TimelineReads.COST_MAX;
 
   private final Sqlite main;
@@ -39,7 +40,8 @@ public final class ConversationReads {
     messages = new VerifiedMessages(main, index);
   }
 
-  /// See `Reads.oldest`. Messages are purged in the order of their seqs.
+  /// See `Reads.oldest`. Messages are purged in the order of their seqs, so a binary search finds
+  /// the first remaining one.
   public List<Long> oldest(ConversationId conversation, int limit) {
     long last = index.lastSeq(conversation);
     long purged = 0;
@@ -197,8 +199,9 @@ public final class ConversationReads {
         : LongStream.rangeClosed(from, to).mapToObj(seq -> idOf(conversation, seq)).toList();
   }
 
-  /// A conversation in the list. `sortKey` is unique: it is the id of the last message or, for a
-  /// room without messages, of the command by which the account joined.
+  /// An entry in an account's list of conversations. `sortKey` is the id of the last message. For a
+  /// room without messages, it is the id of the command by which the account joined. No two entries
+  /// have the same `sortKey`.
   private record Entry(ConversationId conversation, long sortKey, long lastSeq, long readSeq) {
     long unread() {
       return Math.max(0, lastSeq - readSeq);
@@ -270,8 +273,8 @@ public final class ConversationReads {
         tail.flatMap(TimelineReads.Tail::unsearched));
   }
 
-  /// Returns the list index that follows `after`. If the account has since left that conversation,
-  /// returns 0, so that nothing is skipped.
+  /// Returns the list index that follows the conversation `after`. If the account has since left
+  /// that conversation, returns 0, so that the list starts over and nothing is skipped.
   private static int indexAfter(List<Entry> entries, ConversationId after) {
     for (int i = 0; i < entries.size(); i++) {
       if (entries.get(i).conversation().equals(after)) {
@@ -295,9 +298,10 @@ public final class ConversationReads {
   /// A conversation that has a message with an id of at least `from`. `head` is its newest message.
   record UpdatedConversation(ConversationId conversation, IndexRows.Head head, long from) {}
 
-  /// Returns those of the account's direct conversations and `rooms` that have a message with an id
-  /// of at least `from`. `rooms` maps each room to the id at which the account joined; older
-  /// messages do not count.
+  /// Returns the account's conversations that have a message with an id of at least `from`.
+  /// Considers its direct conversations and the rooms in `rooms`.
+  ///
+  /// @param rooms maps each room to the id at which the account joined; older messages do not count
   List<UpdatedConversation> updatedSince(long account, Map<Long, Long> rooms, long from) {
     List<UpdatedConversation> updated = new ArrayList<>();
     rooms.forEach((room, joined) -> {

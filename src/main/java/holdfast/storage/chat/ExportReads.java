@@ -75,7 +75,8 @@ public final class ExportReads {
   /// A page of an account's messages, in log order.
   ///
   /// @param lastId the id up to which messages were scanned
-  /// @param more whether the scan must continue; the remaining messages need not be the account's
+  /// @param more whether the scan must continue, although it may find no further messages of the
+  ///   account
   public record ExportPage(List<ShownMessage> messages, long lastId, boolean more) {
     public ExportPage {
       messages = List.copyOf(messages);

@@ -23,7 +23,8 @@ public final class FileRows {
   /// A file that was attached to a message.
   ///
   /// @param message the id of that message
-  /// @param live empty if the message is deleted, the file is removed, or the row is corrupt
+  /// @param live the stored file, or empty if the message is deleted, the file is removed, or the
+  ///   row is corrupt
   public record SentFile(String id, long message, Optional<StoredFile> live) {}
 
   /// The bytes that count against an account's file quotas.
@@ -86,8 +87,9 @@ public final class FileRows {
         });
   }
 
-  /// Returns whether a file was removed, or its message deleted or purged. The caller deletes the
-  /// file's content if so, and therefore no single flipped bit may make the result true.
+  /// Returns whether a file was removed, or its message was deleted or purged. The caller then
+  /// deletes the file's content, so the check is designed so that a single flipped bit cannot make
+  /// it return true.
   public boolean isDeleted(SentFile sent) {
     return isMessageDeleted(sent)
         || message(sent.id()).stream()
@@ -97,9 +99,10 @@ public final class FileRows {
             .anyMatch(file -> file.id().equals(sent.id()));
   }
 
-  /// Returns whether the file's message is deleted or purged. Requires redundant evidence: the
-  /// `file` row must match its index entry, and the message must have a complete tombstone or, if
-  /// purged, a DELETED change.
+  /// Returns whether the file's message is deleted or purged. To guard against bit flips, two
+  /// conditions must hold. First, the `file` row must match its index entry. Second, the message
+  /// must be marked as deleted and have no files; if its row was purged, there must be a DELETED
+  /// change for it instead.
   private boolean isMessageDeleted(SentFile sent) {
     // Kind 1 is DELETED; see `MessageRows.KINDS`.
     return main.query(
@@ -201,8 +204,9 @@ public final class FileRows {
         });
   }
 
-  /// Returns whether writes from another timeline may still be replayed at `now`, or were replayed
-  /// only recently (survivor rule 8). The files of such writes may have no row yet.
+  /// Returns whether, at the time `now`, writes from another timeline may still be resubmitted, or
+  /// were resubmitted only recently (survivor rule 8). If so, a file that has no row in the
+  /// database may still belong to one of those writes.
   public boolean mayReplay(long now) {
     return main.query("SELECT held_id <> 0 OR held_until > ? FROM state").with(now).number() != 0;
   }

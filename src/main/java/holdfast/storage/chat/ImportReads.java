@@ -15,7 +15,8 @@ import java.util.Optional;
 
 /// The queries that an import needs. They all read the same snapshot.
 public final class ImportReads {
-  /// A page of [#messages] ends once its total of characters and reactions exceeds this.
+  /// The size limit of a page of [#messages], where each character and each reaction counts as 1.
+  /// The page ends once it exceeds the limit.
   private static final int PAGE_WEIGHT_MAX = 256 << 10;
 
   private final Sqlite main;
@@ -33,7 +34,7 @@ public final class ImportReads {
     this.items = new ImportRows(main);
   }
 
-  /// Returns the look-ups of accounts and rooms, which read the same snapshot.
+  /// Returns the queries for accounts and rooms, which read the same snapshot.
   public ChatRows rows() {
     return rows;
   }
@@ -43,7 +44,7 @@ public final class ImportReads {
     return items.page(source, after, limit);
   }
 
-  /// Returns who may sign up.
+  /// Returns the cluster's registration policy, which determines who may sign up.
   public Registration registration() {
     return Registration.ofPreference(
         main.query("SELECT value FROM preference WHERE account = 0 AND name = ?")
@@ -56,7 +57,8 @@ public final class ImportReads {
     return main.number("SELECT command_version FROM state");
   }
 
-  /// Returns the ids of the exports from which items have been imported, in ascending order.
+  /// Returns the source ids of the exports that have been imported, wholly or in part, in ascending
+  /// order.
   public List<Long> sources(int limit) {
     return main.query("SELECT DISTINCT source FROM import_item ORDER BY source LIMIT ?")
         .with(limit)
@@ -96,8 +98,9 @@ public final class ImportReads {
         : 0;
   }
 
-  /// Returns the first page of the messages with seqs above `after`, up to `last`. Returns none if
-  /// the conversation has ended, because its messages may have been purged.
+  /// Returns one page of the messages with seqs above `after`, up to `last`. Returns an empty list
+  /// if the room is closed or both accounts are deleted, because the messages may then have been
+  /// purged.
   public List<Reacted> messages(ConversationId conversation, long after, long last) {
     List<Reacted> found = new ArrayList<>();
     if (ConversationIndex.hasEnded(main, conversation.low(), conversation.high())) {

@@ -28,7 +28,8 @@ public final class ImportRows {
     return main.query(ITEMS + " WHERE id = ?").with(id).first(ImportRows::read);
   }
 
-  /// Returns the items of `source`, and the locked ones of all sources, by ascending id.
+  /// Returns the items that come from the export `source`, as well as items from any export that
+  /// are still being imported (locked). They are ordered by id, starting after `after`.
   public List<ImportItem> page(long source, long after, int limit) {
     return main.query(ITEMS + " WHERE id > ? AND (source = ? OR locked) ORDER BY id LIMIT ?")
         .with(after, source, limit)

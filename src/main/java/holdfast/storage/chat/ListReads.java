@@ -220,8 +220,8 @@ public final class ListReads {
     return Page.cut(found, limit);
   }
 
-  /// Binds parameters 1 to 5 of a query by name. The text before the pattern's first `*` narrows
-  /// the range of the index scan.
+  /// Binds parameters 1 to 5 of a query that searches for names matching `pattern`. The text before
+  /// the pattern's first `*` narrows the range of the index scan.
   private static void setNames(
       PreparedQuery query, String pattern, Optional<String> after, int limit) {
     int star = pattern.indexOf('*');
@@ -234,8 +234,8 @@ public final class ListReads {
         .set(5, limit + 1);
   }
 
-  /// Returns whether the pattern, without its wildcards, is longer than any name. Such a pattern
-  /// could exceed SQLite's limit on pattern length.
+  /// Returns whether the pattern, without its wildcards, is longer than any name. Such a pattern is
+  /// not passed to SQLite, because it could exceed SQLite's limit on pattern length.
   private static boolean matchesNothing(String pattern) {
     return pattern.chars().filter(c -> c != '*').count() > NAME_CHARS_MAX;
   }

@@ -16,9 +16,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Lists the messages that have notified one account in its rooms since it joined them. The rows of
-/// `mention` and `message_flag` only supply candidates: each message is verified, and so is the
-/// account's current access to it.
+/// Lists the room messages that have notified one account since it joined each room. The tables
+/// `mention` and `message_flag` only supply candidates. Each candidate is verified against the
+/// conversation index, and is listed only if the account may still see it.
 public final class MentionReads {
   private final Sqlite main;
   private final long account;
@@ -30,8 +30,8 @@ public final class MentionReads {
   /// A page of the list, newest message first.
   ///
   /// @param unseen the ids of the messages with an `UNSEEN` flag, on all pages
-  /// @param untracked the ids of this page's messages that set no flag, because they mention all
-  ///   members of a large room
+  /// @param untracked the ids of this page's messages for which it is unknown whether they were
+  ///   seen. They mention all members of a large room, which sets no `UNSEEN` flags
   /// @param next the id below which the list continues; empty on the last page
   public record MentionPage(
       List<ShownMessage> messages, Set<Long> unseen, Set<Long> untracked, OptionalLong next) {}
@@ -86,8 +86,8 @@ public final class MentionReads {
         > MessageFlag.FLAGGED_MEMBERS_MAX;
   }
 
-  /// Returns the highest `count` ids below `before` of messages that mention the account, or all
-  /// members of one of its rooms.
+  /// Returns the ids of the newest `count` messages below the id `before` that mention either the
+  /// account or all members of one of its rooms.
   private NavigableSet<Long> newest(long before, int count) {
     NavigableSet<Long> ids = new TreeSet<>();
     joined.forEach((room, since) -> {

@@ -120,7 +120,8 @@ final class MessageRows {
       this.wanted = wanted;
     }
 
-    /// Adds the seqs up to `hidden`, and skips that one. Returns whether more are needed.
+    /// Adds the seqs that come before the hidden seq `hidden`, and skips `hidden` itself. Returns
+    /// whether more seqs are needed.
     boolean advancePast(long hidden) {
       takeUntil(hidden);
       next = next == hidden ? hidden + step : next;

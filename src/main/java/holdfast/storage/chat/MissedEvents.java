@@ -5,7 +5,8 @@ import java.util.List;
 
 /// The events that an account missed while it was offline.
 public sealed interface MissedEvents {
-  /// The part number of a position that follows all events of its command.
+  /// A part number that is higher than any real one. A position with this part comes after all
+  /// events of its command.
   int WHOLE_COMMAND = Integer.MAX_VALUE;
 
   /// A page of events in log order. One call scans a limited range of the log, so a page may have

@@ -25,7 +25,8 @@ import java.util.SequencedCollection;
 /// Most rows are messages. If only a few of the account's conversations have new ones, they are
 /// found through the conversation index instead, so that other accounts' messages cost nothing.
 public final class MissedEventsScan {
-  /// Room events store no time, so it is read from the `request` row of the same command.
+  /// The query for room events. Their rows store no time, so it is read from the `request` row of
+  /// the same command.
   private static final String ROOM_EVENTS =
       "SELECT id, part, room, change, account, by, detail,"
           + " (SELECT time FROM request WHERE request.id = room_event.id) FROM room_event";
@@ -38,8 +39,8 @@ public final class MissedEventsScan {
   /// out.
   private static final int ROWS_EXTRA = 16;
 
-  /// Exceeds the maximum number of message changes of one command, so that a limited query returns
-  /// at least one complete command.
+  /// The number of extra `message_change` rows that are read beyond the requested limit. It is more
+  /// than a single command can write, so the result always contains at least one complete command.
   private static final int PARTS_MAX = 80;
 
   /// One call stops reading texts once they exceed this many characters, which bounds its memory.

@@ -4,8 +4,9 @@ import java.util.List;
 
 /// A page of a list. `more` tells whether there are further items in the requested direction.
 public record Page<T>(List<T> items, boolean more) {
-  /// A page ends with the message that takes its texts beyond this many characters. This bounds its
-  /// memory, and a frame to a client cannot hold more anyway.
+  /// The size limit of a page, in characters of message text. The message that exceeds the limit is
+  /// the last on the page. The limit bounds memory use, and a frame to a client could not hold more
+  /// anyway.
   public static final int TEXTS_MAX = 256 << 10;
 
   public Page {

@@ -5,9 +5,9 @@ import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 
-/// Finds the accounts that should get a push notification for new messages. These are the
-/// subscribed accounts that receive a direct message, are mentioned, or have asked to be notified
-/// of every message in a room's timeline.
+/// Finds the accounts that should get a push notification for new messages. An account must have a
+/// push subscription. It is notified of direct messages, of mentions, and, if it has asked for
+/// that, of every message in a room's main view.
 public final class PushReads {
   /// The maximum number of messages that one call scans.
   private static final int SLICE_MESSAGES_MAX = 1_000;
@@ -52,9 +52,9 @@ public final class PushReads {
     return new Slice(found, end);
   }
 
-  /// Returns the SQL for [#after]. A notification replaces the previous one of its conversation, so
-  /// `newest` keeps only each sender's last message. CROSS JOIN fixes the join order, so that a
-  /// room's members are enumerated only for `@all`.
+  /// Returns the SQL for [#after]. A push notification replaces the previous one for the same
+  /// conversation, so the subquery `newest` keeps only each sender's last message per conversation.
+  /// CROSS JOIN fixes the join order, so that a room's members are enumerated only for `@all`.
   private String receiversQuery() {
     return """
     WITH newest AS MATERIALIZED (

@@ -16,8 +16,8 @@ import holdfast.chat.model.RoomRole;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// Converts a [RoomChangeDetail] to and from the column `room_event.detail`. Servers of different
-/// versions compare checksums of this column, so the encoding must not change.
+/// Converts a [RoomChangeDetail] to and from the column `room_event.detail`. Servers that run
+/// different releases compare checksums of this column, so the encoding must not change.
 final class RoomDetailColumn {
   private static final String BANNED = "BANNED";
   private static final String ACCOUNT_DELETED = "GONE";

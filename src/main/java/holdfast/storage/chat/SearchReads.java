@@ -80,8 +80,9 @@ public final class SearchReads {
 
   /// See `Reads.search`. Both databases must have an open transaction.
   ///
-  /// @param searched the result of [#searchedId], read before the main database's transaction
-  ///   began, so that this transaction sees every message that the index refers to
+  /// @param searched the result of [#searchedId]. It must be read before the main database's
+  ///   transaction begins, so that the transaction sees every message that the full-text index
+  ///   refers to
   public SearchPage search(
       long searched,
       long account,

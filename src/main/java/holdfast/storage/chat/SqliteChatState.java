@@ -866,7 +866,8 @@ public final class SqliteChatState implements ChatState {
   @Override
   public void addMessage(Message message) {
     ConversationId conversation = message.conversation();
-    // Only commands of version 3 set these columns, which older schemas lack.
+    // Only commands from command version 3 on set `original_time` or `broadcast`. Other messages
+    // use an INSERT without these columns, which do not exist before schema version 3.
     PreparedQuery addMessage =
         message.originalTime() != 0 || message.broadcast()
             ? main.query(ADD_MESSAGE_3)

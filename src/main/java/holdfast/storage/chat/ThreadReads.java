@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/// Reads threads through the [ReplyIndex], in one snapshot. The duration of a read does not depend
-/// on the messages outside its thread. A reply from the index is returned only if its own row leads
-/// to the same root.
+/// Reads message threads through the [ReplyIndex], in one snapshot. The duration of a read does not
+/// depend on the messages outside its thread. To guard against corruption, a reply that the index
+/// lists is returned only if its `message` row confirms that it belongs to the thread.
 public final class ThreadReads {
   /// The limit up to which a thread's replies are counted.
   static final int REPLIES_COUNTED_MAX = 1_000;
@@ -129,9 +129,9 @@ public final class ThreadReads {
         .toList();
   }
 
-  /// Returns whether `account` should still be notified of a message that is addressed to it. A
-  /// reply that appears only in its thread is unread until it is marked as seen, regardless of the
-  /// read position.
+  /// Returns whether a message that is addressed to `account` is still unread, so that the account
+  /// should still be notified of it. Usually the read position decides. A room reply that appears
+  /// only in its thread, however, stays unread until it is marked as seen.
   ///
   /// @param hasFlags whether the cluster's command version sets `UNSEEN` flags
   public boolean isUnread(long account, Message message, boolean hasFlags) {

@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /// Finds the seqs of the messages in an account's timelines, in one snapshot. Here a timeline is
-/// the main view of a conversation: in a room, it omits replies unless they are broadcasts. Any
-/// number of omitted replies may be adjacent, so each search has a cost limit. Cost is measured in
-/// seqs looked up in the indexes.
+/// the main view of a conversation: in a room, it omits thread replies unless they are broadcasts.
+///
+/// A search may have to skip any number of consecutive replies, so each search has a cost limit.
+/// Looking up one seq in the indexes costs 1.
 public final class TimelineReads {
   /// The cost at which a search in one conversation stops, which corresponds to about 10 ms.
   static final int COST_MAX = 20_000;
@@ -77,7 +78,7 @@ public final class TimelineReads {
   }
 
   /// Returns up to `limit` seqs, going up or down from `from`. If the search reaches its cost
-  /// limit, the result may have `more` even though it has fewer seqs than that, or none.
+  /// limit, the result may be short or empty and still have `more`.
   Slice slice(ConversationId conversation, long from, boolean forward, int limit) {
     long last = index.lastSeq(conversation);
     long stop = cost + COST_MAX;

@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
 /// pauses, because on a small machine indexing competes with writes for the CPU. All servers of a
 /// cluster index at the same time, since they receive the same messages.
 ///
-/// Work is done in slices of 0.2 ms, with a pause after each. A thread that wakes up must wait for
-/// the running one, which Linux lets continue for up to about 3 ms. Shorter slices would cost more
-/// in wake-ups and cold caches.
+/// Work is done in slices of 0.2 ms, with a pause after each. Without the pauses, a thread that
+/// wakes up to handle a write could wait up to about 3 ms until Linux preempts the indexer. Even
+/// shorter slices would cost too much in wake-ups and cold caches.
 ///
 /// Not thread-safe.
 final class BackgroundThrottle {
@@ -32,8 +32,8 @@ final class BackgroundThrottle {
   /// The length of one time slice, if the work can be interrupted that often.
   static final long SLICE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
-  /// The most that one slice counts as work. If it took longer, the process was suspended or the
-  /// disk hung.
+  /// The maximum time that one slice counts as work when the pause is computed. A slice takes
+  /// longer than this only if the process was suspended or the disk hung.
   static final long WORK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// How often the rate of new rows is measured.

@@ -14,15 +14,17 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds messages by conversation and seq, and stores read positions. An SQL index would write a
-/// random page for each message. Instead, new rows are collected in a memtable. When it is full, a
-/// second one starts filling. Each row added to the second merges a few rows of the full one into
-/// the database, in the writer's own transaction. This bounds both memory and the work per message,
-/// and nothing has to wait for a merge.
+/// Finds messages by conversation and seq, and stores read positions.
 ///
-/// The database contains everything up to its merge point, and possibly part of the next memtable.
-/// At startup, the messages and read marks after the merge point are indexed again. After a clean
-/// shutdown there are none.
+/// An SQL index would write a random page for each message. Instead, new index rows are collected
+/// in a memtable. When it is full, a second one starts filling. Each time the writer adds a row to
+/// the second memtable, it also merges a few rows of the full one into the database, in the same
+/// transaction. This bounds both memory and the work per message, and nothing has to wait for a
+/// merge.
+///
+/// The *merge point* is the command id up to which the index in the database is complete. Some
+/// later rows may have been merged, too. At startup, the messages and read marks after the merge
+/// point are indexed again. After a clean shutdown there are none.
 ///
 /// Only the writer thread may call its methods, except for `read` and `corruption`.
 public final class ConversationIndex {
@@ -32,8 +34,8 @@ public final class ConversationIndex {
   public static final List<String> TABLES =
       List.of("message_index", "read_position", "account_conversation", "reply", "merge_point");
 
-  /// The full memtable is completely merged by the time the next one reaches 1/`MERGE_PACE` of its
-  /// maximum weight.
+  /// How much faster the full memtable is merged than the next one fills. With a value of 2,
+  /// merging is complete when the next memtable is half full.
   private static final int MERGE_PACE = 2;
 
   /// The combined weight limit of both memtables while `build` runs.
@@ -52,12 +54,15 @@ public final class ConversationIndex {
   private final int tableWeightMax;
   private final IndexCorruption corruption;
 
-  /// Replaced between transactions, once `older` is merged and committed.
+  /// The current pair of memtables. The pair is replaced only between transactions, once `older` is
+  /// completely merged and that merge is committed.
   private volatile Memtables memtables = new Memtables(new Memtable(), 0, new Memtable());
 
   /// The rows of `older` that the open transaction has merged.
   private final List<Row> merged = new ArrayList<>();
 
+  /// The full memtable that is being merged, and the one that receives new rows.
+  ///
   /// @param olderRows the number of rows that `older` had to merge when it became full
   private record Memtables(Memtable older, int olderRows, Memtable filling) {}
 
@@ -121,16 +126,19 @@ public final class ConversationIndex {
       }
       rows = storedAfter(lastId);
     }
-    // Otherwise an idle server would read the same rows again at every startup.
+    // If many rows were indexed, write them to the database now. An idle server would never merge
+    // them, and would have to read them again at every startup.
     if (memtables.filling.weight() > LOAD_ROWS) {
       beforeStep.run();
       mergeAll();
     }
   }
 
-  /// Writes both memtables to the database. No transaction may be open. The stored index is an
-  /// independent record of where each message belongs, so it can reveal a corrupt row. An index
-  /// that is rebuilt at startup cannot.
+  /// Writes both memtables to the database. No transaction may be open.
+  ///
+  /// This also helps to detect corruption. A stored index entry is an independent record of where a
+  /// message belongs, so it can reveal a corrupt row. An entry that is rebuilt from the row at
+  /// startup would just repeat the corruption.
   public void mergeAll() {
     if (memtables.older.weight() + memtables.filling.weight() == 0) {
       return;
@@ -145,7 +153,8 @@ public final class ConversationIndex {
     memtables = new Memtables(new Memtable(), 0, new Memtable());
   }
 
-  /// Both tables are in log order, so SQLite merges them without sorting.
+  /// Returns the next batch of messages and read marks after `id`. Both tables are in log order, so
+  /// SQLite merges them without sorting.
   private List<Stored> storedAfter(long id) {
     return main.query(
             """
@@ -166,8 +175,9 @@ public final class ConversationIndex {
                 row.getBoolean(8)));
   }
 
-  /// Indexes a row at startup. The row may already be merged, or may follow messages that have
-  /// since been purged. Any other unexpected seq is corruption, which must not get into the index.
+  /// Indexes a row at startup. A message normally has the next seq of its conversation. There are
+  /// two legitimate exceptions: the message is already in the index, or the messages before it have
+  /// been purged. Any other seq means that the row is corrupt, and it must not get into the index.
   private void reindex(Stored row) {
     ConversationId conversation = row.conversation;
     new ReplyIndex(main).add(conversation, row.seq, row.replyToSeq, row.account, row.broadcast);
@@ -192,8 +202,8 @@ public final class ConversationIndex {
     addMessage(row.id, row.account, conversation, row.seq);
   }
 
-  /// Returns whether the first messages of a conversation may have been purged: its room is closed,
-  /// or both accounts are deleted.
+  /// Returns whether a conversation has ended: its room is closed, or both of its accounts are
+  /// deleted. Only then may its oldest messages have been purged.
   public static boolean hasEnded(Sqlite main, long low, long high) {
     return main.query(
                 """
@@ -223,7 +233,7 @@ public final class ConversationIndex {
     }
   }
 
-  /// Moves a read position, and merges the rows that are due.
+  /// Moves a read position. Also merges as many rows of the full memtable as `MERGE_PACE` requires.
   public void addMark(long id, long account, ConversationId conversation, long seq) {
     Memtables now = memtables;
     now.filling.addPosition(id, account, conversation, seq);
@@ -300,9 +310,9 @@ public final class ConversationIndex {
     return corruption;
   }
 
-  /// Runs `work` in one read transaction of `reader`. Thread-safe. Retries if the memtables were
-  /// replaced while the transaction began, because rows could then be missing from both the
-  /// memtables and the snapshot.
+  /// Runs `work` in one read transaction of `reader`. Thread-safe. Starts over if the memtables
+  /// were replaced just as the transaction began. Otherwise some index rows could be in neither the
+  /// memtables nor the transaction's view of the database.
   public <T> T read(Sqlite reader, Function<IndexRows, T> work) {
     Optional<T> done = Optional.empty();
     while (done.isEmpty()) {

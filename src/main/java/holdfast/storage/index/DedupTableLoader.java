@@ -21,8 +21,8 @@ public final class DedupTableLoader {
   public static long load(Sqlite main, long since, int limit, Consumer<DedupEntry> into) {
     // Times never decrease with ascending ids, across both tables.
     long recent = Math.max(firstSince(main, "message", since), firstSince(main, "request", since));
-    // The range of ids is an upper bound on the number of rows. An exact count would need a second
-    // scan.
+    // The id range is a cheap upper bound on the number of rows. Counting them exactly would need a
+    // second scan.
     boolean allFit = newest(main, recent, Long.MAX_VALUE, 0) - oldest(main, recent) < limit;
     long from = allFit ? recent : Math.max(recent, newest(main, recent, Long.MAX_VALUE, limit) + 1);
     Consumer<DedupEntry> ordered = new InOrder(main.number("SELECT time FROM state"), into);
@@ -43,8 +43,9 @@ public final class DedupTableLoader {
     return newest(main, 0, from - 1, 0);
   }
 
-  /// Forces ids and times to ascend, as the deduplication table requires. Otherwise one bit flip in
-  /// a row would make every startup fail.
+  /// Forces ids and times to ascend, as the deduplication table requires. An entry with an
+  /// out-of-order id is skipped, and an out-of-order time is clamped. Otherwise one bit flip in a
+  /// row would make every startup fail.
   private static final class InOrder implements Consumer<DedupEntry> {
     private final long timeMax;
     private final Consumer<DedupEntry> into;
@@ -98,8 +99,8 @@ public final class DedupTableLoader {
         .orElse(0L);
   }
 
-  /// Returns the highest request id in the range after skipping the `skipped` highest, or 0 if
-  /// there is none.
+  /// Returns the highest request id between `fromId` and `toId`, ignoring the first `skipped` ids
+  /// from the top. Returns 0 if there is none.
   private static long newest(Sqlite main, long fromId, long toId, int skipped) {
     return main.query(
             """

@@ -24,7 +24,8 @@ public final class IndexCheck {
   private final Map<Key, Conversation> conversations = new HashMap<>();
   private final List<String> faults = new ArrayList<>();
 
-  /// A `ConversationId` that may be invalid.
+  /// The two halves of a conversation id. Unlike a `ConversationId`, it accepts the invalid values
+  /// that a corrupt row may contain.
   private record Key(long low, long high) {
     static Key of(ResultSet row) throws SQLException {
       return new Key(row.getLong(1), row.getLong(2));
@@ -38,13 +39,15 @@ public final class IndexCheck {
 
   /// The state of one conversation, as derived from the rows.
   private static final class Conversation {
-    /// Greater than 1 after a purge. The index may still list the purged messages.
+    /// The seq of the oldest stored message. It is greater than 1 after a purge, although the index
+    /// may still list the purged messages.
     long firstSeq;
 
     long lastSeq;
 
-    /// The sum of the hashes of seq and id up to the merge point: added for the rows, and
-    /// subtracted for the index. It ends up 0 if they agree.
+    /// A checksum over the (seq, id) pairs of the messages up to the merge point. The hash of each
+    /// pair in the rows is added, and that of each pair in the index is subtracted. The result is 0
+    /// if they agree.
     long hash;
 
     /// The read positions by account, as of the merge point (`readMerged`) and as of the last row
@@ -134,8 +137,9 @@ public final class IndexCheck {
         });
   }
 
-  /// Checks the index entry of a reply. It may be missing, because a backup has no index until its
-  /// first startup. It may also differ if a purge has removed the parent.
+  /// Checks the entry of a reply in the `reply` table. After the merge point, the entry may be
+  /// missing, because a backup has no index until a server first starts from it. In a conversation
+  /// that has ended, the entry may also differ, because the parent message may have been purged.
   private void reply(
       Key key, long id, long seq, ReplyIndex.Entry expected, String broadcastColumn) {
     boolean agrees =
@@ -213,8 +217,8 @@ public final class IndexCheck {
         });
   }
 
-  /// Returns whether the index has any message of the conversation. A backup has no index until its
-  /// first startup.
+  /// Returns whether the stored index has any message of the conversation. It has none in a backup,
+  /// for example, until a server first starts from it.
   private boolean isMerged(Key key) {
     return main.query("SELECT EXISTS (SELECT 1 FROM message_index WHERE low = ? AND high = ?)")
             .with(key.low, key.high)

@@ -9,9 +9,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records that an index of a database is unreadable, or disagrees with the rows. Either side may
-/// be the corrupt one, so the indexes are rebuilt only after other servers have confirmed the rows.
-/// Two empty marker files next to the database tell the next startup what to do. Thread-safe.
+/// Records that an index of a database is unreadable, or disagrees with the rows. The fault may be
+/// in the rows rather than the index, so the indexes are rebuilt only after other servers have
+/// confirmed the rows. Two empty marker files next to the database tell the next startup what to
+/// do. Thread-safe.
 public final class IndexCorruption {
   /// The suffix of the marker that makes the next startup check the whole database, regardless of
   /// its size.

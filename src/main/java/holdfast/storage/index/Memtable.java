@@ -10,15 +10,16 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// The in-memory index rows for a range of the log. The writer adds rows before its transaction
-/// commits, so readers pass the id of the last command that they may see. Readers may call only
-/// `run` and `readSeq`.
+/// commits. To avoid seeing uncommitted rows, readers pass the id of the last command that is
+/// visible to them. Readers may call only `run` and `readSeq`.
 final class Memtable {
   /// The maximum number of ids in one row of `message_index`. With more, a row would need an
   /// overflow page.
   static final int ROW_IDS_MAX = 120;
 
-  /// The weight of an index row, in addition to its messages and read marks, which weigh 1 each. A
-  /// row takes about 150 bytes, and an id 8 to 16.
+  /// The weight of one index row. Weight approximates memory use: each message and read mark weighs
+  /// 1, and each row that holds them adds this much. A row takes about 150 bytes, and a message id
+  /// 8 to 16.
   private static final int ROW_WEIGHT = 2;
 
   private final Map<ConversationId, Run> runs = new ConcurrentHashMap<>();
@@ -33,8 +34,8 @@ final class Memtable {
   private long committedWeight;
   private long committedId;
 
-  /// The key of an index row. It stands for the read position of `account`, or, if `account` is 0,
-  /// for the ids of a run from `offset` on.
+  /// The key of an index row. If `account` is not 0, the row holds that account's read position.
+  /// Otherwise it holds the conversation's message ids, starting at position `offset` in its `Run`.
   record Row(ConversationId conversation, long account, int offset) implements Comparable<Row> {
     @Override
     public int compareTo(Row other) {
@@ -53,7 +54,8 @@ final class Memtable {
   }
 
   /// Consecutive messages of one conversation: the one with seq `firstSeq + i` has the id `ids[i]`.
-  /// A run and its successors share the array; each reads only its own `count` ids.
+  /// Appending an id creates a new `Run` that may share the array, so each instance reads only its
+  /// first `count` elements.
   record Run(long firstSeq, int count, long[] ids) {
     long lastSeq() {
       return firstSeq + count - 1;
@@ -74,8 +76,9 @@ final class Memtable {
     }
   }
 
-  /// A read position that was set by the command `id`. `before` is the last committed position at
-  /// that time, or 0 if this memtable had none.
+  /// A read position that was set by the command `id`. Readers that cannot see that command yet use
+  /// `before`: the last committed position when the command was applied, or 0 if this memtable had
+  /// none.
   private record Position(long id, long seq, long before) {
     long upTo(long lastId) {
       return id <= lastId ? seq : before;
@@ -85,7 +88,7 @@ final class Memtable {
   void addMessage(long id, ConversationId conversation, long seq) {
     Run run = runs.get(conversation);
     run = run == null ? new Run(seq, 0, new long[2]) : run;
-    Check.that(seq == run.lastSeq() + 1, "seq %d after %d", seq, run.lastSeq());
+    Check.that(seq == run.lastSeq() + 1, "seq %d does not follow seq %d", seq, run.lastSeq());
     if (run.count % ROW_IDS_MAX == 0) {
       addRow(new Row(conversation, 0, run.count));
     }
@@ -118,8 +121,8 @@ final class Memtable {
         .filter(run -> run.count > 0);
   }
 
-  /// Returns the read position as of the command `upToId`, or 0 if there is none. It may be a later
-  /// position if that is already committed.
+  /// Returns the read position as of the command `upToId`, or 0 if there is none. Old positions are
+  /// not kept, so the result may be a newer position that is already committed.
   long readSeq(long account, ConversationId conversation, long upToId) {
     Position position = positions.get(new Row(conversation, account, 0));
     return position == null ? 0 : position.upTo(upToId);

@@ -6,9 +6,10 @@ import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 import java.util.Optional;
 
-/// The table `reply`, which finds the replies of a thread. It has one row per reply. Each server
-/// derives it from the `reply_to_seq` of its messages, so it is neither copied nor compared, and no
-/// rule of the state machine may depend on it.
+/// Reads and writes the table `reply`, which indexes replies by thread and has one row per reply.
+/// Each server derives the table from the `reply_to_seq` of its messages. It is therefore neither
+/// included in snapshots nor compared between servers, and no rule of the state machine may depend
+/// on it.
 public final class ReplyIndex {
   private static final String OF_THREAD =
       " FROM reply WHERE low = ?1 AND high = ?2 AND root_seq = ?3";
@@ -27,19 +28,20 @@ public final class ReplyIndex {
     this.main = main;
   }
 
-  /// Returns the SQL for the column `broadcast` of this table and of `message`, which both lack it
-  /// before schema version 3.
+  /// Returns an SQL expression for the column `broadcast` of the tables `reply` and `message`.
+  /// Before schema version 3 that column does not exist, so the expression is the constant 0.
   public static String broadcastColumn(Sqlite main) {
     return hasBroadcasts(main) ? "broadcast" : "0";
   }
 
-  /// Returns whether the database can store broadcasts, which it can once all servers support them.
+  /// Returns whether the schema can store broadcasts: thread replies that also appear in the room's
+  /// main view. The schema is migrated once all servers support them.
   public static boolean hasBroadcasts(Sqlite main) {
     return Schema.isAtLeast(main, Schema.VERSION_1_2);
   }
 
-  /// Returns whether a message with this `reply_to_seq` is a reply. A value that points forward is
-  /// corrupt.
+  /// Returns whether a message with this `reply_to_seq` is a reply. A value that does not point to
+  /// an earlier message is corrupt, and is ignored.
   static boolean isReply(long seq, long replyToSeq) {
     return replyToSeq > 0 && replyToSeq < seq;
   }

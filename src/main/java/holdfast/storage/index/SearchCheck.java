@@ -12,8 +12,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Compares the words in the full-text index with the message texts. That takes about as long as
-/// indexing them, so a large index is not checked.
+/// Compares the words in the full-text index with the message texts. The comparison takes about as
+/// long as building the index, so it is skipped if the index is large.
 public final class SearchCheck {
   private static final int CACHE_KIB = 4 * 1024;
 
@@ -34,7 +34,7 @@ public final class SearchCheck {
     }
     try (Sqlite words = Sqlite.open(file, CACHE_KIB)) {
       if (words.number("PRAGMA user_version") != Schema.SEARCH.version()) {
-        // The next startup rebuilds it.
+        // The index has a different schema version, so the next startup rebuilds it anyway.
         return;
       }
       long startNanos = System.nanoTime();

@@ -32,9 +32,9 @@ public final class SearchFile implements AutoCloseable {
   /// segments; with fewer, words are written more often (FTS5, `usermerge`).
   private static final int MERGE_SEGMENTS = 8;
 
-  /// At this number of segments, FTS5 merges all of them at once, without throttling (FTS5,
-  /// `crisismerge`). That never happens if merging keeps up, because the level with the most
-  /// segments is merged first.
+  /// When a level has this many segments, FTS5 merges all of them at once, without throttling
+  /// (FTS5, `crisismerge`). As long as the indexer keeps up, no level reaches this limit, because
+  /// the fullest level is always merged first.
   private static final int SEGMENTS_MAX = 32;
 
   /// If a merge changed fewer rows than this, there was nothing to merge (FTS5, `merge`).
@@ -46,8 +46,8 @@ public final class SearchFile implements AutoCloseable {
     this.sqlite = sqlite;
   }
 
-  /// Opens the search index. Replaces it with an empty one if it is missing or corrupt, or belongs
-  /// to another program, version or data directory.
+  /// Opens the search index. Replaces it with an empty one if it is missing or corrupt, has a
+  /// different schema version, or belongs to another program or data directory.
   ///
   /// @param memberKey the identity of the data directory
   /// @param appliedId the id of the last command that the main database has applied
@@ -88,8 +88,8 @@ public final class SearchFile implements AutoCloseable {
       if (file.toFile().length() <= Sqlite.CHECKED_BYTES_MAX) {
         sqlite.checkPages();
       }
-      // Messages that the main database lost in a power failure are applied again, possibly with
-      // different content.
+      // After a power failure, the index may be ahead of the main database. Index the messages
+      // after `appliedId` again, because their content may differ when they are reapplied.
       sqlite.query("UPDATE searched SET id = ?1 WHERE id > ?1").with(appliedId).update();
       return new SearchFile(sqlite);
     } catch (StoreException | RuntimeException e) {
@@ -161,8 +161,9 @@ public final class SearchFile implements AutoCloseable {
     sqlite.inTransaction(work);
   }
 
-  /// Runs a checkpoint if the write-ahead log is long, and returns whether it did. This is the only
-  /// writer, so SQLite then resets the log.
+  /// Runs a checkpoint if the write-ahead log is long, and returns whether it did. No other
+  /// connection writes to this file, so the checkpoint can reach the end of the log, and SQLite can
+  /// reset it.
   boolean checkpointIfLong() {
     Sqlite.WalState wal = sqlite.checkpoint(Sqlite.CheckpointMode.NOOP);
     boolean isLong = wal.pages() > WAL_PAGES_MAX;

@@ -27,19 +27,21 @@ import org.slf4j.LoggerFactory;
 /// are not indexed yet, so a backlog only makes them slower. A full disk suspends indexing; any
 /// other disk failure stops it until the next restart.
 ///
-/// The messages that it reads are committed by the cluster. If this server loses them in a power
-/// failure, they are applied again with the same ids. Index entries without a message are harmless.
+/// After a power failure, the index may list messages that the main database has lost. That is
+/// harmless: searches ignore index entries without a message, and the cluster has committed those
+/// messages, so they are applied again with the same ids.
 public final class SearchIndexer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SearchIndexer.class);
 
-  /// The approximate number of messages in one step, and the maximum number of edited or deleted
-  /// ones in one read.
+  /// The approximate number of messages that one step indexes. It also limits the number of edits
+  /// and deletions that one read returns.
   static final int STEP_ROWS = 2_048;
 
   /// The number of messages in one read.
   public static final int READ_ROWS = 256;
 
-  /// The maximum number of merges in one step: about twice what the words added in one step need.
+  /// The maximum number of segment merges in one step. This is about twice as many as are needed to
+  /// keep up with the words that one step adds.
   private static final int MERGES_MAX = 256;
 
   /// The polling interval while there is nothing to do.
@@ -124,9 +126,10 @@ public final class SearchIndexer implements AutoCloseable {
     return main.query("SELECT applied_id FROM state").number();
   }
 
-  /// Merges segments of the full-text index, then indexes the next messages. Segments must not
-  /// accumulate until FTS5 merges many at once. The number of merges is limited, because merging
-  /// large segments takes minutes.
+  /// Merges segments of the full-text index, then indexes the next messages. Merging comes first,
+  /// because if segments accumulated, FTS5 would merge many of them at once, without throttling.
+  /// Each step merges only a limited amount, because finishing a merge of large segments takes
+  /// minutes.
   private void step() {
     throttle.begin();
     for (int i = 0; i < MERGES_MAX && unmerged && !thread.isInterrupted(); i++) {
@@ -177,7 +180,8 @@ public final class SearchIndexer implements AutoCloseable {
     return found.rows().size();
   }
 
-  /// Reads the next messages after `from`, and earlier ones that were changed after it.
+  /// Reads the next messages after the id `from`, as well as older messages that were edited or
+  /// deleted by a command after `from`.
   private Batch read(long from) {
     return main.inSnapshot(() -> {
       List<Row> rows =
@@ -199,7 +203,8 @@ public final class SearchIndexer implements AutoCloseable {
       if (changesFound.size() < STEP_ROWS) {
         return toBatch(from, last, rows, changesFound, more);
       }
-      // The limit may have split the changes of the last command, so stop before it.
+      // The row limit may have cut off some changes of the last command, so end the batch before
+      // that command.
       return toBatch(from, changesFound.getLast().id() - 1, rows, changesFound, true);
     });
   }

@@ -19,12 +19,13 @@ import java.util.Optional;
 ///
 /// Words consist only of letters and digits, so user input cannot contain query syntax.
 public final class SearchTerms {
-  /// The length of the indexed prefixes. Matches for a longer prefix are verified against the text.
-  /// A shorter prefix is not looked up in the index.
+  /// The length of the indexed prefixes. A search for a longer prefix looks up its first
+  /// characters, and then verifies each hit against the text. A search for a shorter prefix cannot
+  /// look it up in the index.
   static final int PREFIX_LENGTH = 3;
 
-  /// The maximum number of rooms named in a query. For an account in more rooms, messages of all
-  /// rooms are searched.
+  /// The maximum number of rooms that an index query names. If an account is in more rooms than
+  /// this, the index is queried without a room filter, and access is checked for each hit.
   public static final int ROOMS_MAX = 64;
 
   private static final String PREFIX = "-";
@@ -57,8 +58,9 @@ public final class SearchTerms {
     return document.toString();
   }
 
-  /// Returns an expression that matches at least all messages that fit the query and are visible to
-  /// the account. Returns empty if the index cannot narrow the search.
+  /// Returns an FTS5 expression that matches every message that fits the query and is visible to
+  /// the account. It may match other messages, too. Returns empty if the index cannot narrow the
+  /// search.
   public static Optional<String> expressionOf(
       SearchQuery query, long account, List<Long> rooms, Optional<ConversationId> conversation) {
     List<String> all = new ArrayList<>();

@@ -24,8 +24,8 @@ final class CorruptionFiles {
   private final Path log;
   private final Path quarantineDirectory;
 
-  /// False once the quarantine directory is known not to exist, which saves a healthy server a disk
-  /// access. Guarded by `this`.
+  /// False once the quarantine directory is known not to exist. This spares a healthy server from
+  /// checking the disk on every call. Guarded by `this`.
   private boolean mayHaveQuarantine = true;
 
   /// @param log the log directory

@@ -54,8 +54,8 @@ final class LogFile {
   /// A file is preallocated only if that uses at most one eighth of the free space.
   private static final int FREE_SPACE_DIVISOR = 8;
 
-  /// Preallocation calls fsync after this many bytes, so that it does not delay the fsyncs of
-  /// appends for long.
+  /// Preallocation calls fsync each time it has written this many bytes. One large fsync would hold
+  /// up the fsyncs of concurrent appends for too long.
   private static final int FILL_SYNC_BYTES = 1 << 20;
 
   final Path path;
@@ -75,8 +75,9 @@ final class LogFile {
   /// The total size of the records that contain entries.
   private volatile long bytes;
 
-  /// A sparse index from a record's first log index to its offset. From each indexed record, the
-  /// entries are consecutive up to the next key. For a sealed file, it is built on the first read.
+  /// A sparse index that maps the first log index in a record to the record's file offset. Reading
+  /// on from an indexed record yields consecutive entries until the next key is reached. For a file
+  /// that was already sealed at startup, the index is built on the first read.
   private final NavigableMap<Long, Long> offsetIndex = new ConcurrentSkipListMap<>();
 
   private volatile boolean isScanned = true;
@@ -154,8 +155,8 @@ final class LogFile {
     return lastRecordOffset > PAGE_BYTES;
   }
 
-  /// Returns whether `step`, followed by an empty step, would make the file longer than
-  /// `fileBytes`.
+  /// Returns whether appending `step` would make the file longer than `fileBytes`, allowing for the
+  /// empty step that may have to follow it.
   boolean overflows(Step step, long fileBytes) {
     return end + padded(step.bytes()) + padded(STEP_BYTES) > fileBytes;
   }
@@ -176,8 +177,8 @@ final class LogFile {
     DataDirectory.sync(path.getParent());
   }
 
-  /// Writes zeros page by page. The kernel would cache larger writes in larger units, and changing
-  /// one byte would then write back a whole unit.
+  /// Fills the file with zeros, one page per write. The kernel would cache larger writes in larger
+  /// units, and every small append would then write a whole unit back to disk.
   private void fill(RandomAccessFile file, int fileBytes) throws IOException {
     byte[] zeros = new byte[PAGE_BYTES];
     try {
@@ -213,8 +214,9 @@ final class LogFile {
     mayHavePartialRecord = false;
   }
 
-  /// Overwrites everything after the last record with zeros, and waits until they are on disk.
-  /// Otherwise the next torn record could not be distinguished from a corrupt one.
+  /// Overwrites everything after the last record with zeros, and waits until they are on disk. Torn
+  /// writes are recognized by their zeroed sectors, so leftover bytes could make the next torn
+  /// record look corrupt.
   void eraseTail() throws IOException {
     int length = tail().written().length;
     if (length > 0) {
@@ -260,8 +262,8 @@ final class LogFile {
     return out.capacity();
   }
 
-  /// Writes the last record again. If its fsync failed before a restart, it may be only in the page
-  /// cache.
+  /// Writes the last record again, to make sure that it is on disk. If its fsync failed before a
+  /// restart, the record may exist only in the page cache.
   void rewriteLast() throws IOException {
     byte[] last = new byte[Math.toIntExact(end - lastRecordOffset)];
     writerAt(lastRecordOffset).readFully(last);
@@ -319,8 +321,8 @@ final class LogFile {
     }
   }
 
-  /// Records that the file was sealed, but that its seal is corrupt. Its entries can no longer be
-  /// located.
+  /// Notes that the file was once sealed, but that its seal is now corrupt. The seal held the
+  /// file's first index, so the file's entries can no longer be located.
   void onSealLost() {
     isSealed = true;
     firstIndex = Long.MAX_VALUE;
@@ -335,10 +337,11 @@ final class LogFile {
     }
   }
 
-  /// Passes the steps of the newest file to `into`, and returns the bytes after the last intact
-  /// one. Only the last record can be torn, because each is on disk before the next is written.
+  /// Reads the steps of this file, which must be the newest, and passes them to `into`. Returns the
+  /// bytes after the last intact record. Only the last record can be torn, because each is on disk
+  /// before the next is written.
   ///
-  /// @param next the index that follows the previous file
+  /// @param next the log index that follows the last entry of the previous file
   /// @throws DiskFailedException if a record before the last is corrupt
   LogTail replay(long next, Consumer<Step> into) throws IOException {
     firstIndex = next;
@@ -406,8 +409,9 @@ final class LogFile {
     return reread;
   }
 
-  /// Passes entries to `consumer`, starting at `fromIndex`: at least one, and none after `toIndex`.
-  /// Stops and returns false as soon as `consumer` returns false.
+  /// Passes consecutive entries to `consumer`, starting at `fromIndex`. It passes at least one, but
+  /// may stop before `toIndex`, in which case the caller must call again. Returns false if it
+  /// stopped because `consumer` returned false.
   boolean read(long fromIndex, long toIndex, Predicate<LogEntry> consumer) throws IOException {
     Map.Entry<Long, Long> indexed = offsetIndex().floorEntry(fromIndex);
     long last =

@@ -51,8 +51,9 @@ import org.slf4j.LoggerFactory;
 /// oldest.
 ///
 /// A step that changes the term, the vote or the membership is followed by an empty step before
-/// anything relies on it. Losing the last record can therefore lose only ordinary entries: see
-/// `lostTailTerm`. A corrupt older file can be dropped: see `corruptUpTo`.
+/// anything relies on the change. So the last record never holds the only copy of such a change,
+/// and its corruption can destroy only ordinary entries: see `lostTailTerm`. A corrupt older file
+/// can be dropped: see `corruptUpTo`.
 ///
 /// Owned by the replica thread; any thread may call `read`, `verify` and the synchronized methods.
 /// Methods throw DiskFullException and DiskFailedException as described in `Store`.
@@ -90,7 +91,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
   ///   snapshot has replaced
   /// @param allocated the length of the file when it was started
   /// @param createdAt ms since the epoch
-  /// @param erasesTails whether the writer uses `LogFile.eraseTail`. Version 1.0.0 neither writes
+  /// @param erasesTails whether the writer uses `LogFile.eraseTail`. Release 1.0.0 neither writes
   ///   nor reads this field
   private record Header(
       String memberKey,
@@ -158,7 +159,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
   private HardState hardState;
   private long commitIndex;
 
-  /// True if the current term, vote or membership is stored only in the last record.
+  /// True if the last record changed the term, vote or membership, and the empty step that must
+  /// follow it has not been written yet.
   private boolean needsEmptyStep;
 
   /// The bytes that followed the last intact record at startup. Empty once `open` has erased them.
@@ -301,8 +303,12 @@ public final class LogFiles implements LogReader, AutoCloseable {
   }
 
   /// Returns whether `file`, which has no intact seal, was sealed once. If so, records it as
-  /// corrupt. This can be inferred from the next file: a seal is written after that file's header,
-  /// and before any step that continues the same log there.
+  /// corrupt.
+  ///
+  /// The answer is inferred from the order of writes when the log switches files: first the next
+  /// file's header, then this file's seal, and only then any steps in the next file. Steps or a
+  /// seal in the next file therefore prove that this file was sealed, unless the next file begins a
+  /// replacement log (see `replace`).
   private boolean hasLostSeal(LogFile file) throws IOException {
     LogFile next = new LogFile(logDirectory, file.number + 1);
     Optional<byte[]> nextHeader = Files.exists(next.path) ? next.readHeader() : Optional.empty();
@@ -323,8 +329,9 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return found.kind(hardState, header.erasesTails());
   }
 
-  /// Erases the bytes after the last intact record. If they are corrupt, the marker file and the
-  /// quarantined copy are made durable first.
+  /// Erases the bytes after the last intact record. If they are a corrupt record, it is quarantined
+  /// first. If that record may have contained entries, a marker file also records the possible
+  /// loss.
   private void dropTail() throws IOException {
     LogTail dropped = tail.orElseThrow();
     tail = Optional.empty();
@@ -373,8 +380,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return header.memberKey();
   }
 
-  /// Returns the cluster of this log. It is recorded before the first file is deleted, and may be
-  /// `UNKNOWN` until then.
+  /// Returns the cluster that this log belongs to. It may be `UNKNOWN` until the first compaction,
+  /// which writes it to disk before deleting any file.
   public Cluster cluster() {
     return cluster;
   }
@@ -497,7 +504,9 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return found;
   }
 
-  /// @param lastIndex the last entry of the file that no later file replaces
+  /// The file from which to read an entry.
+  ///
+  /// @param lastIndex the index of the last entry in the file that no later file replaces
   private record Span(LogFile file, long lastIndex) {}
 
   private synchronized Optional<Span> spanOf(long index) {
@@ -565,7 +574,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
   }
 
   /// Returns the index up to which the log must be compacted to drop all files that are known to be
-  /// corrupt.
+  /// corrupt, or empty if there are none.
   public OptionalLong corruptUpTo() {
     if (corruptFile.isEmpty()) {
       return OptionalLong.empty();
@@ -603,8 +612,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     log.warn("{}; check the disk", failure.getMessage());
   }
 
-  /// Verifies the sealed files that contain entries after `index`. `corruptUpTo` returns the
-  /// result.
+  /// Verifies the sealed files that contain entries after `index`. Corruption does not throw; call
+  /// `corruptUpTo` afterwards to see whether any was found.
   void verifyAfter(long index) {
     for (LogFile file : sealedAfter(index).reversed()) {
       try {
@@ -623,8 +632,9 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return List.copyOf(files.subList(first, files.size() - 1));
   }
 
-  /// Quarantines the corrupt file, and the files with entries after `index` up to `upToIndex`,
-  /// because they may hold the only copy of those entries.
+  /// Quarantines the corrupt file, and all files that contain entries in the range (`index`,
+  /// `upToIndex`]. These files are about to be deleted, and may hold the only copy of those
+  /// entries.
   void quarantineFiles(long index, long upToIndex) throws IOException {
     List<LogFile> toQuarantine = new ArrayList<>(sealedAfter(index));
     toQuarantine.removeAll(sealedAfter(upToIndex));
@@ -652,8 +662,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
   ///
   /// @param entries consecutive entries, which replace all entries from their first index on
   public void append(HardState state, List<LogEntry> entries, long committed) {
-    // After a full disk, the caller may retry a step that was saved, because the empty step after
-    // it failed.
+    // If the disk filled up while the trailing empty step was being written, the caller retries a
+    // step that was in fact saved. Skip the committed entries that the log already has.
     List<LogEntry> added =
         needsEmptyStep
             ? entries.stream()
@@ -701,7 +711,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
     for (LogEntry entry : entries) {
       if (entry.index() != before.index() + 1 || entry.term() < before.term()) {
-        Check.that(false, "%s does not follow %s", entry, before);
+        Check.that(false, "log entry %s does not follow %s", entry, before);
       }
       before = entry.position();
     }
@@ -797,7 +807,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
         : earlier.thenRun(task);
   }
 
-  /// Sets the cluster that is recorded in the headers of later files.
+  /// Sets the cluster to record in the header of each file that is started from now on.
   public void setCluster(Cluster newCluster) {
     cluster = newCluster;
   }
@@ -865,7 +875,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
   }
 
-  /// Quarantines a file whose entries are safely stored elsewhere, so a failure is only logged.
+  /// Tries to quarantine a file. A failure is only logged, because the file's entries are safely
+  /// stored in the database.
   private void tryQuarantine(LogFile file) {
     try {
       corruptionFiles.quarantine(file);

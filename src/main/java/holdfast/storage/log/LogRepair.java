@@ -39,8 +39,8 @@ public final class LogRepair {
       if (database.position().index() > 0
           && List.of("", database.cluster().id()).contains(entries.cluster().id())) {
         applied = database.position();
-        // At bootstrap, the key salt equals the cluster id. If they differ here, the database is
-        // corrupt.
+        // Take the cluster from the database only if its key salt equals its cluster id, as it does
+        // after bootstrap. A difference would mean that one of them is corrupt.
         if (entries.cluster().equals(Cluster.UNKNOWN)
             && database.cluster().keySalt().equals(database.cluster().id())) {
           entries.setCluster(database.cluster());
@@ -82,7 +82,8 @@ public final class LogRepair {
       return true;
     }
     if (corruptUpTo.getAsLong() > applied.index()) {
-      // The log will then begin after the applied index, so a snapshot must replace the database.
+      // The compaction below drops entries that the database has not applied, so the server will
+      // need a snapshot. Keep a copy of the files with those entries.
       entries.quarantineFiles(applied.index(), corruptUpTo.getAsLong());
     }
     var _ = entries.compact(corruptUpTo.getAsLong(), 0, () -> {});

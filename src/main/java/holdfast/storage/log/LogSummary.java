@@ -18,12 +18,12 @@ import java.util.TreeMap;
 /// The metadata of a log's entries that must survive compaction: their terms, and the membership
 /// entries. Every log file begins with a summary, and every snapshot carries one.
 public final class LogSummary {
-  /// The number of terms that are kept for deleted entries. A server in another timeline needs them
-  /// to find the last common entry.
+  /// The number of terms that are remembered for compacted entries. They are needed to find the
+  /// last entry that this log shares with a log from another timeline.
   private static final int TERMS_KEPT = 10_000;
 
-  /// The number of deleted membership entries that are kept. A snapshot that is being read may
-  /// still need an earlier one.
+  /// The number of compacted membership entries that are remembered. The latest one is not enough,
+  /// because a snapshot in progress may need the membership at an earlier index.
   private static final int MEMBERSHIPS_KEPT = 4;
 
   /// The first known index of each run of entries with the same term, mapped to that term.
@@ -53,7 +53,7 @@ public final class LogSummary {
 
   /// Returns the position of the entry at `index`, which must be between `firstKnown` and `last`.
   public LogPosition positionAt(long index) {
-    Check.that(firstKnown() <= index && index <= lastIndex, "no term is known for %d", index);
+    Check.that(firstKnown() <= index && index <= lastIndex, "no term is known for index %d", index);
     return index == 0
         ? LogPosition.NONE
         : new LogPosition(terms.floorEntry(index).getValue(), index);
@@ -71,9 +71,9 @@ public final class LogSummary {
     return Optional.ofNullable(memberships.lastEntry()).map(last -> last.getValue().position());
   }
 
-  /// Returns a copy that is extended to `position`, across lost entries that contained no
-  /// membership. If the term changed among those entries, the index of the change is unknown, so
-  /// the earlier terms are dropped.
+  /// Returns a copy that is extended to `position`, bridging entries that were lost. The lost
+  /// entries must not have changed the membership. If the term changed among them, it is unknown at
+  /// which index, so the copy forgets all earlier terms.
   LogSummary continuedTo(LogPosition position) {
     LogSummary copy = upTo(position.index() - 1);
     if (copy.last().term() != position.term()) {
@@ -142,7 +142,8 @@ public final class LogSummary {
     return copy;
   }
 
-  /// Trims the metadata of the entries up to `index`, which were deleted, to its limits.
+  /// Called after the entries up to `index` were compacted away. Forgets the oldest of their terms
+  /// and memberships, beyond `TERMS_KEPT` and `MEMBERSHIPS_KEPT`.
   void onDeleted(long index) {
     for (int over = terms.headMap(index, true).size() - TERMS_KEPT; over > 0; over--) {
       terms.pollFirstEntry();

@@ -67,7 +67,8 @@ final class LogTail {
     return Arrays.copyOf(bytes.array(), length);
   }
 
-  /// Returns whether another record begins after the first byte.
+  /// Returns whether the tag of another record appears later in these bytes. If so, the invalid
+  /// record at their start was not the last one written.
   boolean hasLaterRecord() {
     for (int at = Long.BYTES; at + Long.BYTES <= bytes.limit(); at += Long.BYTES) {
       if (bytes.getLong(at) == tag + at) {
@@ -80,7 +81,7 @@ final class LogTail {
   /// Classifies these bytes.
   ///
   /// @param known the term and vote of the last intact record
-  /// @param wasErased false if the bytes may include remains of earlier torn records, which version
+  /// @param wasErased false if the bytes may include remains of earlier torn records, which release
   ///   1.0.0 did not erase
   Kind kind(HardState known, boolean wasErased) {
     byte[] written = written();
@@ -90,7 +91,8 @@ final class LogTail {
     if (isBlank(written) || bytes.limit() < FRAME_BYTES + STEP_BYTES || isIncomplete(1)) {
       return Kind.TORN;
     }
-    // A corrupt length could reach into the zeros after the record, so use the smaller of the two.
+    // Use the smaller of the stated and the computed length. A corrupt length could extend into the
+    // zeros after the record, which would make the record look torn.
     long stated = bytes.getInt(LENGTH_AT);
     long counted = countedLength();
     long length = LogFile.padded(Math.min(stated, counted));
@@ -100,7 +102,8 @@ final class LogTail {
     return isEmptyStep(known) ? Kind.CORRUPT_WITHOUT_ENTRIES : Kind.CORRUPT;
   }
 
-  /// Returns whether `bytes` are all zero, except for stray bits that are too few to be a record.
+  /// Returns whether `bytes` are practically all zero. Fewer than eight nonzero bytes count as
+  /// stray bit flips, because they are too few to be a record.
   static boolean isBlank(byte[] bytes) {
     int set = 0;
     for (int at = 0; at < bytes.length && set < Long.BYTES; at++) {
@@ -139,8 +142,8 @@ final class LogTail {
     return at - FRAME_BYTES;
   }
 
-  /// Returns whether either the content or the checksum matches an empty step that only repeats
-  /// `known`.
+  /// Returns whether the corrupt record was an empty step with the unchanged term and vote `known`.
+  /// It is enough that either its content or its checksum matches that of an empty step.
   private boolean isEmptyStep(HardState known) {
     ByteBuffer emptyStep = ByteBuffer.allocate(STEP_BYTES);
     new Step(known, bytes.getLong(COMMIT_INDEX_AT), List.of()).put(emptyStep);

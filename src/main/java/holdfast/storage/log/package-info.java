@@ -16,6 +16,6 @@
 ///
 /// Known limitations: corruption that zeroes a whole sector of the last record looks like a torn
 /// write, and is only logged. A sector that is garbled during a power failure looks like
-/// corruption. Version 1.0.0 did not write a second record after a change of term, vote or
-/// membership.
+/// corruption. In a log written by release 1.0.0, the last record may hold the only copy of a term,
+/// vote or membership.
 package holdfast.storage.log;

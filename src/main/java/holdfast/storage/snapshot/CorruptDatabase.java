@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Reads as much as SQLite can from the tables of a corrupt database. It works on a scratch copy,
-/// in which it rewrites the header and the schema, and removes the SQL indexes. All of these can be
-/// derived.
+/// in which it rewrites the header and the schema, and removes the SQL indexes. No data is lost
+/// that way, because all three can be reconstructed.
 final class CorruptDatabase implements AutoCloseable {
   // The database header: sqlite.org/fileformat.html, §1.3.
   private static final byte[] FORMAT =

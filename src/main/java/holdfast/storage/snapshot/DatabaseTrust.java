@@ -13,30 +13,30 @@ import org.slf4j.LoggerFactory;
 /// Tracks whether this server's database can be trusted. Two marks are stored in files, and survive
 /// restarts:
 ///
-/// - *Unconfirmed:* the rows came from a snapshot, and no comparison has confirmed them yet. They
-///   would repeat any corruption of the sender, so the server is excluded from checksum voting. A
-///   majority, or all voters, must confirm the rows; the previous database is kept at least until
-///   then.
+/// - *Unconfirmed:* the rows came from a snapshot, and have not yet been compared with those of
+///   other servers. They would share any corruption in the sender's rows, so this server is
+///   excluded from checksum voting. The mark is removed once a majority, or all voters, have
+///   confirmed the rows. The previous database is kept at least until then.
 /// - *Corrupt:* the rows are unreadable, or a majority has different rows. The server is excluded
 ///   from checksum voting, transfers the primary role, sends no snapshots, and receives one.
 ///
-/// If servers differ and there is no majority, no database is marked or replaced until an operator
-/// chooses one. Servers that lag behind still get snapshots.
+/// If the servers' rows differ and no majority agrees, no database is marked or replaced until an
+/// operator chooses the correct one. Servers that lag behind still get snapshots in the meantime.
 ///
 /// Thread-safe.
 public final class DatabaseTrust {
-  /// The database that a snapshot replaced because it was outdated. It is deleted once the snapshot
-  /// is confirmed.
+  /// The file name under which an outdated database is kept after a snapshot has replaced it. The
+  /// file is deleted once the snapshot's rows are confirmed.
   static final String BEHIND = "behind.db";
 
-  /// The last database that a snapshot replaced because it was corrupt. It may still turn out to be
-  /// the correct one, so only an operator deletes it.
+  /// The file name under which the last corrupt database is kept after a snapshot has replaced it.
+  /// It may still turn out to be the correct one, so only an operator deletes it.
   static final String REPLACED = "replaced.db";
 
   private static final String UNCONFIRMED = "snapshot.unverified";
 
-  /// The marker of a corrupt database, which contains the reason. Its name ensures that it moves
-  /// with the database when an operator moves `holdfast.db*`.
+  /// The name of the file that marks the database as corrupt and contains the reason. It begins
+  /// with the database's name, so that an operator who moves `holdfast.db*` moves the marker, too.
   private static final String CORRUPT = DataDirectory.MAIN + "-untrusted";
 
   private static final Logger log = LoggerFactory.getLogger(DatabaseTrust.class);
@@ -90,7 +90,8 @@ public final class DatabaseTrust {
 
   // ---- confirmation
 
-  /// Returns whether the rows came from a snapshot that no comparison has confirmed.
+  /// Returns whether the rows came from a snapshot and have not yet been confirmed by comparing
+  /// them with other servers.
   public boolean isUnconfirmed() {
     return Files.exists(data.file(UNCONFIRMED));
   }
@@ -100,27 +101,30 @@ public final class DatabaseTrust {
     data.sync();
   }
 
-  /// Asks the primary to compare all rows now, and returns a request number for `isConfirmed`. Each
-  /// call triggers a comparison, so call it once and then poll.
+  /// Asks the primary to compare the checksums of all rows across servers now. Returns a request
+  /// number to pass to `isConfirmed`. Each call triggers another comparison, so call this once and
+  /// then poll `isConfirmed`.
   public long requestComparison() {
     return requested.incrementAndGet();
   }
 
-  /// Returns whether a comparison that began after the request has confirmed this server's rows.
-  /// That never happens on a single server. If the majority has different rows, `corruption`
-  /// reports it instead.
+  /// Returns whether this server's rows were confirmed by a checksum comparison that began after
+  /// the given `requestComparison` call. In a single-server cluster, this is never true. If the
+  /// majority has different rows, this stays false and `corruption` returns the reason.
   public boolean isConfirmed(long request) {
     return confirmed.get() >= request && corruption.isEmpty();
   }
 
-  /// Returns the number of the last request if it is not confirmed yet, and otherwise 0.
+  /// Returns the number of the last `requestComparison` call if the rows have not been confirmed
+  /// since, and otherwise 0.
   public long pendingRequest() {
     long last = requested.get();
     return last > confirmed.get() ? last : 0;
   }
 
-  /// Records that a comparison has confirmed the rows, and deletes the databases that were kept
-  /// until then. That may take seconds. If it fails, the next confirmation tries again.
+  /// Records that a checksum comparison with other servers has confirmed the rows, and deletes the
+  /// old databases that were kept until then. Deleting them may take seconds. If it fails, the next
+  /// confirmation tries again.
   ///
   /// @param request the value of `pendingRequest` when that comparison began
   public void confirm(long request) {
@@ -130,7 +134,8 @@ public final class DatabaseTrust {
     }
     try {
       DataDirectory.delete(data.file(BEHIND));
-      // After a split, a corrupt database may contain messages that no other server has.
+      // Keep the quarantined databases if this server has ever left a timeline: they may contain
+      // messages from the network partition that no other server has.
       if (!Files.exists(data.file(SqliteRescuedWrites.FILE))) {
         new SnapshotFiles(data).deleteAll(DataDirectory.QUARANTINE_PREFIX);
       }

@@ -19,10 +19,10 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 
-/// Creates the data directories of a new cluster from a copy of the state. The database is that
-/// copy, with the new cluster's id and token key. The log starts after the copied state, with a new
-/// member key and the first term of the next timeline. It contains no membership, so the configured
-/// one applies until the first primary logs it.
+/// Creates the data directories of a new cluster from a copy of the state. Each database is that
+/// copy, with the new cluster's id and token key. Each log starts after the copied state, with a
+/// new member key and the first term of the next timeline. The log contains no membership entry, so
+/// the configured membership applies until the first primary logs it.
 public final class DirectorySeeder {
   private static final int CACHE_KIB = 8 * 1024;
 
@@ -57,8 +57,9 @@ public final class DirectorySeeder {
   ///
   /// @param clusterId 128 random bits, in hex
   /// @param tokenKey the key that signs login tokens
-  /// @param createdAt the start of the new cluster, in ms since the epoch. Later times in the state
-  ///   are set back to it, because they mean that the old cluster's clocks were ahead
+  /// @param createdAt when the new cluster was created, in ms since the epoch. Any later timestamp
+  ///   in the copied state means that the old cluster's clocks were ahead, and is reset to this
+  ///   time
   public record NewCluster(String clusterId, byte[] tokenKey, long createdAt) {
     private static final int ID_BYTES = 16;
     private static final int TOKEN_KEY_BYTES = 32;
@@ -135,8 +136,8 @@ public final class DirectorySeeder {
         .prepare("DELETE FROM preference WHERE account = 0 AND name = ?")
         .set(1, Command.SetReadOnly.PREFERENCE)
         .update();
-    // The new members negotiate the command version again, and then run the migrations that the
-    // copy lacks.
+    // Reset the command version to the lowest that this schema allows. The new members negotiate it
+    // again, and then run any migrations that the copy lacks.
     sqlite.run("UPDATE state SET command_version = " + Schema.MAIN.commandVersionNeeded(sqlite));
     correctTimes(sqlite, time - cluster.createdAt(), cluster.createdAt());
   }

@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
 
 /// The outcomes of the writes in a lost timeline.
 ///
-/// A client may have received an outcome that the database lacks, because the database lags behind
-/// the log after a crash, and is empty after it was lost. So the rest of the log is applied to it,
-/// in a transaction that is then rolled back. That is impossible if the entries after the applied
-/// index have been compacted away.
+/// The database alone may not have every outcome that clients have received: it lags behind the log
+/// after a crash, and is empty if it had to be replaced. The missing outcomes are therefore
+/// computed by applying the rest of the log in a transaction that is then rolled back. If those
+/// entries have been compacted away, their outcomes remain unknown.
 ///
 /// @param knownIndex the outcomes of the entries up to this index are known
 /// @param rejected the keys of the rejected requests
@@ -47,7 +47,8 @@ record LostOutcomes(long knownIndex, Set<Digest> rejected) {
         } catch (DiskFullException e) {
           throw e;
         } catch (RuntimeException e) {
-          // A corrupt database can break any invariant. The snapshot must still replace it.
+          // A corrupt database can break any invariant. Carry on, because the failure must not
+          // prevent the snapshot from replacing that database.
           log.warn("cannot apply the rest of the log to {}", database, e);
         } finally {
           main.rollBack();

@@ -80,8 +80,8 @@ final class MessageSalvage {
     }
   }
 
-  /// Drops the messages that the old index lists only under a different conversation. The row may
-  /// be the corrupt side, and the new index would then show the message to the wrong users.
+  /// Drops each message whose row names a different conversation than the old index does. If the
+  /// row is the corrupt one, keeping it would show the message to the wrong users.
   private void compareWithOldIndex() {
     Map<Long, Location> disputed = new HashMap<>();
     source.read(
@@ -107,8 +107,8 @@ final class MessageSalvage {
     });
   }
 
-  /// Compares one index entry with the rows. If several rows contradict it, the entry itself is
-  /// corrupt, and is ignored.
+  /// Compares one entry of the old index with the message rows, and adds a contradicting row to
+  /// `disputed`. If several rows contradict the entry, the entry itself is corrupt, and is ignored.
   private void compare(ResultSet entry, Map<Long, Location> disputed) throws SQLException {
     Map<Long, Location> contradicting = new HashMap<>();
     Map<Long, Location> indexed = locationsIn(entry);
@@ -150,8 +150,9 @@ final class MessageSalvage {
         .first(row -> new Location(row.getLong(1), row.getLong(2), row.getLong(3)));
   }
 
-  /// Finds the gaps in each conversation. A jump in the seq is not a gap if the next message has a
-  /// lower seq again.
+  /// Finds the gaps in the seqs of each conversation. A jump in the seq does not count if the
+  /// following message drops back again, because that indicates one corrupt seq rather than lost
+  /// messages.
   private List<Gap> gaps() {
     List<Gap> gaps =
         target
@@ -198,9 +199,9 @@ final class MessageSalvage {
     return ConversationIndex.hasEnded(target, conversation.low(), conversation.high());
   }
 
-  /// Fills a gap with deleted placeholders, which get unused ids and a sender that is not an
-  /// account. Does nothing if too few ids are free, because the gap is then caused by a corrupt
-  /// seq.
+  /// Fills a gap with placeholder messages that are marked as deleted. They get unused ids, and a
+  /// sender id that belongs to no account. If there are too few unused ids, the missing messages
+  /// cannot have existed, so the gap is due to a corrupt seq and is not filled.
   private void fill(Gap gap) {
     long count = gap.to - gap.from + 1;
     if (count >= gap.beforeId - gap.afterId) {

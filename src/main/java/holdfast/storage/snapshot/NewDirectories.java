@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 /// written to `restore-unfinished`. Renaming that directory to `restore-ready` commits the
 /// replacement. From then on, each server installs its new directory at its next startup, unless
 /// `install` has already been called. An interruption at any point therefore leaves either the old
-/// cluster or the new one, and never an empty server that looks like a new one.
+/// cluster or the new one. It never leaves an empty directory, which would be mistaken for that of
+/// a new server.
 public final class NewDirectories {
   private static final String UNFINISHED = "restore-unfinished";
   private static final String READY = "restore-ready";
@@ -38,8 +39,8 @@ public final class NewDirectories {
   }
 
   /// Creates the staging directory, and deletes the leftovers of an interrupted restore. The caller
-  /// must already have installed any committed directories: those that remain belong to servers
-  /// that no longer exist.
+  /// must first install any directories that an earlier restore has committed. Any that are still
+  /// uninstalled are deleted, because they belong to servers that no longer exist.
   ///
   /// @param dataDir the parent of the servers' data directories
   public static NewDirectories begin(Path dataDir) throws IOException {
@@ -86,9 +87,9 @@ public final class NewDirectories {
     DataDirectory.deleteRecursively(staging());
   }
 
-  /// Moves a committed new log and database into `directory`, in which no server may be running. If
-  /// the directory already has a log or a database, it is renamed first. Returns its new name in
-  /// that case.
+  /// Moves the new log and database of a committed restore into `directory`, in which no server may
+  /// be running. If `directory` already has a log or a database, the whole directory is renamed
+  /// first, and its new path is returned.
   public static synchronized Optional<Path> install(Path directory, Instant now)
       throws IOException {
     Path seeded = directory.resolveSibling(READY).resolve(directory.getFileName());
@@ -105,7 +106,8 @@ public final class NewDirectories {
       if (!Files.exists(added)) {
         return Optional.empty();
       }
-      // The log is moved first. Once it has moved, everything in the directory is new.
+      // The log is moved before the database. If it has already moved, an earlier attempt was
+      // interrupted, and `directory` holds no old data.
       boolean isUntouched = LogFiles.existsIn(seeded);
       if (isUntouched && isUsed(directory)) {
         renamed =
@@ -142,8 +144,8 @@ public final class NewDirectories {
         .anyMatch(Files::exists);
   }
 
-  /// Looks next to an empty `directory` for data that its server may be meant to have: an
-  /// unfinished restore, or the newest renamed directory. Returns a description with advice for the
+  /// Looks for signs that `directory` is empty by mistake: an unfinished restore next to it, or an
+  /// old data directory that a restore has renamed. Returns a description with advice for the
   /// operator.
   public static Optional<String> describeNearbyData(Path directory) throws IOException {
     if (Files.exists(directory.resolveSibling(UNFINISHED))) {

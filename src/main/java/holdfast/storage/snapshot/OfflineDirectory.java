@@ -42,7 +42,7 @@ public record OfflineDirectory(
   /// Reads `directory`.
   ///
   /// @throws StoreException if a server is running there, if it has never been part of a cluster,
-  ///   or if its log or database is missing, corrupt or of an unknown version
+  ///   or if its log or database is missing, corrupt or in an unknown format
   public static OfflineDirectory inspect(Path directory, MembershipReader memberships)
       throws IOException, StoreException {
     // A complete snapshot takes precedence, because it will be installed when the directory is

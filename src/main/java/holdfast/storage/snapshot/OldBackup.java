@@ -5,8 +5,8 @@ import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import java.util.List;
 
-/// Reads backups made by the last builds before version 1. Their tables have the current names, but
-/// may lack some columns, which then get their defaults.
+/// Reads backups made by the last builds before release 1.0. Their tables have the current names,
+/// but may lack some columns, which then get their defaults.
 final class OldBackup {
   private static final int SCHEMA_MIN = 8;
 
@@ -40,7 +40,7 @@ final class OldBackup {
         }
       }
       target.run("UPDATE main.state SET applied_term = " + backup.position().term());
-      // Before schema 10, `closed` was 1 instead of a time.
+      // Before schema version 10 of those builds, a closed room had `closed = 1` instead of a time.
       target.run("UPDATE main.room SET closed = %d WHERE closed = 1".formatted(backup.time()));
     });
     target.run("DETACH old");

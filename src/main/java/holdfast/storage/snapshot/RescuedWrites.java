@@ -15,9 +15,11 @@ public interface RescuedWrites {
   /// Returns the next write to resubmit: the first that is neither applied nor unreplayable.
   Optional<RescuedCommand> next();
 
-  /// Returns the write in the form to submit now, with its original request id and digest. Ids from
-  /// a lost timeline are replaced with the ids that earlier rescued writes have created since, so
-  /// call this only after all of those are done. Returns empty if an id has no replacement; see
+  /// Returns the write in the form to submit now, with its original request id and digest.
+  ///
+  /// The write may refer to objects by their ids in the lost timeline. Those ids are replaced with
+  /// the new ids that the objects got when earlier rescued writes were resubmitted. Call this only
+  /// after all earlier writes are done. Returns empty if an id has no replacement; see
   /// `SqliteRescuedWrites.UNTRANSLATABLE`.
   Optional<Command.Write> translated(RescuedCommand rescued, ChatMachine machine);
 
@@ -43,11 +45,11 @@ public interface RescuedWrites {
   ///
   /// @param position its sequence number among this server's rescued writes
   /// @param oldId its id in the lost timeline, which is also the id of the object that it created
-  /// @param firstPosition the position of the first write that was rescued together with it; any
-  ///   lost id that it refers to was created by that write or a later one
-  /// @param since the id of the last command that both timelines share. The write is rejected if an
-  ///   earlier attempt may have been applied after that command and then evicted from the
-  ///   deduplication table
+  /// @param firstPosition the position of the first write in the batch that it was rescued with.
+  ///   The search for the writes that created its lost ids starts there
+  /// @param since the id of the last command that both timelines share. A duplicate of the write
+  ///   may have been applied after that command. If the deduplication table no longer reaches back
+  ///   far enough to tell, the write is rejected
   record RescuedCommand(
       long position, long oldId, long firstPosition, Command.Write command, long since) {}
 

@@ -7,12 +7,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Verifies the messages of a snapshot against the sender's conversation index. The receiver builds
-/// a new index from the rows. That index would confirm a corrupt conversation id, and the message
-/// would be shown to the wrong users. Not thread-safe.
+/// Verifies the messages of a snapshot against the sender's conversation index. Only the sender can
+/// do this, because the receiver builds its index from the rows that it gets. A corrupt
+/// conversation id would thus go unnoticed on the receiver, which would show the message to the
+/// wrong users. Not thread-safe.
 final class RowVerifier {
-  /// The number of ids that one lookup reads. A snapshot visits the messages of each conversation
-  /// in order.
+  /// The number of message ids that one index lookup reads and caches. Reading ahead pays off,
+  /// because a snapshot visits the messages of each conversation in order.
   private static final int WINDOW_IDS = 120;
 
   /// The number of conversations whose ids are cached, which takes at most 8 MiB.

@@ -41,8 +41,8 @@ public final class SnapshotBuilder implements AutoCloseable {
   /// Pragmas that write each page once instead of twice, at the cost of crash safety.
   private static final List<String> DISPOSABLE = List.of("journal_mode=MEMORY", "synchronous=OFF");
 
-  /// The number of rows that one statement inserts. A call to the driver costs as much as inserting
-  /// a row.
+  /// The number of rows that one statement inserts. Rows are batched because each call to the
+  /// driver costs as much as inserting a row.
   private static final int INSERT_ROWS = 32;
 
   private static final String JOB = "a copy of the database";
@@ -117,7 +117,8 @@ public final class SnapshotBuilder implements AutoCloseable {
       isSpaceChecked = true;
       store(part);
     } catch (DiskFullException e) {
-      // SQLite's error does not say how much space is needed.
+      // SQLite's error does not say how much space is needed, so prefer the exception from
+      // `require`, which does.
       space.require(JOB, missing(part));
       throw e;
     }
@@ -186,7 +187,7 @@ public final class SnapshotBuilder implements AutoCloseable {
   }
 
   private String sql(RowBatch.Action action, String table, int columns, int rows) {
-    // Also checks that there is such a table.
+    // Look up the table's first column. This also checks that the table exists.
     String key =
         database()
             .prepare("SELECT name FROM pragma_table_info(?) WHERE cid = 0")
@@ -196,7 +197,8 @@ public final class SnapshotBuilder implements AutoCloseable {
     return switch (action) {
       case ADD -> {
         String row = "(" + String.join(", ", Collections.nCopies(columns, "?")) + ")";
-        // OR FAIL needs no statement journal. After a failure the whole part is rolled back.
+        // With OR FAIL, SQLite needs no journal to undo a partly executed statement. That is safe,
+        // because a failure rolls back the whole transaction.
         yield "INSERT OR FAIL INTO %s VALUES %s"
             .formatted(table, String.join(", ", Collections.nCopies(rows, row)));
       }

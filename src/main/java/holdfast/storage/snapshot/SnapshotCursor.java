@@ -13,10 +13,11 @@ import java.util.function.LongFunction;
 ///
 /// @param sender the member key of the server that sent the last part
 /// @param term the sender's term at that time
-/// @param schema the schema version of the copy; a sender with a different version starts over
-/// @param begunId the sender's last applied command when the copy began; the copy includes every
-///   change to a message up to that command
-/// @param id the copy contains the rows of all commands up to this one
+/// @param schema the schema version of the copy; a sender with a different schema version starts
+///   over
+/// @param begunId the id of the sender's last applied command when the copy began. Messages that
+///   were changed up to that command need not be sent again
+/// @param id the copy contains the rows of all commands up to this id
 /// @param readIndex the applied index at which the last part was read
 /// @param digest the running digest at `readIndex`, in hex
 /// @param withLog whether the copy includes log entries
@@ -74,8 +75,8 @@ public record SnapshotCursor(
   }
 
   /// Returns whether a primary can resume the copy. It can if it sent the last part itself in this
-  /// term, or had the same running digest at that index. A copy with rows from another history, or
-  /// from a server whose tables differ, must start over (DESIGN, rule 19).
+  /// term, or if its own running digest at `readIndex` matches the cursor's. A copy with rows from
+  /// another history, or from a server whose tables differ, must start over (DESIGN, rule 19).
   ///
   /// @param self the primary's member key
   public boolean canBeResumedBy(String self, long inTerm, LongFunction<Optional<byte[]>> digestAt) {
@@ -83,8 +84,9 @@ public record SnapshotCursor(
         || digestAt.apply(readIndex).map(HexFormat.of()::formatHex).equals(Optional.of(digest));
   }
 
-  /// Returns whether the copy is ahead of a primary that will eventually catch up with it. A
-  /// primary in another timeline may never do so.
+  /// Returns whether the copy is ahead of the primary's `appliedIndex` in the same timeline, so
+  /// that the primary will eventually catch up with it. Returns false for a primary in another
+  /// timeline, which may never catch up.
   public boolean isAheadOf(long appliedIndex, long inTerm) {
     return readIndex > appliedIndex
         && EntryId.timelineOfTerm(term) == EntryId.timelineOfTerm(inTerm);

@@ -23,14 +23,15 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Installs a complete snapshot at startup, before any connection is open. First the log is made to
-/// include the snapshot's position, then one rename replaces the database. After a crash, the next
-/// startup completes the installation.
+/// Installs a complete snapshot at startup, before any connection is open. First the log is
+/// adjusted so that it contains the snapshot's position. Then one rename replaces the database.
+/// After a crash, the next startup completes the installation.
 ///
-/// A log that contains the snapshot's position is kept, because this server may have acknowledged
-/// later entries. Any other log is replaced, because its entries can never be committed. If it
-/// belongs to an earlier timeline, the client writes in it are rescued first (`TimelineMove`). The
-/// old database is kept under another name: see `DatabaseTrust`.
+/// A log that already contains the snapshot's position is kept, because this server may have
+/// acknowledged later entries. Any other log is replaced, because the snapshot either covers its
+/// entries or conflicts with them. If that log belongs to an earlier timeline, the client writes in
+/// it are rescued first (`TimelineMove`). The old database is kept under another name: see
+/// `DatabaseTrust`.
 public final class SnapshotInstall {
   /// The tables in which a snapshot carries data from the sender's log: a `LogSummary`, and
   /// entries.
@@ -83,7 +84,8 @@ public final class SnapshotInstall {
       files.recordInstalled(position.index());
       DataDirectory.delete(data.search());
       Path kept = data.file(differs ? DatabaseTrust.REPLACED : DatabaseTrust.BEHIND);
-      // If the current database is itself an unconfirmed snapshot, keep its predecessor instead.
+      // Keep the current database under another name. If it is itself an unconfirmed snapshot, do
+      // not let it overwrite the database that was kept before it.
       if (hasRows && !(trust.isUnconfirmed() && Files.exists(kept))) {
         files.rename(data.main(), kept);
       }
@@ -107,7 +109,9 @@ public final class SnapshotInstall {
     }
   }
 
-  /// Makes the log `own` include the position of the snapshot, and returns that position.
+  /// Replaces this server's log, unless it already contains the snapshot's position. If the
+  /// snapshot is from a later timeline, the log is always replaced, after its client writes have
+  /// been rescued. Returns the snapshot's position.
   private static LogPosition adaptLog(
       LogFiles own, Sqlite copy, DataDirectory data, WriteCodec writes)
       throws IOException, StoreException {
@@ -148,9 +152,9 @@ public final class SnapshotInstall {
   /// Rejects a snapshot that this server cannot use. If the snapshot is from a later timeline,
   /// returns the last entry that both logs contain.
   ///
-  /// A server with an empty log accepts any timeline, because it has nothing to lose. A restored
-  /// cluster needs this: it commits nothing in its new timeline until a majority has its state,
-  /// which is from an earlier timeline.
+  /// A server with an empty log accepts a snapshot from any timeline, because it has nothing to
+  /// lose. A restored cluster depends on this. It commits nothing in its new timeline until a
+  /// majority has the restored state, so its first snapshots are still from the earlier timeline.
   static Optional<LogPosition> checkUsable(LogFiles own, LogSummary theirs) throws StoreException {
     int timelineOrder =
         own.last().index() == 0

@@ -38,19 +38,21 @@ import java.util.stream.Stream;
 ///   with its row of `message_change`.
 /// - The last few rows and the small tables form the *tail*, which is read in a single transaction.
 ///
-/// A message that contradicts the index aborts the snapshot (`RowVerifier`). A schema migration
-/// restarts it.
+/// The snapshot is aborted if a message contradicts the conversation index (`RowVerifier`). It
+/// starts over if the schema is migrated.
 ///
-/// A snapshot carries the `LogSummary` up to its last command. It also carries the entries if
-/// servers may have to move to a later timeline. Not thread-safe, except for `releaseSpace`.
+/// A snapshot carries the `LogSummary` up to its last command. If servers may have to move to a
+/// later timeline, it also carries the log entries themselves. Not thread-safe, except for
+/// `releaseSpace`.
 final class SnapshotSource implements SnapshotStore.Source {
   private static final int CACHE_KIB = 4 * 1024;
 
   /// The size of a chunk of the tail, as a multiple of `partBytes`.
   private static final int CHUNK_TABLES = 2;
 
-  /// The length of a pause while clients are writing, as a multiple of the preceding read. It also
-  /// has to cover sending and storing the part, which may happen on this machine.
+  /// The length of a pause while clients are writing, as a multiple of the preceding read. The
+  /// factor is high because the pause must also offset the work of sending and storing the part,
+  /// which is not measured and may run on this machine.
   private static final int PAUSE_FACTOR = 5;
 
   /// A value that is lower than every key.
@@ -113,7 +115,8 @@ final class SnapshotSource implements SnapshotStore.Source {
     }
   }
 
-  /// A part that has been read. It is packed after the transaction.
+  /// A part that has been read but not yet packed. Packing happens after the read transaction has
+  /// ended, to keep the transaction short.
   private interface Unpacked {
     SnapshotPart pack(boolean compress);
   }
@@ -191,8 +194,8 @@ final class SnapshotSource implements SnapshotStore.Source {
     return part;
   }
 
-  /// Reads a part in one transaction. Reports any corruption, so that another server becomes the
-  /// source.
+  /// Reads a part in one transaction. If the database turns out to be corrupt, reports that to
+  /// `IndexCorruption`, so that another server takes over sending the snapshot.
   private Optional<Unpacked> readOrReport(String reached, SnapshotCursor cursor) {
     try {
       return index.read(sqlite, indexed -> read(reached, cursor, indexed));
@@ -247,8 +250,8 @@ final class SnapshotSource implements SnapshotStore.Source {
     return Optional.of(_ -> chunk(made, 0, reached));
   }
 
-  /// Adds the rows of whole commands until the size limit is reached. Returns the id of the last
-  /// command added, or `upTo` if all rows fit.
+  /// Adds a table's rows to the batch until the size limit is reached, without splitting the rows
+  /// of one command. Returns the id of the last command added, or `upTo` if all rows fit.
   private long append(
       RowBatch rows, IndexRows indexed, String table, PreparedQuery query, long upTo) {
     long enough = rows.bytes() + partBytes;
@@ -280,8 +283,9 @@ final class SnapshotSource implements SnapshotStore.Source {
     rows.add(table, id, row);
   }
 
-  /// Adds the log entries after the index `copied`. Clears the copy's log first if the next entries
-  /// were compacted. Returns the id of the last added entry, or `upTo` if there is none.
+  /// Adds the log entries after the index `copied`. If some of them have been compacted away, the
+  /// batch first deletes the entries that the receiver already has, so that its log has no gap.
+  /// Returns the id of the last added entry, or `upTo` if there is none.
   private long appendLog(RowBatch rows, long copied, long upTo) {
     long last = EntryId.indexOf(upTo);
     long after = copied;
@@ -300,8 +304,11 @@ final class SnapshotSource implements SnapshotStore.Source {
     return id;
   }
 
-  /// Adds the current version of each message with an id up to `sent` that a command after `after`
-  /// has changed. Returns the id of the last command covered, or `upTo` if all changes fit.
+  /// Adds the messages that have changed since they were sent. Returns the id of the last command
+  /// whose changes were added, or `upTo` if all changes fit.
+  ///
+  /// @param sent the receiver has the messages up to this id
+  /// @param after only changes by commands after this id are considered
   private long resendChanged(RowBatch rows, IndexRows indexed, long sent, long after, long upTo) {
     long enough = rows.bytes() + partBytes;
     Set<Long> resent = new HashSet<>();
@@ -339,7 +346,8 @@ final class SnapshotSource implements SnapshotStore.Source {
     }
   }
 
-  /// Adds `first` and the tables that are copied as a whole.
+  /// Adds the chunks of the tail: first the rows in the batch `first`, then the tables that are
+  /// copied as a whole, and finally the log summary.
   private void addSmallTables(SnapshotTail chunks, RowBatch first, LogSummary summary) {
     RowBatch[] rows = {first};
     small.forEach((table, query) -> {

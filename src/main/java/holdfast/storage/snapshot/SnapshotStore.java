@@ -38,8 +38,8 @@ public interface SnapshotStore {
   /// Begins to read the state.
   ///
   /// @param term the primary's term, for `SnapshotCursor`
-  /// @param withLog whether to include the log up to the last applied command. Members need it if
-  ///   they are in another timeline, or may start one
+  /// @param withLog whether to include the log up to the last applied command. The receiver needs
+  ///   it if any member is in another timeline or may start one
   Source source(long term, boolean withLog);
 
   /// Returns the last log index of the most recently installed snapshot, or 0 if there is none.
@@ -67,8 +67,8 @@ public interface SnapshotStore {
   /// Closes the incoming snapshot, which can be resumed later.
   void pause();
 
-  /// Deletes temporary snapshot data if the log may need the disk space. The receiving thread calls
-  /// this regularly.
+  /// Deletes temporary snapshot data if free disk space is so low that the server's log could run
+  /// out. The receiving thread calls this regularly.
   ///
   /// @throws DiskFullException if an incoming snapshot was deleted; the message says how much space
   ///   is needed

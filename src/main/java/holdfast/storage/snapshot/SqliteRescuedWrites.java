@@ -30,12 +30,12 @@ import java.util.function.Supplier;
 /// They are local to this server, and never part of a snapshot. Every change is on disk when the
 /// method returns.
 public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
-  /// The reason for `unreplayable` when `translated` returns empty.
+  /// The reason to pass to `unreplayable` for a write that `translated` cannot translate.
   public static final String UNTRANSLATABLE =
       "it depends on a write that could not be resubmitted, or an operator has to make this decision again";
 
-  /// The value of the column `done` for an applied write, which is kept for its id while others
-  /// wait. A waiting write has 0.
+  /// The value of the column `done` for an applied write; a waiting write has 0. Applied writes are
+  /// kept as long as any write is waiting, because it may refer to their ids.
   private static final int APPLIED = 1;
 
   /// The value of the column `done` for an unreplayable write.
@@ -60,8 +60,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
     this.timelines = timelines;
     file = Files.exists(data.file(FILE)) ? Optional.of(open(data)) : Optional.empty();
     if (file.isPresent()) {
-      // If the move failed, this server continues in its old timeline, and the next move must
-      // rescue its writes again.
+      // Forget the recorded timeline move. If it failed, this server continues in its old timeline,
+      // and the next attempt must not be skipped as a duplicate.
       rows().run("DELETE FROM move");
       waiting = rows().number("SELECT count(*) FROM rescued WHERE done = 0");
       unreplayableCount = rows().number("SELECT count(*) FROM unreplayable");
@@ -108,7 +108,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   }
 
   /// Appends writes in one transaction, and returns how many of them are waiting. Writes that were
-  /// already resubmitted to the timeline being left go back to waiting.
+  /// rescued earlier and resubmitted are marked as waiting again, because the server is now leaving
+  /// the timeline in which they were applied.
   ///
   /// @param move identifies this call, so that it has no effect if it is retried after a crash
   /// @param since see `RescuedCommand.since`
@@ -127,8 +128,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
       rows.inTransaction(() -> {
         if (rows.prepare("INSERT OR IGNORE INTO move VALUES (?)").with(move).update() > 0) {
           rows.run("UPDATE rescued SET done = 0 WHERE done = " + APPLIED);
-          // Writes that were rescued earlier may share less history with the new timeline than with
-          // the previous one.
+          // Lower `since` for the writes that were rescued earlier, because the new timeline may
+          // have diverged at an earlier command than the previous one did.
           rows.prepare("UPDATE rescued SET since = ?1 WHERE since > ?1").with(since).update();
           source.accept((oldId, command, unreplayable) -> {
             insert.with(++position[0], oldId, before + 1, since).set(5, command).update();
@@ -169,9 +170,9 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
         .map(command -> revokeAllIfSessionUnknown(command, machine));
   }
 
-  /// Turns the end of an unknown login session into revoking all tokens of the account. A session
-  /// that began and ended in the lost timeline is unknown here, so its signed token would be valid
-  /// again.
+  /// Replaces a command that ends an unknown login session with one that revokes all tokens of the
+  /// account. A session that began in the lost timeline is unknown in the current one, so it cannot
+  /// be ended individually, and its signed token would remain valid.
   private static Command.Write revokeAllIfSessionUnknown(
       Command.Write command, ChatMachine machine) {
     RequestKey key = command.request();
@@ -192,10 +193,10 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   /// Translates an `id` that the write `referrer` uses into the current timeline. Returns empty if
   /// it has no equivalent.
   ///
-  /// If the id was lost, the write that created it was rescued together with `referrer` or later,
-  /// unless the log no longer had that write. The rescued writes are searched first, even if the
-  /// id's timeline is part of this history: an entry that was never committed can have the same id
-  /// as one that was.
+  /// An id from the lost timeline is translated by finding the rescued write that created it. That
+  /// write was rescued in the same batch as `referrer` or a later one, unless it had been compacted
+  /// out of the log. The rescued writes are searched even if the id seems to belong to the current
+  /// history, because an entry that was never committed can have the same id as one that was.
   private Optional<Long> currentId(long id, RescuedCommand referrer, ChatMachine machine) {
     Optional<RescuedCommand> creator =
         rows()

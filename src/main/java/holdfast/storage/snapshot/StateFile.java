@@ -29,8 +29,8 @@ public record StateFile(
 
   /// Opens `file` and checks all its pages.
   ///
-  /// @throws StoreException if it is not a copy of a cluster's state, has an unknown version, or is
-  ///   corrupt
+  /// @throws StoreException if it is not a copy of a cluster's state, has an unknown schema
+  ///   version, or is corrupt
   public static StateFile verified(Path file) throws IOException, StoreException {
     if (!Files.isRegularFile(file)) {
       throw new StoreException(Kind.REJECTED, file + " does not exist or is not a file");

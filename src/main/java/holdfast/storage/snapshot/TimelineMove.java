@@ -33,8 +33,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Writes that were rejected in the old timeline are dropped: their clients know that, and nothing
 /// depends on them. Writes whose outcome is unknown (`LostOutcomes`) are only listed for the
-/// operator. For writes that have been compacted out of the log, only the messages are rescued. The
-/// old database has the rest, and is kept next to the new one.
+/// operator. Of the writes that have been compacted out of the log, only sent messages are rescued,
+/// from their rows. The effects of the others remain in the old database, which is kept next to the
+/// new one.
 final class TimelineMove {
   private static final Logger log = LoggerFactory.getLogger(TimelineMove.class);
   private static final int CACHE_KIB = 8 * 1024;
@@ -84,8 +85,8 @@ final class TimelineMove {
     }
   }
 
-  /// Passes on the writes after `common`. Imported messages that are no longer in the log are
-  /// skipped; running the import again restores them.
+  /// Passes the client writes after the position `common` to `into`. Imported messages that are no
+  /// longer in the log are skipped; running the import again restores them.
   private void rescueAfter(LogPosition common, SqliteRescuedWrites.Sink into) {
     LogPosition start = entries.start();
     old.prepare(
@@ -149,9 +150,10 @@ final class TimelineMove {
         && !rejected.contains(keyOf(entry, write.get()));
   }
 
-  /// Returns whether a server issued the write, rather than a client. Such a write may be outdated:
-  /// a guest who left this server may be connected to another, and the cluster may have a newer
-  /// certificate. The current primary decides these again.
+  /// Returns whether a server issued the write, rather than a client. These writes are not rescued,
+  /// because they may be outdated. For example, a guest who left this server may now be connected
+  /// to another, or the cluster may have a newer certificate. The current primary issues them again
+  /// if they are still needed.
   private static boolean isIssuedByServer(Command.Write write) {
     return write instanceof Command.DeleteAccount delete
         ? delete.isOfGuestWhoLeft()

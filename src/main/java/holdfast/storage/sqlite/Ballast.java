@@ -13,8 +13,8 @@ public final class Ballast {
   private static final Logger log = LoggerFactory.getLogger(Ballast.class);
   private static final String FILE = "ballast";
 
-  /// Enough for what opening the database writes: the shared-memory file and part of the
-  /// write-ahead log.
+  /// The size of the file. It covers what SQLite writes when it opens the database: the
+  /// shared-memory file and part of the write-ahead log.
   private static final int BYTES = 8 << 20;
 
   private static final int STEP_BYTES = 64 << 10;

@@ -35,14 +35,14 @@ public final class DataDirectory implements AutoCloseable {
   /// Preallocation may use at most one eighth of the free space.
   private static final int FREE_SPACE_DIVISOR = 8;
 
-  /// The size of one page. The kernel would cache larger writes in larger units, and changing one
-  /// byte would then write back a whole unit.
+  /// The size of each write during preallocation: one page. The kernel would cache larger writes in
+  /// larger units, and every small change would then write a whole unit back to disk.
   private static final int PREALLOCATION_STEP_BYTES = 4_096;
 
   private static final int PID_BYTES_MAX = 20;
 
-  /// The number of attempts to take the lock. A process that only tests the lock also holds it
-  /// briefly.
+  /// The number of attempts to take the lock. One attempt is not enough, because another process
+  /// may hold the lock for a moment just to test whether it is free.
   private static final int LOCK_ATTEMPTS = 10;
 
   private static final long LOCK_RETRY_NANOS = 5_000_000;
@@ -213,9 +213,9 @@ public final class DataDirectory implements AutoCloseable {
     OwnerOnly.createFile(file);
   }
 
-  /// Extends the empty write-ahead log of `main()` to `bytes` with zeros, which SQLite treats as an
-  /// empty log. Does nothing if that would use too much of the free space. A failure only affects
-  /// performance, and is logged.
+  /// Preallocates the empty write-ahead log of `main()` by writing `bytes` zeros to it. SQLite
+  /// still treats the log as empty. Does nothing if this would use too much of the free space. A
+  /// failure is only logged, because it affects nothing but performance.
   public void preallocateWal(long bytes) {
     if (bytes == 0) {
       return;

@@ -35,14 +35,15 @@ public final class DiskFailedException extends RuntimeException implements DataL
     return corruptFile;
   }
 
-  /// Returns whether the failure is only an invalid value in one row. Other servers may have the
-  /// same value, so a snapshot or a reindex may not help. Only a comparison of the rows can tell.
+  /// Returns whether the failure is only an invalid value in one row. Other servers may store the
+  /// same invalid value, so a snapshot or a reindex may not help. Only comparing the rows across
+  /// servers shows whether this server is at fault.
   public boolean isInvalidRow() {
     return corruptFile.isPresent() && getCause() instanceof RuntimeException;
   }
 
-  /// Returns advice only for a corrupt log. A corrupt database is replaced at the next startup, and
-  /// a failed disk may work again by then.
+  /// Returns advice for the operator if the log is corrupt. Other failures need none: the next
+  /// startup replaces a corrupt database, and a failed disk may work again by then.
   @Override
   public Optional<String> remedy() {
     return corruptFile

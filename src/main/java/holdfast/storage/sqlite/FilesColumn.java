@@ -11,7 +11,8 @@ public final class FilesColumn {
   /// Separates the fields of an attachment. Attachments are separated by newlines.
   private static final String TAB = "\t";
 
-  /// The extra last field that marks an attachment as removed. A single bit flip cannot produce it.
+  /// The extra last field that marks an attachment as removed. It is a whole word, so that a single
+  /// bit flip cannot mark a file as removed.
   private static final String REMOVED = "removed";
 
   private FilesColumn() {}

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The process that has locked a server's data directory. It is identified through the lock, so a
-/// clock change or a reused process id cannot cause a false match.
+/// The process that has locked a server's data directory. Its id is read from the lock file only
+/// while the lock is held, so a stale or reused process id is never mistaken for a running server.
 ///
 /// @param pid empty if the process holds the lock but has not written its id yet
 public record LockHolder(OptionalLong pid) {

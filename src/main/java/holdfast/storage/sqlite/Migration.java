@@ -24,9 +24,10 @@ record Migration(int commandVersion, List<Column> columns, String sql) {
     sqlite.runAll(sql);
   }
 
-  /// Adds a column in constant time. On a STRICT table, ALTER TABLE would verify every row. So it
-  /// is run on an empty copy of the table, and the resulting definition is stored directly, as
-  /// described at the end of sqlite.org/lang_altertable.html#otheralter.
+  /// Adds a column in constant time. On a STRICT table, ALTER TABLE would verify every row. To
+  /// avoid that, the statement is run on an empty copy of the table, and the resulting definition
+  /// is written directly to `sqlite_master`. See the end of
+  /// sqlite.org/lang_altertable.html#otheralter.
   private static void add(Sqlite sqlite, Column column) {
     String definition;
     try (Sqlite empty = Sqlite.inMemory(sqlite)) {

@@ -20,7 +20,8 @@ import org.sqlite.util.LibraryLoaderUtil;
 ///
 /// The library must be loaded only once per process. With two copies, JNI may bind each native
 /// method to either one. Functions of one copy would then receive objects of the other, which can
-/// crash the process. So nothing is loaded if the driver has already been used.
+/// crash the process. This class therefore does nothing if the driver has already loaded the
+/// library itself.
 final class NativeLibrary {
   /// The driver's system property for the directory that contains the library.
   private static final String LIBRARY_PATH_PROPERTY = "org.sqlite.lib.path";

@@ -10,11 +10,12 @@ public final class Pacer {
   /// A server counts as idle after this long without a commit.
   static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// The minimum amount of work between two pauses. With a pause after each small part, the send
-  /// window of a snapshot would never fill, and so never grow.
+  /// The minimum amount of work between two pauses. A snapshot's send window grows only when it is
+  /// full, and it would never fill if the sender paused after every small part.
   static final long WORK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
 
-  /// The longest pause. A step can appear very long if the process was suspended during it.
+  /// The maximum length of a pause. Pauses are proportional to the preceding step, which can appear
+  /// very long if the process was suspended during it.
   static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
   private final LongSupplier dataVersion;

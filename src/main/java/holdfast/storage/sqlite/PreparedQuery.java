@@ -18,8 +18,8 @@ public final class PreparedQuery {
   private final String sql;
   private PreparedStatement statement;
 
-  /// True if the last execution failed. The driver then closes the statement, so it is prepared
-  /// again before the next use, for example once a full disk has space again.
+  /// True if the last execution failed. The driver closes a statement that fails, so it must be
+  /// prepared again before its next use. This happens after a full disk, for example.
   private boolean failed;
 
   /// True while a visitor iterates over the rows. The visitor must not use this statement, which is

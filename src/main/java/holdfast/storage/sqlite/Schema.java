@@ -14,12 +14,12 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The schema of one kind of database file, with the application id and version that identify it in
-/// the file header. There are no downgrades.
+/// The schema of one kind of database file, with the application id and schema version that
+/// identify it in the file header. There are no downgrades.
 ///
-/// A file is created with the *base* version, or upgraded to it when it is opened. Each later
-/// version is a [Migration], which is applied with a log entry. Code must therefore work with every
-/// version from the base version on.
+/// A file is created with the *base* schema version, or upgraded to it when it is opened. Each
+/// later schema version is a [Migration], which is applied with a log entry. Code must therefore
+/// work with every schema version from the base version on.
 public final class Schema {
   /// The schema of `holdfast.db`, snapshots and backups. Its application id is "HOL1".
   public static final Schema MAIN =
@@ -31,14 +31,14 @@ public final class Schema {
   /// The schema of the writes rescued from a lost timeline. Its application id is "HOLR".
   public static final Schema RESCUED = new Schema(0x484F4C52, SchemaSteps.RESCUED, List.of());
 
-  /// The version of [#MAIN] in release 1.1, which adds the table `reply`, among others.
+  /// The schema version of [#MAIN] in release 1.1. Among other tables, it adds `reply`.
   public static final int VERSION_1_1 = 2;
 
-  /// The version of [#MAIN] in release 1.2, which adds the columns `original_time`, `broadcast` and
-  /// `identity`.
+  /// The schema version of [#MAIN] in release 1.2. It adds the columns `original_time`, `broadcast`
+  /// and `identity`.
   public static final int VERSION_1_2 = 3;
 
-  /// The application id of builds before version 1. "HOLD".
+  /// The application id of files written by builds before release 1.0: "HOLD".
   private static final int BEFORE_VERSION_1 = 0x484F4C44;
 
   /// The size of a database page, in bytes.
@@ -61,7 +61,7 @@ public final class Schema {
     this.migrations = migrations;
   }
 
-  /// Returns the newest version that this program reads and writes.
+  /// Returns the newest schema version that this program reads and writes.
   public int version() {
     return baseVersion() + migrations.size();
   }
@@ -81,8 +81,9 @@ public final class Schema {
     return versionOf(sqlite) >= version;
   }
 
-  /// Creates the tables of the base version and sets the application id and version, in the open
-  /// transaction. Runs all steps, so that a new file is identical to an upgraded one.
+  /// Creates the tables of the base schema version, and sets the application id and schema version,
+  /// in the open transaction. Runs all upgrade steps, so that a new file is identical to an
+  /// upgraded one.
   public void create(Sqlite sqlite) {
     create(sqlite, baseVersion());
   }
@@ -94,7 +95,7 @@ public final class Schema {
     }
   }
 
-  /// Changes the schema from `version - 1` to `version`, in the open transaction.
+  /// Upgrades the schema by one step, to the schema version `version`, in the open transaction.
   private void advance(Sqlite sqlite, int version) {
     if (version <= baseVersion()) {
       sqlite.runAll(steps.get(version - 1));
@@ -134,10 +135,10 @@ public final class Schema {
         .findFirst();
   }
 
-  /// Creates the tables of the given schema version, to match another database, in the open
-  /// transaction.
+  /// Creates the tables of the given schema version in the open transaction. Used for a copy, which
+  /// must have the same schema as its source.
   ///
-  /// @throws StoreException if the version is unknown
+  /// @throws StoreException if the schema version is unknown
   public void createAs(Sqlite sqlite, int version) throws StoreException {
     if (version < 1 || version > version()) {
       throw StoreException.rejected(
@@ -151,7 +152,7 @@ public final class Schema {
     return sqlite.number("PRAGMA application_id") == BEFORE_VERSION_1;
   }
 
-  /// Returns the exception for a file that was written by a build before version 1.
+  /// Returns the exception for a file that was written by a build before release 1.0.
   public static StoreException beforeVersion1(Path file) {
     return StoreException.rejected(
         file
@@ -164,14 +165,14 @@ public final class Schema {
         && sqlite.number("SELECT count(*) FROM sqlite_master") == 0;
   }
 
-  /// Rejects a file that belongs to another program or has an unknown version. An older version is
-  /// accepted, because the caller only reads tables that every version has.
+  /// Rejects a file that belongs to another program or has an unknown schema version. An older
+  /// schema version is accepted, because the caller only reads tables that have always existed.
   public void verifyKnown(Sqlite sqlite, Path file) throws StoreException {
     knownVersion(sqlite, file);
   }
 
   /// Reads the schema version directly from the file header, because SQLite may reject a corrupt
-  /// file. Returns empty if the file is of another kind or has an unknown version.
+  /// file. Returns empty if the file is of another kind or has an unknown schema version.
   public OptionalInt versionInHeader(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       return OptionalInt.empty();
@@ -207,14 +208,15 @@ public final class Schema {
     }
   }
 
-  /// Returns the definitions of `version` that a database lacks.
+  /// Returns the table and index definitions that a database should have at the given schema
+  /// version, but lacks.
   private List<Definition> missing(Sqlite sqlite, int version) {
     List<Definition> found = definitions(sqlite);
     return definitions(sqlite, version).stream().filter(one -> !found.contains(one)).toList();
   }
 
-  /// Returns the tables and indexes of `version`. `reference` only supplies the path for error
-  /// messages.
+  /// Returns the tables and indexes of the given schema version. `reference` only supplies the path
+  /// for error messages.
   private List<Definition> definitions(Sqlite reference, int version) {
     try (Sqlite model = Sqlite.inMemory(reference)) {
       create(model, version);
@@ -222,10 +224,10 @@ public final class Schema {
     }
   }
 
-  /// Determines the schema version of a possibly corrupt file: the version with which it shares the
-  /// most definitions. The header may be corrupt, or older than a migration in the write-ahead log,
-  /// so it only breaks ties and serves as a fallback. Returns empty in the same cases as
-  /// [#versionInHeader].
+  /// Determines the schema version of a possibly corrupt file, by finding the schema version whose
+  /// table and index definitions match the file best. The number in the header only breaks ties and
+  /// serves as a fallback: it may be corrupt, or may not yet reflect a migration that is still in
+  /// the write-ahead log. Returns empty in the same cases as [#versionInHeader].
   public OptionalInt versionOfCorrupt(Path file) throws IOException {
     OptionalInt inHeader = versionInHeader(file);
     if (inHeader.isEmpty()) {
@@ -243,8 +245,8 @@ public final class Schema {
     }
   }
 
-  /// Upgrades a file to the base version, with one transaction per step. Rejects a file that
-  /// belongs to another program or has an unknown version, and leaves it unchanged.
+  /// Upgrades a file to the base schema version, with one transaction per step. Rejects a file that
+  /// belongs to another program or has an unknown schema version, and leaves it unchanged.
   public void upgrade(Sqlite sqlite, Path file) throws StoreException {
     for (int from = knownVersion(sqlite, file); from < baseVersion(); from++) {
       log.info("{}: upgrading schema from version {} to {}", file, from, from + 1);

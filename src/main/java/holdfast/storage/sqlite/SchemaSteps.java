@@ -6,11 +6,11 @@ import java.util.List;
 
 /// The SQL of each schema version, starting with 1. A released step must never change, because
 /// existing files were created with it. A step may depend only on the rows in the database, so that
-/// every server gets the same result. From version 3 on, each version of the main file is a
+/// every server gets the same result. For `holdfast.db`, schema version 3 and later are each a
 /// [Migration].
 final class SchemaSteps {
-  /// Times are ms since the epoch. An id or time of 0 and an empty text mean "none". `low` and
-  /// `high` are the two halves of a `ConversationId` or a `Digest`.
+  /// Schema version 1. Times are ms since the epoch. An id or time of 0 and an empty text mean
+  /// "none". `low` and `high` are the two halves of a `ConversationId` or a `Digest`.
   private static final String MAIN_1 =
       """
       -- See AppliedState.
@@ -132,9 +132,9 @@ final class SchemaSteps {
         high INTEGER NOT NULL, PRIMARY KEY (account, low, high)) STRICT, WITHOUT ROWID;
       """;
 
-  /// Release 1.1. Servers run this step at different log indexes, so it must not change any
-  /// replicated row. `reply` is derived, and the other tables stay empty until all members have
-  /// them.
+  /// Schema version 2, from release 1.1. Each server runs this step when it is upgraded, and so at
+  /// a different log index. The step must therefore not change any replicated row. It fills only
+  /// `reply`, which is derived data; the other new tables stay empty until all members have them.
   private static final String MAIN_2 =
       """
       -- flag: see MessageFlag.
@@ -176,7 +176,7 @@ final class SchemaSteps {
           AND reply.root_seq <> tree.root_seq;
       """;
 
-  /// Release 1.2. See `Message` and `Account` for the columns.
+  /// Schema version 3, from release 1.2. See `Message` and `Account` for the columns.
   private static final Migration MAIN_3 =
       new Migration(
           Command.VERSION_1_2,
@@ -205,7 +205,8 @@ final class SchemaSteps {
         detail=none, tokenize="ascii tokenchars '_-'");
       """;
 
-  /// Release 1.1 also indexes the names of files, so all messages are indexed again.
+  /// Schema version 2 of the search index. Release 1.1 also indexes file names, so this step causes
+  /// all messages to be indexed again.
   private static final String SEARCH_2 = "UPDATE searched SET id = 0";
 
   private static final String RESCUED_1 =

@@ -22,9 +22,11 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 import org.sqlite.SQLiteOpenMode;
 
-/// A connection to a database file, used by one thread at a time. JDBC transactions are not used,
-/// because each commit would start the next transaction, and `synchronous` cannot be changed inside
-/// one. A statement outside an explicit transaction commits immediately.
+/// A connection to a database file, used by one thread at a time. A statement outside an explicit
+/// transaction commits immediately.
+///
+/// JDBC's transaction methods are not used. They start a new transaction after each commit, and
+/// `PRAGMA synchronous` cannot be changed inside a transaction.
 public final class Sqlite implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Sqlite.class);
 
@@ -36,12 +38,13 @@ public final class Sqlite implements AutoCloseable {
   /// recovery and other writers take locks that others must wait for.
   private static final int BUSY_TIMEOUT_MS = 5_000;
 
-  /// The size to which a write-ahead log is truncated after a long read has let it grow. It exceeds
-  /// the log's usual size, because a growing file takes longer to fsync.
+  /// The size to which a write-ahead log is truncated after a long read has let it grow. This is
+  /// more than the log's usual size, so that the file normally need not grow again: a growing file
+  /// takes longer to fsync.
   static final long WAL_BYTES_KEPT = 64L << 20;
 
-  /// The number of SQLite instructions, or of pages in an integrity check, between two tests of the
-  /// `interruptIf` condition.
+  /// How often the `interruptIf` condition is tested: once per this many SQLite instructions, or
+  /// once per this many pages during an integrity check.
   private static final int PROGRESS_STEPS = 4_000;
 
   /// Copy-on-write file systems. When such a disk is full, a write to SQLite's memory-mapped WAL
@@ -219,8 +222,9 @@ public final class Sqlite implements AutoCloseable {
     Stream.of(script.split(";\n")).forEach(this::run);
   }
 
-  /// Begins a write transaction. Waits for as long as another program has one open. That is not a
-  /// disk failure, and the other servers continue without this one.
+  /// Begins a write transaction. If another program holds the write lock, waits indefinitely
+  /// instead of reporting a disk failure. The rest of the cluster continues without this server in
+  /// the meantime.
   public void begin() {
     begin(() ->
         log.warn(
@@ -365,7 +369,7 @@ public final class Sqlite implements AutoCloseable {
       return new DiskFailedException(message, e);
     }
     SQLiteErrorCode code = sqlite.getResultCode();
-    // SQLite reports a full disk as an I/O error only for its shared-memory file.
+    // SQLite reports a full disk as SQLITE_FULL, except when its shared-memory file cannot grow.
     if (code == SQLiteErrorCode.SQLITE_FULL || code == SQLiteErrorCode.SQLITE_IOERR_SHMSIZE) {
       return new DiskFullException(message, e);
     }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 public final class SyncedFile implements AutoCloseable {
   private final Path path;
 
-  /// Not a FileChannel, which an interrupt would close.
+  /// The open file. It is not a FileChannel, because interrupting the thread would close a channel.
   private final RandomAccessFile file;
 
   public SyncedFile(Path path) throws IOException {
